@@ -10,7 +10,7 @@ interface; see :mod:`.cluster`.
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from signal import Signals
@@ -202,6 +202,13 @@ class Backend(ABC):
 
         Raises :class:`NotPartitionable` if the backend is not ``partitionable`` or does not support the conditions.
         """
+
+    def reject(self, links: Iterable[Link]) -> None:
+        """Resets the connections that the first host of a link opens to the peer port of the second. Allows all others.
+
+        Raises :class:`NotPartitionable` if the backend is not ``partitionable``.
+        """
+        raise NotOnThisBackend(f"peer ports cannot be blocked{NEEDS_PROCESSES}")
 
     @abstractmethod
     def etcdctl(self, arguments: Sequence[str], environment: Mapping[str, str]) -> str:

@@ -117,6 +117,8 @@ class Cluster:
         self.settings = dict(flags or {})
         self._links: dict[Link, Conditions] = {}
         """Only the links with faults."""
+        self._rejected: set[Link] = set()
+        """The (caller, called) pairs of the blocked peer ports."""
 
     # -- lifecycle -----------------------------------------------------------------------------------------------------
 
@@ -243,6 +245,9 @@ class Cluster:
         self.members.extend(members)
         if self._links:
             self._set_link_faults({**self._links, **_links_with_new_hosts(names, self._links)})
+        if self._rejected:
+            inherited = {(name, called) for caller, called in self._rejected if caller == NEWCOMER for name in names}
+            self._set_rejected(self._rejected | inherited)
         return members
 
     # -- connections ---------------------------------------------------------------------------------------------------
@@ -436,6 +441,20 @@ class Cluster:
         """Blocks the member's client traffic. Peer traffic is unaffected."""
         self._set_link_faults({**self._links, (CLIENTS, member.name): CUT, (member.name, CLIENTS): CUT})
 
+    def block_peer_port(self, member: Member, caller: Member | None = None) -> None:
+        """Resets the connections that ``caller``, or every member, opens to the member's peer port.
+
+        Applies to open connections too, and lasts across restarts and :meth:`heal` until :meth:`unblock_peer_port`.
+        The member's own outgoing connections work, and so do those of processes that are not members.
+        """
+        self._set_rejected(
+            self._rejected | set([(caller.name, member.name)] if caller else self._links_of(member, "to"))
+        )
+
+    def unblock_peer_port(self, member: Member) -> None:
+        """Lets every member connect to the member's peer port again."""
+        self._set_rejected({(caller, called) for caller, called in self._rejected if called != member.name})
+
     def degrade_links(self, conditions: Conditions, member: Member | None = None) -> None:
         """Degrades the peer links of one member or of all: ``Conditions(delay=0.05, loss=0.01)``.
 
@@ -473,7 +492,13 @@ class Cluster:
         return [link for link in self._links_between() if any(link[index] == member.name for index in end)]
 
     def _is_cut(self, one: Member, other: Member) -> bool:
-        return CUT in (self._links.get((one.name, other.name)), self._links.get((other.name, one.name)))
+        """etcd exchanges Raft messages in both directions as long as one of two members can connect to the other."""
+        links = {(one.name, other.name), (other.name, one.name)}
+        return links <= self._rejected or any(self._links.get(link) == CUT for link in links)
+
+    def _set_rejected(self, links: set[Link]) -> None:
+        self._backend.reject(links)
+        self._rejected = links
 
     def _set_link_faults(self, links: dict[Link, Conditions]) -> None:
         self._backend.disturb({link: fault for link, fault in links.items() if NEWCOMER not in link})

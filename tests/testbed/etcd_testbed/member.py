@@ -369,6 +369,14 @@ class Member:
         """Blocks client traffic. Peer traffic is unaffected."""
         self._cluster.cut_off_clients(self)
 
+    def block_peer_port(self, caller: Member | None = None) -> None:
+        """Blocks incoming peer connections of one member or of all. See :meth:`Cluster.block_peer_port`."""
+        self._cluster.block_peer_port(self, caller)
+
+    def unblock_peer_port(self) -> None:
+        """Undoes :meth:`block_peer_port` for all callers."""
+        self._cluster.unblock_peer_port(self)
+
     def degrade_links(self, conditions: Conditions) -> None:
         """Adds latency or loss to the member's peer links. See :meth:`Cluster.degrade_links`."""
         self._cluster.degrade_links(conditions, self)

@@ -6,6 +6,7 @@
 Members advertise the proxy's ports, and it forwards the bytes unparsed to their listen ports, so TLS works too. The
 sender is identified from the source port, through the socket inode and its process. Each link is a (from, to) pair with
 its own faults. Data on a blocked link is buffered and delivered when the link heals, as with TCP retransmission.
+A blocked peer port is a different fault: it resets connections by who opened them, whichever way their data flows.
 """
 
 from __future__ import annotations
@@ -49,6 +50,7 @@ class Network:
         """PIDs by member name. Faults do not apply to peer traffic from other processes."""
         self.is_perfect = True
         self._links: dict[Link, _FaultyLink] = {}
+        self._rejected: frozenset[Link] = frozenset()
         self._ends: set[_End] = set()
         self._servers: dict[str, list[asyncio.Server]] = {}
         self.loop = asyncio.new_event_loop()
@@ -89,6 +91,20 @@ class Network:
                 end.deliver()
 
         self._run(change())
+
+    def reject(self, links: Iterable[Link]) -> None:
+        """Resets the present and future connections of these (caller, called) pairs, and accepts all others."""
+
+        async def change() -> None:
+            self._rejected = frozenset(links)
+            for end in list(self._ends):
+                if self.rejects(end):
+                    end.abort()
+
+        self._run(change())
+
+    def rejects(self, end: _End) -> bool:
+        return bool(self._rejected) and end.opened_as in self._rejected
 
     def close(self) -> None:
         """Closes all connections and stops the thread. Idempotent."""
@@ -180,11 +196,17 @@ class _End(asyncio.Protocol):
         self._is_lost = False
 
     @property
-    def _link(self) -> Link:
+    def opened_as(self) -> Link:
+        """The caller, and the member that it called."""
         caller = self._caller
         # Resolve the caller lazily, because a new member may connect before its PID is registered.
         caller.name = caller.name or holder(caller.inode, self._network.pids)
-        return (caller.name, self._called) if self._listening else (self._called, caller.name)
+        return caller.name, self._called
+
+    @property
+    def _link(self) -> Link:
+        caller, called = self.opened_as
+        return (caller, called) if self._listening else (called, caller)
 
     # -- asyncio callbacks ---------------------------------------------------------------------------------------------
 
@@ -249,6 +271,9 @@ class _End(asyncio.Protocol):
         self._forget_if_done()
 
     def _send(self, size: int, arrive: Callable[[], None]) -> None:
+        if self._network.rejects(self):
+            self.abort()
+            return
         if self._network.is_perfect and not self._in_flight and not self._calling:
             arrive()
             return

@@ -11,7 +11,7 @@ import shutil
 import signal
 import subprocess
 import threading
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 
 from . import releases, session
@@ -166,9 +166,15 @@ class ProcessBackend(Backend):
         return [PORTS.take() for _ in range(4 if self._network else 2)]
 
     def disturb(self, links: Mapping[Link, Conditions]) -> None:
+        self._proxy().disturb(links)
+
+    def reject(self, links: Iterable[Link]) -> None:
+        self._proxy().reject(links)
+
+    def _proxy(self) -> Network:
         if self._network is None:
             raise NotPartitionable("build the cluster with partitionable=True; its members are reached directly")
-        self._network.disturb(links)
+        return self._network
 
     def etcdctl(self, arguments: Sequence[str], environment: Mapping[str, str]) -> str:
         done = subprocess.run(
