@@ -14,6 +14,15 @@ breaking_changes:
     a restart.'
   - '``etcd_cluster_check_hashes`` - By default, ``check`` hashes only a small database. Action or override
     - Set it to ``true`` to hash at any size, which pauses writes.'
+  - A learner is promoted only if the voting members can connect to it, which can take 5 to 10 s to verify.
+    Action or override - Correct its peer URL, or accept ``peer_url_unreachable``.
+  - '``fault_tolerance`` is lower, and ``healthy`` is false, if members cannot reach each other. A removal,
+    restart, leadership transfer or defragmentation that depends on them is refused. Action or override
+    - Run ``status`` or ``etcd_cluster_info`` on each cluster that was grown with learners.'
+  - '``etcd_member`` also checks ``release`` for a learner that is already registered. Action or override
+    - Correct the version.'
+  - A peer port in ``endpoints`` that cannot be used fails with ``not_etcd``, instead of ``transport_unavailable``
+    or ``tls_error``. Action or override - Use the client port.
   - '``etcd_alarm`` warns that ``state: listed``, its default, is deprecated. Action or override - Use
     ``etcd_alarm_info``.'
   - '``check`` fails for more findings, such as a timer or authentication that the inventory asks for

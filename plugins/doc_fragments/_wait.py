@@ -24,7 +24,7 @@ options:
   stall_timeout:
     description:
       - Time in seconds after which the module fails if a learner's Raft index has not advanced, even if O(wait_timeout)
-        has not expired.
+        has not expired. It also limits the wait for a learner to which the voting members cannot connect.
       - Until the learner has received the database, this timeout is extended by one second per 10 MiB of database size.
     type: float
     default: 60

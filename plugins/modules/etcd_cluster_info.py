@@ -93,7 +93,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 healthy:
-  description: Whether there is a quorum, the cluster is not split, and every member is healthy.
+  description: Whether there is a quorum, the cluster is not split, and all members are healthy and connected.
   type: bool
   returned: success
   sample: true
@@ -162,7 +162,9 @@ quorum:
       returned: always
       sample: 3
     fault_tolerance:
-      description: Number of additional voting members that can fail without the cluster losing quorum.
+      description:
+        - Number of additional voting members that can fail without the cluster losing quorum.
+        - Members that cannot reach each other do not count as a quorum.
       type: int
       returned: always
       sample: 1
@@ -366,7 +368,7 @@ concerns:
         - One of V(cluster_id_mismatch), V(split_brain), V(removed_member_answers), V(no_quorum), V(too_few_healthy),
           V(no_fault_tolerance), V(even_size), V(alarm), V(member_unstarted), V(member_unhealthy), V(learner_waiting),
           V(duplicate_name), V(version_skew), V(downgrade), V(quota), V(fragmented), V(lag), V(certificate_expires),
-          V(data_differs) and V(data_not_compared).
+          V(peer_url_unreachable), V(data_differs) and V(data_not_compared).
         - With O(hash=true), also V(hash_failed).
       type: str
       returned: always

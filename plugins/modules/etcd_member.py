@@ -46,7 +46,9 @@ options:
       - V(present) ensures that the member is registered with exactly the URLs in O(peer_urls). A missing member is
         added, and the peer URLs of an existing member are updated.
       - V(promoted) ensures that the member has started and is a voting member. The module waits for a learner to catch
-        up, verifies that it is live, and promotes it.
+        up, verifies that it is live and that the voting members can connect to it, and promotes it. etcd needs five to
+        ten seconds after the registration to test those connections. The module waits for that even beyond
+        O(wait_timeout).
       - V(absent) ensures that the member is removed. The member may be down, and does not have to be listed in
         O(endpoints).
     type: str
@@ -95,7 +97,8 @@ options:
       - The etcd version that the new member will run, for example V(3.6.16).
       - If this version is incompatible with the cluster, the module refuses to add the member. etcd itself only detects
         this when the member starts, and leaves it in the member list.
-      - Only used with O(state=present).
+      - Only used with O(state=present). It is also checked for a learner or an unstarted member that is already
+        registered.
     type: str
   min_fault_tolerance:
     description:
@@ -267,7 +270,9 @@ quorum:
       returned: always
       sample: 3
     fault_tolerance:
-      description: Number of additional voting members that can fail without the cluster losing quorum.
+      description:
+        - Number of additional voting members that can fail without the cluster losing quorum.
+        - Members that cannot reach each other do not count as a quorum.
       type: int
       returned: always
       sample: 1

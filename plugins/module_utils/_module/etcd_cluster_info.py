@@ -23,6 +23,7 @@ from .._core.state.quorum import is_healthy_cluster
 from .._core.state.version_skew import versions_data
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.keyspace import KeyspaceComparison, compare_keyspaces
+from .._operations.cluster.liveness import with_broken_links_probed
 from .._operations.cluster.observe import observe
 from .._operations.cluster.revisions import compare_revisions
 from .._operations.cluster.unauthenticated import with_metrics
@@ -64,7 +65,7 @@ def describe_cluster(params: t.Mapping[str, t.Any]) -> Result:
     wanted = None if desired is None else _wanted(desired)
     connection = connection_of(params)
     with EndpointPool(connection) as pool:
-        cluster = with_metrics(pool, observe(pool))
+        cluster = with_metrics(pool, with_broken_links_probed(pool, observe(pool, all_links=True)))
         revisions = compare_revisions(pool, cluster)
         comparison = compare_keyspaces(pool, cluster) if params["hash"] else None
         counted = {"key_count": _key_count(pool, cluster)} if params.get("count_keys") else {}
@@ -96,7 +97,7 @@ def _cluster_state(cluster: Cluster, found: t.Sequence[Finding]) -> Result:
         "members": [member_status_data(cluster, member) for member in sorted_members(cluster)],
         "has_quorum": cluster.has_quorum,
         **versions_data(cluster),
-        "healthy": is_healthy_cluster(cluster),
+        "healthy": is_healthy_cluster(cluster) and not cluster.disconnected_pairs,
         "concerns": [{"code": concern.code, "message": concern.text(context)} for concern in found],
         "findings": [one.data(context) for one in (*found, *performance_findings(cluster, time.time()))],
         # The role reports them itself.

@@ -230,7 +230,11 @@ def promote(step: Step) -> Result:
         result = step.call(attempt(INTERVAL_SECONDS)._replace(required=False))
         if not result.get("failed") or time.monotonic() - started < INTERVAL_SECONDS:
             return result
-        position = result.get("refusal", {}).get("progress", {})
+        refusal = result.get("refusal", {})
+        if refusal.get("code") == "peer_url_unreachable":
+            report("The voting members cannot connect to the learner", time.monotonic() - began)
+            return step.call(attempt(max(left(), 1)))
+        position = refusal.get("progress", {})
         report(learner_progress(position), time.monotonic() - began)
         positions.append(position.get("raft_index"))
     return step.call(attempt(max(left(), 1) if positions else options["wait_timeout"]))

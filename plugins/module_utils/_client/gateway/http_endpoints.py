@@ -16,7 +16,7 @@ import re
 import time
 import typing as t
 
-from ..._core.state.model import EndpointHealth, EndpointMetrics, Histogram, Reading
+from ..._core.state.model import EndpointHealth, EndpointMetrics, Histogram, PeerCounters, Reading
 from ..._formats.prometheus_text import Sample, samples
 from .. import errors
 from ..net.addresses import parse_endpoint
@@ -44,6 +44,11 @@ _ALLOCATIONS = "go_memstats_mallocs_total"
 _FSYNCS = "etcd_disk_wal_fsync_duration_seconds_bucket"
 _COMMITS = "etcd_disk_backend_commit_duration_seconds_bucket"
 _ROUND_TRIPS = "etcd_network_peer_round_trip_time_seconds_bucket"
+_PEER_METRIC = re.compile(
+    rb"\netcd_network_(active_peers|peer_sent_bytes_total|peer_received_bytes_total|peer_round_trip_time_seconds_\w+)"
+    rb'\{(?:Local="\w+",)?(?:Remote|To|From)="([0-9a-f]{1,16})"(?:,le="0\.0001")?\} '
+    rb"(-?\d{1,19}(?:\.\d+)?(?:e[+-]\d\d)?)(?=\n)"
+)
 _LEADERS = "etcd_server_leader_changes_seen_total"
 _BUCKET_BOUND = re.compile(r"\+Inf|[0-9]+(\.[0-9]+)?(e[+-]?[0-9]+)?")
 # etcd reports these until the leader has set the cluster version (etcdhttp/version.go).
@@ -110,6 +115,31 @@ def fetch_process_metrics(url: str, connection: Connection, timeout: float) -> R
         found[_STARTED].value if _STARTED in found else None,
         (found[_ALLOCATIONS].value,) if _ALLOCATIONS in found else (),
     )
+
+
+def fetch_peer_counters(url: str, connection: Connection, member_id: int, timeout: float) -> dict[int, PeerCounters]:
+    """The member's metrics for each peer ID. Raises EtcdError.
+
+    Empty if another member responds, as behind a load balancer, or if the release has no such metrics.
+    """
+    with _HttpSession(url, connection, timeout) as session:
+        content = session.read("/metrics")
+    if f'\netcd_network_active_peers{{Local="{member_id:x}"'.encode() not in content:
+        return {}
+    peers: dict[int, dict[bytes, float]] = {}
+    for name, peer, value in _PEER_METRIC.findall(content):
+        peers.setdefault(int(peer, 16), {})[name] = float(value)
+    return {
+        peer_id: PeerCounters(
+            is_active=found.get(b"active_peers", 0) > 0,
+            samples=int(found.get(b"peer_round_trip_time_seconds_count", 0)),
+            probe_seconds=found.get(b"peer_round_trip_time_seconds_sum", 0),
+            has_zero_samples=found.get(b"peer_round_trip_time_seconds_bucket", 0) > 0,
+            sent_bytes=found.get(b"peer_sent_bytes_total", 0),
+            received_bytes=found.get(b"peer_received_bytes_total", 0),
+        )
+        for peer_id, found in peers.items()
+    }
 
 
 def lists_v2_keys(url: str, connection: Connection, timeout: float) -> bool:

@@ -14,6 +14,7 @@ import json
 import time
 import typing as t
 
+from ..._core.state import model
 from ..._core.state.model import Member, Probe, hex_id
 from ..gateway.http1 import HttpConnection, NotHttp, Response
 from .addresses import Address, InvalidEndpoint, parse_endpoint
@@ -29,7 +30,11 @@ _MAX_LIST_BYTES = 1024 * 1024
 
 
 class _Unreachable(Exception):
-    """Why other members could not use the address."""
+    """Why other members could not use the address, and what listens there."""
+
+    def __init__(self, reason: str, listener: str = "") -> None:
+        super().__init__(reason)
+        self.listener = listener
 
 
 class _Unverified(Exception):
@@ -53,11 +58,13 @@ def probe_peer_url(
         address = parse_endpoint(url)
         with _connect(address, deadline) as plain, _wrap_tls(plain, address, connection, deadline) as sock:
             _check_cluster(sock, address, expected_cluster_id, deadline)
-    except (_Unreachable, InvalidEndpoint) as error:
+    except InvalidEndpoint as error:
         return Probe(url, False, str(error))
+    except _Unreachable as error:
+        return Probe(url, False, str(error), error.listener)
     except _Unverified as note:
-        return Probe(url, True, str(note))
-    return Probe(url, True)
+        return Probe(url, True, str(note), model.UNIDENTIFIED)
+    return Probe(url, True, listener=model.PEER_PORT)
 
 
 def members_at_peer_url(url: str, connection: Connection, cluster_id: int, timeout: float) -> tuple[Member, ...] | None:
@@ -103,7 +110,7 @@ def _wrap_tls(sock: socket.socket, address: Address, connection: Connection, dea
     except tls.TlsSettingsError as error:
         raise _Unverified(f"the TLS options cannot be used, so its certificate was not checked: {error}") from error
     except TIMED_OUT as error:
-        raise _Unreachable("connected, but the TLS handshake timed out") from error
+        raise _Unreachable("connected, but the TLS handshake timed out", model.UNIDENTIFIED) from error
     except OSError as error:
         if tls.is_unknown_ca(error):
             raise _Unverified(
@@ -112,29 +119,43 @@ def _wrap_tls(sock: socket.socket, address: Address, connection: Connection, dea
             ) from error
         if tls.is_alert(error):
             raise _Unverified(f"it uses TLS and requires a peer certificate: {error_text(error)}") from error
-        raise _Unreachable(tls.explain(error, connection)[0]) from error
+        listener = model.BAD_CERTIFICATE if tls.is_bad_certificate(error) else model.UNIDENTIFIED
+        raise _Unreachable(
+            tls.explain(error, connection)[0], model.OTHER_SCHEME if tls.is_plaintext(error) else listener
+        ) from error
 
 
 def _check_cluster(sock: socket.socket, address: Address, expected: int | None, deadline: float) -> Response:
+    http = HttpConnection(sock, address.host_and_port, deadline)
     try:
-        response = HttpConnection(sock, address.host_and_port, deadline).exchange(
-            "GET", "/members", {"Accept": "application/json"}
-        )
+        response = http.exchange("GET", "/members", {"Accept": "application/json"})
     except NotHttp as error:
-        raise _Unreachable(f"it does not respond as an etcd peer: {error}") from error
+        raise _Unreachable(f"it does not respond as an etcd peer: {error}", model.OTHER_SERVER) from error
     except OSError as error:
         raise _no_response_error(address, error) from error
     found = response.headers.get(_CLUSTER_ID)
     if found is None:
-        raise _Unreachable(f"it responds with HTTP {response.status} {response.reason:.100}, not as an etcd peer")
+        reason = f"it responds with HTTP {response.status} {response.reason:.100}, not as an etcd peer"
+        if _serves_etcd_version(http, response):
+            raise _Unreachable(f"{reason}: it is a client port", model.CLIENT_PORT)
+        raise _Unreachable(reason, model.OTHER_SERVER)
     if expected is not None and found.lower() != hex_id(expected):
-        raise _Unreachable(f"it belongs to a member of another cluster: cluster ID {found:.16}, not {hex_id(expected)}")
+        reason = f"it belongs to a member of another cluster: cluster ID {found:.16}, not {hex_id(expected)}"
+        raise _Unreachable(reason, model.OTHER_CLUSTER)
     return response
+
+
+def _serves_etcd_version(http: HttpConnection, previous: Response) -> bool:
+    try:
+        previous.read(_MAX_LIST_BYTES)
+        return http.is_open and b'"etcdserver"' in http.exchange("GET", "/version", {}).read(_MAX_LIST_BYTES)
+    except (NotHttp, OSError):
+        return False
 
 
 def _no_response_error(address: Address, error: OSError) -> Exception:
     from . import tls  # pylint: disable=import-outside-toplevel
 
     if not address.is_tls and tls.is_tls_port(address):
-        return _Unreachable("this port uses TLS, but the URL scheme is http")
+        return _Unreachable("this port uses TLS, but the URL scheme is http", model.OTHER_SCHEME)
     return _Unverified(f"it accepts connections, but did not report its cluster ID ({error_text(error)})")

@@ -154,7 +154,7 @@ def explain(error: Exception, connection: Connection) -> tuple[str, Text]:
     message = str(error)
     if isinstance(error, ssl.SSLCertVerificationError):
         return _explain_certificate(error, connection)
-    if any(marker in message for marker in _NO_TLS):
+    if is_plaintext(error):
         return explain_plaintext(error)
     if connection.client_cert is None:
         return (
@@ -190,6 +190,15 @@ SELF_SIGNED = 18
 _UNKNOWN_CA = frozenset((2, 18, 19, 20, 21))
 _HOSTNAME_MISMATCH = 62
 _IP_ADDRESS_MISMATCH = 64
+
+
+def is_plaintext(error: Exception) -> bool:
+    """Whether the server responded without TLS."""
+    return any(marker in str(error) for marker in _NO_TLS)
+
+
+def is_bad_certificate(error: Exception) -> bool:
+    return isinstance(error, ssl.SSLCertVerificationError)
 
 
 def is_unknown_ca(error: Exception) -> bool:

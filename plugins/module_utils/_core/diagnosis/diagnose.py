@@ -93,6 +93,8 @@ def _symptoms(seen: Observation, causes: t.Sequence[Finding]) -> t.Iterator[Find
     for one in with_membership(seen, _reported(seen)):
         if one.code in [other.code for other in seen.identity] or (one.code in _OF_MEMBER and one.member in explained):
             continue
+        if one.code == "peer_url_unreachable" and any(_explains_link(cause, one.member) for cause in causes):
+            continue
         if one.code == "member_unhealthy" and one.member in logs:
             yield from () if affects_others else [one._replace(evidence=(*one.evidence, *logs[one.member]))]
         elif one.code in _OF_CLUSTER and causes and seen.hosts:
@@ -100,6 +102,10 @@ def _symptoms(seen: Observation, causes: t.Sequence[Finding]) -> t.Iterator[Find
             yield one._replace(next_step=_FOLLOWS if seen.has_quorum or affects_others else own)
         else:
             yield one
+
+
+def _explains_link(cause: Finding, member: str) -> bool:
+    return cause.code in _BETWEEN_HOSTS and cause.member in ("", member)
 
 
 def _reported(seen: Observation) -> t.Iterator[Finding]:

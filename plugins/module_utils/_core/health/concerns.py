@@ -13,8 +13,10 @@ from ..diagnosis.finding import Finding
 from ..refusals import terms
 from ..refusals.advice import Advice, Text, advise
 from ..refusals.duplicates import check_endpoints_distinct
+from ..refusals.peer_urls import describe_unreachable, unreachable_remedy
+from ..refusals.quorum import describe_disconnected, links_remedy
 from ..refusals.refusal import Refusal
-from ..state.model import NOSPACE, REJECTIONS, Cluster, Member, Status, hex_id
+from ..state.model import BROKEN, NOSPACE, REJECTIONS, Cluster, Member, Status, hex_id
 from ..state.quorum import (
     ALARMED,
     FOREIGN,
@@ -100,7 +102,7 @@ def _identity(cluster: Cluster) -> t.Iterator[Finding]:
 def _quorum(cluster: Cluster) -> t.Iterator[Finding]:
     quorum = quorum_of(cluster)
     unhealthy = ", ".join(voter.label for voter in cluster.voters if diagnosis(cluster, voter))
-    evidence = (f"unhealthy voters: {unhealthy or 'none'}",)
+    evidence = (f"unhealthy voters: {unhealthy or 'none'}", *describe_disconnected(cluster))
     if not cluster.has_quorum or not cluster.leader_id:
         message = "The cluster has no quorum: writes fail, and the member list may be stale."
         yield Finding("no_quorum", message, terms.RESTORE_QUORUM, evidence=evidence)
@@ -111,7 +113,7 @@ def _quorum(cluster: Cluster) -> t.Iterator[Finding]:
         yield Finding("too_few_healthy", f"Only {quorum}.", _REPAIR_MEMBERS, evidence=evidence)
     elif quorum.fault_tolerance == 0 and quorum.voters > 2:
         message = f"One more failure stops all writes: {quorum}."
-        yield Finding("no_fault_tolerance", message, _REPAIR_MEMBERS, evidence=evidence)
+        yield Finding("no_fault_tolerance", message, links_remedy(cluster) or _REPAIR_MEMBERS, evidence=evidence)
     if quorum.voters % 2 == 0:
         yield Finding(
             "even_size",
@@ -150,6 +152,22 @@ def _members(cluster: Cluster) -> t.Iterator[Finding]:
             "Select them by ID, or restart each with a name of its own.",
             evidence=tuple(f"{hex_id(one.member_id)} at {', '.join(one.peer_urls)}" for one in namesakes),
         )
+
+
+def _links(cluster: Cluster) -> t.Iterator[Finding]:
+    for member in sorted(cluster.members, key=lambda one: one.name):
+        sources = [one.source_id for one in cluster.links if one.target_id == member.member_id and one.state == BROKEN]
+        if sources:
+            yield Finding(
+                "peer_url_unreachable",
+                f"{describe_unreachable(cluster, member, sources)}.",
+                unreachable_remedy(cluster, member),
+                name_of(cluster, member.member_id),
+                tuple(
+                    f"{member.label} and {one.label} cannot reach each other"
+                    for one in cluster.disconnected_from(member.member_id)
+                ),
+            )
 
 
 def _remedy(cluster: Cluster, member: Member, kind: str) -> Text:
@@ -231,6 +249,7 @@ _FINDERS: tuple[t.Callable[[Cluster], t.Iterator[Finding]], ...] = (
     _quorum,
     _alarms,
     _members,
+    _links,
     _versions,
     _databases,
 )

@@ -21,7 +21,7 @@ from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import advise
 from ..refusals.preconditions import check_changeable
-from ..refusals.quorum import endpoints_remedy
+from ..refusals.quorum import endpoints_remedy, links_remedy
 from ..refusals.refusal import Refusal, run_checks
 from ..rollout.rolling import leader_last
 from ..state.model import Cluster, Member, Status
@@ -122,6 +122,7 @@ def check_all_ready(cluster: Cluster) -> Refusal | None:
         f"cannot defragment while a member is unhealthy: {details}; {quorum}, and each member is unavailable while it "
         "is being defragmented",
         endpoints_remedy(cluster, cluster.members)
+        or links_remedy(cluster)
         or advise(
             "Bring it back ({}), or remove it ({}), then run this again.",
             terms.START,

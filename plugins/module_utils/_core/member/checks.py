@@ -12,6 +12,7 @@ import typing as t
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import Advice, advise
+from ..refusals.peer_urls import move_remedy, occupied_remedy, replaced_remedy
 from ..refusals.quorum import endpoints_remedy, labels, unhealthy_voters, would_lose_quorum
 from ..refusals.refusal import Refusal
 from ..state import versions
@@ -260,12 +261,14 @@ def new_peer_urls_reachable(cluster: Cluster, step: Step, target: Member) -> May
     unverified = _unverified_urls(cluster, step) if target.is_started else {}
     if not unverified:
         return None
+    remedies = (move_remedy(target, probe) for probe in cluster.probes if probe.url in unverified)
     return Refusal(
         codes.PEER_URL_UNREACHABLE,
         "cannot {} to {}: {}".format(
             step, ", ".join(step.peer_urls), "; ".join(f"{url} {reason}" for url, reason in unverified.items())
         ),
-        advise(
+        next(filter(None, remedies), "")
+        or advise(
             "{} If its host was replaced, remove the old member first ({}), and add the new one.",
             Advice(
                 "To add another member, give it a unique name. "
@@ -330,7 +333,8 @@ def voter_started(cluster: Cluster, target: Member) -> MaybeRefusal:
     return Refusal(
         codes.MEMBER_UNSTARTED,
         f"the {target.label} is a voting member but has not started yet",
-        advise("{}, or remove it ({}).", _FIRST_START, terms.removal(target)),
+        occupied_remedy(cluster, target, _FIRST_START)
+        or advise("{}, or remove it ({}).", _FIRST_START, terms.removal(target)),
         before=quorum_of(cluster),
     )
 
@@ -341,7 +345,9 @@ def learner_started(cluster: Cluster, target: Member) -> MaybeRefusal:
     return Refusal(
         codes.LEARNER_NOT_STARTED,
         f"cannot promote the {target.label}: it has never started",
-        _FIRST_START + ".",
+        occupied_remedy(cluster, target, _FIRST_START)
+        or _FIRST_START
+        + ". If etcd already runs there with other data, first stop it and move its data directory away.",
         before=quorum_of(cluster),
     )
 
@@ -358,7 +364,8 @@ def learner_live(cluster: Cluster, target: Member) -> MaybeRefusal:
     return Refusal(
         codes.LEARNER_NOT_LIVE,
         f"cannot promote {target.label}: it {description}",
-        endpoints_remedy(cluster, [target])
+        replaced_remedy(cluster, target)
+        or endpoints_remedy(cluster, [target])
         or advise(
             "Check its log and the network to its peer URLs {}. If it is still receiving the database, raise {}; "
             "a restart would start the transfer over. Otherwise, restart it.",

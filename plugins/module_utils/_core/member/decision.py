@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from ..refusals import refusal as codes
 from ..refusals.preconditions import check_changeable
 from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member
@@ -20,6 +21,13 @@ from ..state.quorum import READY_LAG, lag_of
 from .identity import find
 from .masking import check_join_settings_unmasked
 from .plan import PRESENT, PROMOTED, Goal, Plan, Verdict
+
+_ABOUT_PEER_URLS = (
+    codes.LEARNER_NOT_STARTED,
+    codes.LEARNER_NOT_LIVE,
+    codes.MEMBER_UNSTARTED,
+    codes.PEER_URL_UNREACHABLE,
+)
 
 
 def plan(cluster: Cluster, goal: Goal) -> Verdict:
@@ -61,8 +69,13 @@ def _warnings(cluster: Cluster, target: Member) -> tuple[str, ...]:
 
 def _is_reached(goal: Goal, target: Member) -> bool:
     if goal.state == PRESENT:
-        return has_peer_urls(target, goal)
+        return has_peer_urls(target, goal) and not checks_release(goal, target)
     return goal.state == PROMOTED and target.is_voter and target.is_started
+
+
+def checks_release(goal: Goal, target: Member) -> bool:
+    """Whether the goal names the version of a member that has not finished joining."""
+    return bool(goal.release) and (target.is_learner or not target.is_started)
 
 
 def has_peer_urls(target: Member, goal: Goal) -> bool:
@@ -79,6 +92,12 @@ def peer_urls_to_probe(cluster: Cluster, goal: Goal) -> tuple[str, ...]:
     if not isinstance(target, Member) or not target.is_started:
         return ()
     return () if has_peer_urls(target, goal) else goal.identity.peer_urls
+
+
+def peer_urls_to_explain(cluster: Cluster, goal: Goal, refusal: Refusal) -> tuple[str, ...]:
+    """The peer URLs to probe once a promotion has failed, because the next step depends on what responds there."""
+    target = find(cluster, goal.identity, updates_urls=False) if goal.state == PROMOTED else None
+    return target.peer_urls if isinstance(target, Member) and refusal.code in _ABOUT_PEER_URLS else ()
 
 
 def peer_urls_to_view(cluster: Cluster, goal: Goal) -> tuple[str, ...]:

@@ -12,10 +12,10 @@ from dataclasses import replace
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import advise
-from ..refusals.quorum import describe_unhealthy, endpoints_remedy
+from ..refusals.quorum import describe_unhealthy, endpoints_remedy, links_remedy
 from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member, hex_id
-from ..state.quorum import Quorum, is_healthy, quorum_of, unhealthy_reason
+from ..state.quorum import quorum_of, unhealthy_reason
 from .identity import Identity
 from .suggestions import suggestion
 
@@ -39,7 +39,7 @@ def may_stop(cluster: Cluster, member: Member) -> Refusal | None:
     before = quorum_of(cluster)
     if member.is_learner or before.voters == 1:
         return None
-    after = Quorum(before.voters, before.healthy - (1 if is_healthy(cluster, member) else 0))
+    after = quorum_of(cluster, stopped_id=member.member_id)
     if after.holds:
         return None
     message = (
@@ -66,7 +66,9 @@ def may_stop(cluster: Cluster, member: Member) -> Refusal | None:
     return Refusal(
         codes.WOULD_LOSE_QUORUM,
         f"{message} ({unhealthy})",
-        endpoints_remedy(cluster, cluster.voters) or advise("Bring the other members back first ({}).", terms.START),
+        endpoints_remedy(cluster, cluster.voters)
+        or links_remedy(cluster)
+        or advise("Bring the other members back first ({}).", terms.START),
         before=before,
         after=after,
         passing=True,

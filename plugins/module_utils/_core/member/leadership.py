@@ -12,7 +12,7 @@ from dataclasses import replace
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import advise
-from ..refusals.quorum import endpoints_remedy
+from ..refusals.quorum import endpoints_remedy, labels, links_remedy
 from ..refusals.refusal import Refusal
 from ..state.model import NOSPACE, Cluster, Member
 from ..state.quorum import READY_LAG, alarms_of, lag_of, most_caught_up, quorum_of, unhealthy_reason
@@ -61,7 +61,7 @@ def _pick_successor(cluster: Cluster, leader: Member) -> Member | Refusal:
         codes.MEMBER_UNHEALTHY,
         f"cannot move leadership away from {leader.label}: none of the {len(others)} other voters can lead: {why}; "
         f"{quorum}",
-        endpoints_remedy(cluster, others) or "Bring one of them back first.",
+        endpoints_remedy(cluster, others) or links_remedy(cluster) or "Bring one of them back first.",
         before=quorum,
     )
 
@@ -106,14 +106,19 @@ def _check_can_lead(cluster: Cluster, member: Member) -> Refusal | None:
     return Refusal(
         codes.MEMBER_UNHEALTHY,
         f"{attempt}: it {why}; {before}",
-        endpoints_remedy(cluster, [member]) or f"Bring {member.label} back first, or choose a healthy voting member.",
+        endpoints_remedy(cluster, [member])
+        or links_remedy(cluster)
+        or f"Bring {member.label} back first, or choose a healthy voting member.",
         before=before,
         passing=is_catching_up(cluster, member),
     )
 
 
 def not_ready_reason(cluster: Cluster, member: Member) -> str:
-    """Describes an unhealthy or lagging member in a phrase that follows its name; empty for any other member."""
+    """Describes an unhealthy, disconnected or lagging member in a phrase that follows its name; otherwise empty."""
+    unreached = cluster.disconnected_from(member.member_id)
+    if unreached:
+        return f"cannot reach {labels(unreached)}"
     return unhealthy_reason(cluster, member) or (
         f"is {_lag(cluster, member)} raft entries behind the leader" if is_catching_up(cluster, member) else ""
     )

@@ -9,11 +9,13 @@ from __future__ import annotations
 
 import typing as t
 
+from ..deploy.move import START
 from ..refusals.refusal import Check, Refusal, run_checks
 from ..state.model import Cluster, Member
 from ..state.quorum import most_caught_up, progress_of
 from ..state.steps import ADD_LEARNER, ADD_VOTER, MOVE_LEADER, PROMOTE, REMOVE, UPDATE_PEER_URLS, Step
-from . import checks, copies, gate, join_version, plan_warnings
+from . import checks, copies, gate, join_version, plan_warnings, reachability
+from .decision import checks_release, has_peer_urls
 from .identity import Identity
 from .leadership import plan_follower, plan_leader, without_nospace
 from .plan import ABSENT, FOLLOWER, LEADER, PRESENT, PROMOTED, RUNNING, STARTED, STOPPABLE, Goal, Plan, Verdict
@@ -23,11 +25,14 @@ def _plan_present(cluster: Cluster, goal: Goal, target: Member | None) -> Verdic
     urls = goal.identity.peer_urls
     if target is None:
         return _plan_add(cluster, goal)
+    if has_peer_urls(target, goal):
+        return _checked_plan(goal, Plan(target=target), _registered_joiner_checks(cluster, goal, target))
     step = Step(UPDATE_PEER_URLS, target.member_id, target.name or goal.identity.name, urls)
     return _checked_plan(
         goal,
         Plan((step,), target),
         (
+            *_registered_joiner_checks(cluster, goal, target),
             lambda: checks.peer_url_free(cluster, step),
             lambda: copies.one_process_at_peer_urls(cluster, target),
             lambda: copies.old_host_not_expected(cluster, goal.identity, target),
@@ -71,20 +76,36 @@ def joiner_checks(cluster: Cluster, step: Step, goal: Goal) -> tuple[Check, ...]
     )
 
 
+def _registered_joiner_checks(cluster: Cluster, goal: Goal, target: Member) -> tuple[Check, ...]:
+    """`release` is checked until the join is complete. A learner that has started has already read the log."""
+    if not checks_release(goal, target):
+        return ()
+    step = Step(START, target.member_id, target.name or goal.identity.name, target.peer_urls)
+    if not target.is_started:
+        return joiner_checks(cluster, step, goal)
+    return (
+        lambda: join_version.version_compatible(cluster, step, goal.release),
+        lambda: join_version.no_critical_bug(cluster, step, goal.release),
+    )
+
+
 def _plan_promoted(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict:
     if target is None:
         return checks.promote_target_not_found(cluster, goal.identity)
     if target.is_voter:
         return _checked_plan(goal, Plan(target=target), (lambda: checks.voter_started(cluster, target),))
     step = Step(PROMOTE, target.member_id, target.name or goal.identity.name, target.peer_urls)
+    warnings = (*plan_warnings.promotion_warnings(cluster.versions), *reachability.unverified_warnings(cluster, target))
     verdict = _checked_plan(
         goal,
-        Plan((step,), target, plan_warnings.promotion_warnings(cluster.versions)),
+        Plan((step,), target, warnings),
         (
+            lambda: reachability.snapshot_can_arrive(cluster, target),
             lambda: checks.learner_started(cluster, target),
             lambda: checks.learner_live(cluster, target),
             lambda: checks.learner_ready(cluster, target),
             lambda: checks.no_unstarted_voter(cluster, step),
+            lambda: reachability.voters_can_connect(cluster, target),
             lambda: checks.leader_reachable_for_promotion(cluster, target),
             lambda: checks.promotion_keeps_quorum(cluster, step, target),
         ),

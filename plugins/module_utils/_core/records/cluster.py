@@ -32,6 +32,7 @@ class Quorum(t.TypedDict):
     voters: int
     size: int
     healthy: int
+    fault_tolerance: int
 
 
 class Concern(t.TypedDict):

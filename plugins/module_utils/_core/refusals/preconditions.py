@@ -26,7 +26,8 @@ def check_single_cluster(cluster: Cluster) -> Refusal | None:
         return Refusal(
             codes.CLUSTER_ID_MISMATCH,
             f"the endpoints belong to different clusters: {ids}",
-            "List only the endpoints of the cluster that you want to change.",
+            "List only the endpoints of the cluster that you want to change. If a host that is to join it runs a "
+            "cluster that is not needed, stop etcd there and move its data directory away.",
         )
     if cluster.rival_leader_ids:
         ids = ", ".join(hex_id(number) for number in cluster.rival_leader_ids)

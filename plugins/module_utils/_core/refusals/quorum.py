@@ -42,7 +42,9 @@ def would_lose_quorum(cluster: Cluster, step: Step, after: Quorum, why: str = ""
     return Refusal(
         WOULD_LOSE_QUORUM,
         "; ".join(part for part in (message, why, describe_unhealthy(cluster)) if part),
-        _remedies(cluster, [one for one in unhealthy if not _is_being_removed(step, one[0])]) or otherwise,
+        _remedies(cluster, [one for one in unhealthy if not _is_being_removed(step, one[0])])
+        or links_remedy(cluster)
+        or otherwise,
         before=before,
         after=after,
         passing=Quorum(after.voters, after.healthy + lagging).holds,
@@ -98,6 +100,19 @@ def endpoints_remedy(cluster: Cluster, members: t.Sequence[Member]) -> Text:
     )
 
 
+def links_remedy(cluster: Cluster) -> Text:
+    """The next step if some members cannot reach each other; otherwise empty."""
+    ids = {one for pair in cluster.disconnected_pairs for one in pair}
+    members = sorted((one for one in cluster.members if one.member_id in ids), key=lambda one: one.label)
+    if not members:
+        return ""
+    return advise(
+        "First correct the peer URLs of {}, or the network between them. {} shows what responds at each URL.",
+        " and ".join(f"{one.label} ({', '.join(one.peer_urls)})" for one in members),
+        Advice("etcd_cluster_info", terms.playbook("status")),
+    )
+
+
 def _advertises_no_address(member: Member) -> bool:
     """A loopback URL is usable if the whole cluster runs on one host."""
     specific = [url for url in member.client_urls if not _WILDCARD.search(url)]
@@ -110,7 +125,13 @@ def unhealthy_voters(cluster: Cluster) -> list[tuple[Member, Diagnosis]]:
 
 
 def describe_unhealthy(cluster: Cluster) -> str:
-    return "; ".join(f"{voter.label} {found.description}" for voter, found in unhealthy_voters(cluster))
+    unhealthy = (f"{voter.label} {found.description}" for voter, found in unhealthy_voters(cluster))
+    return "; ".join((*unhealthy, *describe_disconnected(cluster)))
+
+
+def describe_disconnected(cluster: Cluster) -> list[str]:
+    pairs = ([one for one in cluster.voters if one.member_id in pair] for pair in cluster.disconnected_pairs)
+    return sorted(f"{labels(pair)} cannot reach each other" for pair in pairs if len(pair) == 2)
 
 
 def labels(members: t.Sequence[Member]) -> str:

@@ -216,6 +216,7 @@ class Refusal(t.NamedTuple):
     next_step: how to resolve it, as an imperative. An Advice, if modules and playbooks need different words.
     before, after: the current quorum, and the quorum that the change would leave.
     final, passing, brief: override the code's wait policy with FINAL, WAIT or ELECTION.
+    min_wait: the seconds that it can take to get the missing evidence. They are waited even beyond `wait_timeout`.
     binding: `accept` cannot override this refusal, even if its code is acceptable.
     findings: the results of all related checks, including those that passed.
     progress: how far the learner to be promoted has caught up.
@@ -232,6 +233,7 @@ class Refusal(t.NamedTuple):
     findings: tuple[Finding, ...] = ()
     brief: bool = False
     progress: Progress | None = None
+    min_wait: float = 0.0
 
     def is_accepted(self, accept: t.Container[str]) -> bool:
         return self.code in accept and self.code in ACCEPTABLE and not self.binding

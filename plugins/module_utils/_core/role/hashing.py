@@ -22,7 +22,7 @@ MAX_HASHED_BYTES = 16 * _MIB
 def reason_not_to_hash(status: Status, size: int, is_required: bool) -> Finding | None:
     """`size` is the largest number of bytes that a member's database has in use."""
     quorum = status["quorum"]
-    if not (quorum and status["has_quorum"]) or quorum["healthy"] <= quorum["size"]:
+    if not (quorum and status["has_quorum"]) or not quorum["fault_tolerance"]:
         return not_compared(
             "the cluster cannot spare a member, and hashing crashes one whose database is damaged",
             "Run this again with at least three voting members, all healthy.",

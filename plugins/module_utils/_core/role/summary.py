@@ -86,7 +86,11 @@ def summary_text(data: Summary) -> str:
     if "remains" in data:
         return "\n".join(labeled({"Changes": data["changes"] or ["The cluster is not installed."], **last}))
     quorum = data["quorum"]
-    health = str(Quorum(quorum["voters"], quorum["healthy"])) if quorum else "Unknown. Run quorum.etcd.status."
+    health = (
+        str(Quorum(quorum["voters"], quorum["healthy"], quorum["fault_tolerance"]))
+        if quorum
+        else "Unknown. Run quorum.etcd.status."
+    )
     sections = {
         "Changes": data["changes"] or ["No member was changed."],
         "Health": [health, *([f"Unhealthy: {', '.join(data['unhealthy'])}"] if data["unhealthy"] else ())],

@@ -159,12 +159,61 @@ class StatusError(t.NamedTuple):
     message: str
 
 
+# What responds at a peer URL.
+PEER_PORT = "peer_port"
+CLIENT_PORT = "client_port"
+OTHER_CLUSTER = "other_cluster"
+OTHER_MEMBER = "other_member"
+OTHER_SERVER = "other_server"
+OTHER_SCHEME = "other_scheme"
+BAD_CERTIFICATE = "bad_certificate"
+UNIDENTIFIED = "unidentified"
+
+
 class Probe(t.NamedTuple):
-    """The result of probing a peer URL. `reason` explains a failed or only partly verified probe."""
+    """The result of probing a peer URL. `reason` explains a failed or only partly verified probe.
+
+    `listener` is empty if nothing accepted the connection.
+    """
 
     url: str
     reachable: bool
     reason: str = ""
+    listener: str = ""
+
+
+class PeerCounters(t.NamedTuple):
+    """A member's metrics for one peer. `samples` counts the recorded round-trip times; `probe_seconds` is their sum."""
+
+    is_active: bool = False
+    samples: int = 0
+    probe_seconds: float = 0.0
+    has_zero_samples: bool = False
+    sent_bytes: float = 0.0
+    received_bytes: float = 0.0
+
+
+# Link states. More readings decide a suspect link, which shows a symptom, and an untested one, which shows nothing yet.
+WORKING = "working"
+BROKEN = "broken"
+SUSPECT = "suspect"
+UNTESTED = "untested"
+UNKNOWN = "unknown"
+
+
+class Link(t.NamedTuple):
+    """Whether one member can connect to the peer URLs of another.
+
+    has_connected: it could at some time.
+    loses_messages: the target still writes to the stream that the source has lost, as after packets are dropped.
+    """
+
+    source_id: int
+    target_id: int
+    state: str
+    is_active: bool = True
+    has_connected: bool = False
+    loses_messages: bool = False
 
 
 class PeerView(t.NamedTuple):
@@ -203,6 +252,8 @@ class Cluster:
     peer_views: empty unless a member is added or its peer URLs change.
     live_learner_ids: learners that replicated a raft entry written during the liveness check.
     one_way_partitioned_ids: voting members that follow the leader but whose own requests do not reach it.
+    links: those between the followers; between all members if there is a learner, or on request.
+    disconnected_pairs: the IDs of members that both follow the leader, but cannot reach each other.
     removed_ids: members that respond but are no longer in the member list.
     cluster_version, feature_gates, metrics (by member ID): empty unless requested. The version has the form 3.6.0.
     """
@@ -222,6 +273,8 @@ class Cluster:
     peer_views: tuple[PeerView, ...] = ()
     live_learner_ids: tuple[int, ...] = ()
     one_way_partitioned_ids: tuple[int, ...] = ()
+    links: tuple[Link, ...] = ()
+    disconnected_pairs: tuple[tuple[int, int], ...] = ()
     removed_ids: tuple[int, ...] = ()
     authenticated: bool = False
     cluster_version: str = ""
@@ -241,6 +294,12 @@ class Cluster:
         return tuple(member for member in self.members if member.is_learner)
 
     @property
+    def connected_ids(self) -> tuple[int, ...]:
+        """The members that follow the leader and can reach it, including the leader."""
+        following = (one.member_id for one in self.statuses if self.leader_id and one.leader_id == self.leader_id)
+        return tuple(one for one in following if one not in self.one_way_partitioned_ids)
+
+    @property
     def versions(self) -> tuple[str, ...]:
         """The etcd versions reported by this cluster's members."""
         return tuple(status.version for status in self.statuses if status.cluster_id == self.cluster_id)
@@ -256,6 +315,11 @@ class Cluster:
 
     def member(self, member_id: int) -> Member | None:
         return next((member for member in self.members if member.member_id == member_id), None)
+
+    def disconnected_from(self, member_id: int) -> tuple[Member, ...]:
+        """The voting members that this member cannot reach, although they follow the same leader."""
+        others = {one for pair in self.disconnected_pairs if member_id in pair for one in pair} - {member_id}
+        return tuple(voter for voter in self.voters if voter.member_id in others)
 
     def status_of(self, member_id: int) -> Status | None:
         return next((status for status in self.statuses if status.member_id == member_id), None)

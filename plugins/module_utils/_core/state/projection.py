@@ -46,7 +46,12 @@ def _added(cluster: Cluster, step: Step) -> Cluster:
 
 
 def _updated(cluster: Cluster, step: Step) -> Cluster:
-    return _with_member(cluster, step.member_id, lambda member: replace(member, peer_urls=step.peer_urls))
+    """The others are assumed to reach the new URLs."""
+    return replace(
+        _with_member(cluster, step.member_id, lambda member: replace(member, peer_urls=step.peer_urls)),
+        links=tuple(link for link in cluster.links if link.target_id != step.member_id),
+        disconnected_pairs=_pairs_without(cluster, step.member_id),
+    )
 
 
 def _promoted(cluster: Cluster, step: Step) -> Cluster:
@@ -67,7 +72,13 @@ def _removed(cluster: Cluster, step: Step) -> Cluster:
         members=tuple(member for member in cluster.members if member.member_id != step.member_id),
         statuses=tuple(status for status in cluster.statuses if status.member_id != step.member_id),
         status_errors=tuple(error for error in cluster.status_errors if error.member_id != step.member_id),
+        links=tuple(link for link in cluster.links if step.member_id not in (link.source_id, link.target_id)),
+        disconnected_pairs=_pairs_without(cluster, step.member_id),
     )
+
+
+def _pairs_without(cluster: Cluster, member_id: int) -> tuple[tuple[int, int], ...]:
+    return tuple(pair for pair in cluster.disconnected_pairs if member_id not in pair)
 
 
 def _with_member(cluster: Cluster, member_id: int, change: t.Callable[[Member], Member]) -> Cluster:

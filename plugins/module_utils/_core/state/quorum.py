@@ -7,6 +7,7 @@
 
 from __future__ import annotations
 
+import itertools
 import re
 import typing as t
 
@@ -24,10 +25,14 @@ _ALARM = re.compile(r"memberID:(\d+)\s+alarm:(NOSPACE|CORRUPT)")
 
 
 class Quorum(t.NamedTuple):
-    """The number of voting members, and how many of them are healthy."""
+    """The number of voting members, and how many of them are healthy.
+
+    `link_tolerance` is set if members that cannot reach each other lower the fault tolerance.
+    """
 
     voters: int
     healthy: int
+    link_tolerance: int | None = None
 
     @property
     def size(self) -> int:
@@ -37,7 +42,7 @@ class Quorum(t.NamedTuple):
     @property
     def fault_tolerance(self) -> int:
         """How many more voting members can fail before writes stop; 0 if quorum is already lost."""
-        return max(self.healthy - self.size, 0)
+        return max(self.healthy - self.size, 0) if self.link_tolerance is None else self.link_tolerance
 
     @property
     def holds(self) -> bool:
@@ -47,8 +52,34 @@ class Quorum(t.NamedTuple):
         return f"{self.healthy} of {self.voters} voters healthy, quorum {self.size}, tolerates {self.fault_tolerance}"
 
 
-def quorum_of(cluster: Cluster) -> Quorum:
-    return Quorum(voters=len(cluster.voters), healthy=sum(1 for voter in cluster.voters if is_healthy(cluster, voter)))
+def quorum_of(cluster: Cluster, stopped_id: int | None = None) -> Quorum:
+    """The quorum now, or once a member has stopped.
+
+    The leader needs a majority that can reach it. Without it, only members that can all reach each other are sure to
+    elect another: one with more connections may have a shorter log.
+    """
+    healthy = [one.member_id for one in cluster.voters if is_healthy(cluster, one) and one.member_id != stopped_id]
+    if not cluster.disconnected_pairs:
+        return Quorum(len(cluster.voters), len(healthy))
+    if cluster.leader_id in healthy:
+        unreached = {voter.member_id for voter in cluster.disconnected_from(cluster.leader_id)}
+        count = len(set(healthy) - unreached)
+    else:
+        count = max(size for size in range(len(healthy) + 1) if _has_connected_group(cluster, healthy, size))
+    quorum = Quorum(len(cluster.voters), count)
+    for failures in range(1, quorum.fault_tolerance + 1):
+        survivors = itertools.combinations(healthy, len(healthy) - failures)
+        if not all(_has_connected_group(cluster, some, quorum.size) for some in survivors):
+            return quorum._replace(link_tolerance=failures - 1)
+    return quorum
+
+
+def _has_connected_group(cluster: Cluster, member_ids: t.Sequence[int], size: int) -> bool:
+    """Whether so many of the members can all reach each other."""
+    return any(
+        not any(one in group and other in group for one, other in cluster.disconnected_pairs)
+        for group in itertools.combinations(member_ids, size)
+    )
 
 
 def is_healthy(cluster: Cluster, member: Member) -> bool:
@@ -178,9 +209,15 @@ def progress_of(cluster: Cluster, member: Member) -> Progress:
 
 
 def most_caught_up(cluster: Cluster, candidates: tuple[Member, ...]) -> Member | None:
-    """The healthy voting member in `candidates` with the highest applied index. The lower ID wins a tie."""
-    eligible = [voter for voter in candidates if voter.is_voter and is_healthy(cluster, voter)]
-    return min(eligible, key=lambda voter: (-applied_index(cluster, voter), voter.member_id), default=None)
+    """The healthy voting member in `candidates` that reaches most others, and then has the highest applied index.
+
+    The lower ID wins a tie.
+    """
+
+    def rank(voter: Member) -> tuple[int, int, int]:
+        return len(cluster.disconnected_from(voter.member_id)), -applied_index(cluster, voter), voter.member_id
+
+    return min((voter for voter in candidates if voter.is_voter and is_healthy(cluster, voter)), key=rank, default=None)
 
 
 def applied_index(cluster: Cluster, member: Member) -> int:

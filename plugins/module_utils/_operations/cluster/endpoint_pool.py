@@ -22,7 +22,9 @@ from ..._client.open_endpoint import open_endpoint
 
 if t.TYPE_CHECKING:
     from ..._client.endpoint import Connection, Endpoint
-    from ..._core.state.model import Cluster, Member, Status
+    from ..._core.state.link_evidence import History
+    from ..._core.state.model import Cluster, Member, PeerCounters, Probe, Status
+    from .waiting import Clock
 
 # The shorter timeout for an endpoint that has already timed out.
 SHORT_TIMEOUT_SECONDS = 1.0
@@ -33,8 +35,11 @@ _GRACE_SECONDS = 0.25
 class EndpointPool:
     """Caches endpoints by URL, and closes them when used as a context manager.
 
-    `found` maps each URL to the ID of the member that responded there in the last observation.
+    `found` maps each URL to the ID of the member that responded there in the last observation. `readings` has the
+    recent metrics of the links between the members.
     """
+
+    clock: Clock = time
 
     def __init__(
         self, connection: Connection, opener: t.Callable[[str, Connection, Login | None], Endpoint] = open_endpoint
@@ -44,6 +49,7 @@ class EndpointPool:
             dict.fromkeys(parse_endpoint(url, connection.default_scheme).url for url in connection.endpoints)
         )
         self.found: dict[str, int] = {}
+        self.readings: History = ()
         self._removed: set[str] = set()
         self._opener = opener
         self._login = _shared_login(connection)
@@ -90,6 +96,22 @@ class EndpointPool:
         from ..._client.net.peer_probe import members_at_peer_url  # pylint: disable=import-outside-toplevel
 
         return members_at_peer_url(url, self.connection, cluster_id, timeout)
+
+    def probe_peer_url(self, url: str, cluster_id: int | None, timeout: float) -> Probe:
+        # Imported lazily: only needed to update a started member, or to explain a failure.
+        from ..._client.net.peer_probe import probe_peer_url  # pylint: disable=import-outside-toplevel
+
+        return probe_peer_url(url, self.connection, cluster_id, timeout)
+
+    def peer_counters(self, url: str, member_id: int) -> dict[int, PeerCounters]:
+        """The member's metrics for each peer ID; empty if they are unavailable."""
+        # Imported lazily: a cluster with fewer than three members does not need it.
+        from ..._client.gateway.http_endpoints import fetch_peer_counters  # pylint: disable=import-outside-toplevel
+
+        try:
+            return fetch_peer_counters(url, self.connection, member_id, self.connection.request_timeout)
+        except EtcdError:
+            return {}
 
     def separate_cluster_id(self, url: str, timeout: float) -> int:
         """The cluster ID that the endpoint gives after a login of its own, or 0. It is asked once."""

@@ -16,7 +16,7 @@ from ..._client.endpoint import Endpoint
 from ..._client.errors import EtcdError
 from ..._client.net.addresses import InvalidEndpoint, parse_endpoint
 from ..._client.parallel import in_parallel
-from ..._core.state.model import Cluster, Member, PeerView, Probe, Status
+from ..._core.state.model import BROKEN, OTHER_MEMBER, Cluster, Member, PeerView, Probe, Status
 from .endpoint_pool import SHORT_TIMEOUT_SECONDS, EndpointPool
 
 # A live learner applies an entry within one or two heartbeats; a partitioned one never does.
@@ -33,15 +33,14 @@ def with_probes(
     """
     if not peer_urls:
         return cluster
-    # Imported lazily: only needed to update a started member.
-    from ..._client.net.peer_probe import probe_peer_url  # pylint: disable=import-outside-toplevel
-
     limit = pool.connection.request_timeout
 
     def probe(url: str) -> Probe:
-        found = probe_peer_url(url, pool.connection, expected_cluster_id=cluster.cluster_id, timeout=limit)
+        found = pool.probe_peer_url(url, cluster.cluster_id, limit)
         owner = _other_member_at(url, cluster, member_id) if found.reachable and url != to_compare else None
-        return Probe(url, False, f"{owner.label} uses this address under another host name") if owner else found
+        if owner is None:
+            return found
+        return Probe(url, False, f"{owner.label} uses this address under another host name", OTHER_MEMBER)
 
     urls = (*peer_urls, to_compare) if to_compare else peer_urls
     probes = in_parallel(urls, probe, limit)
@@ -49,6 +48,15 @@ def with_probes(
         cluster,
         probes=tuple(probes.get(url, Probe(url, False, f"did not respond within {limit:g} s")) for url in urls),
     )
+
+
+def with_broken_links_probed(pool: EndpointPool, cluster: Cluster) -> Cluster:
+    """Adds probes of the peer URLs to which a member cannot connect. Takes at most one request timeout."""
+    ids = {link.target_id for link in cluster.links if link.state == BROKEN}
+    members = [member for member in cluster.members if member.member_id in ids]
+    limit = pool.connection.request_timeout + SHORT_TIMEOUT_SECONDS
+    found = in_parallel(members, lambda one: with_probes(pool, cluster, one.peer_urls, one.member_id).probes, limit)
+    return replace(cluster, probes=tuple(probe for probes in found.values() for probe in probes))
 
 
 def with_peer_views(pool: EndpointPool, cluster: Cluster, peer_urls: tuple[str, ...]) -> Cluster:

@@ -14,7 +14,9 @@ from ..._client import errors
 from ..._client.errors import EtcdError
 from ..._client.net.addresses import InvalidEndpoint, parse_endpoint
 from ..._client.parallel import in_parallel
-from ..._core.state.model import Cluster, Duplicate, Member, MemberList, Status, StatusError
+from ..._core.refusals import terms
+from ..._core.refusals.advice import advise
+from ..._core.state.model import PEER_PORT, Cluster, Duplicate, Member, MemberList, Status, StatusError
 from ..._core.state.quorum import is_healthy
 from .endpoint_pool import SHORT_TIMEOUT_SECONDS, EndpointPool, StatusQuery
 from .exceptions import Refused
@@ -35,19 +37,49 @@ _ERROR_PRIORITY = (
 # Client-side problems, which do not indicate whether the cluster has quorum.
 _CLIENT_ERRORS = (errors.AUTH_FAILED, errors.AUTH_REQUIRED, errors.PERMISSION_DENIED, errors.TRANSPORT_UNAVAILABLE)
 
+_PROTOCOL_ERRORS = (errors.TRANSPORT_UNAVAILABLE, errors.NOT_ETCD, errors.TLS_ERROR)
+
 _TOKEN_ERRORS = (errors.INVALID_TOKEN, errors.AUTH_REQUIRED, errors.TIMEOUT, errors.REQUEST_TIMED_OUT)
 
 # If the membership changes during this many consecutive observations, the last one is returned.
 MAX_OBSERVATIONS = 3
 
 
-def observe(pool: EndpointPool) -> Cluster:
+def observe(pool: EndpointPool, all_links: bool = False) -> Cluster:
     """Returns the current state of the cluster.
 
     The known endpoints and the listed members are queried in parallel, within one request timeout. Raises EtcdError if
     no endpoint is usable. Raises Refused (no_quorum) if authentication is enabled and no responding member issues a
     token, which takes up to one more request timeout.
+
+    If two followers seem unable to reach each other, this is repeated for some seconds to confirm it. With `all_links`,
+    the same applies to a link in one direction.
     """
+    cluster = _observe_members(pool)
+    if len(_linked_ids(cluster, all_links)) < 2:
+        return cluster
+    # Imported lazily: a cluster with fewer than three members does not need it.
+    from . import links  # pylint: disable=import-outside-toplevel
+
+    cluster = links.with_links(pool, cluster, _linked_ids(cluster, all_links))
+    deadline = pool.clock.monotonic() + links.TIMEOUT_SECONDS
+    while links.is_undecided(cluster, all_links) and pool.clock.monotonic() < deadline:
+        pool.clock.sleep(links.POLL_SECONDS)
+        cluster = _observe_members(pool)
+        cluster = links.with_links(pool, cluster, _linked_ids(cluster, all_links))
+    return cluster
+
+
+def _linked_ids(cluster: Cluster, all_links: bool) -> tuple[int, ...]:
+    """The members whose links matter. Those of the leader do not affect the quorum, because the others follow it."""
+    if not cluster.has_quorum or cluster.is_split:
+        return ()
+    if all_links or cluster.learners:
+        return tuple(member.member_id for member in cluster.members)
+    return tuple(one for one in cluster.connected_ids if one != cluster.leader_id)
+
+
+def _observe_members(pool: EndpointPool) -> Cluster:
     for _attempt in range(MAX_OBSERVATIONS - 1):
         cluster = _observe_once(pool)
         if not _is_stale(pool, cluster):
@@ -99,7 +131,7 @@ def _observe(pool: EndpointPool, query: StatusQuery) -> Cluster:
             reader.confirm()
             _query_listed_members(query, reader.confirmed)
     if not query.statuses:
-        raise _combined_error(query.errors)
+        raise _combined_error({**query.errors, **_peer_port_errors(pool, query.errors)})
     if reader.confirmed is None:
         if reader.error is not None and reader.error.code in _CLIENT_ERRORS:
             raise reader.error
@@ -370,6 +402,18 @@ def _rival_leaders(pool: EndpointPool, query: StatusQuery, cluster: Cluster) -> 
 
 def _ids(members: tuple[Member, ...]) -> set[int]:
     return {member.member_id for member in members}
+
+
+def _peer_port_errors(pool: EndpointPool, failures: dict[str, EtcdError]) -> dict[str, EtcdError]:
+    """A peer port looks like a client port without the gateway, or like one that rejects the client certificate."""
+    urls = [url for url, error in failures.items() if error.code in _PROTOCOL_ERRORS]
+    found = in_parallel(urls, lambda url: pool.probe_peer_url(url, None, SHORT_TIMEOUT_SECONDS), SHORT_TIMEOUT_SECONDS)
+    next_step = advise("Use the client port, by default 2379, in {}.", terms.option("endpoints"))
+    return {
+        url: EtcdError(errors.NOT_ETCD, f"{url} is a peer port, not a client port", url, next_step=next_step)
+        for url, probe in found.items()
+        if probe.listener == PEER_PORT
+    }
 
 
 def _combined_error(failures: dict[str, EtcdError]) -> EtcdError:

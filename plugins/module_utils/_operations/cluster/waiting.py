@@ -67,7 +67,8 @@ class Waiter:
         if learner_id and refusal.code in _LEARNER_CODES:
             self._watch_progress(refusal, cluster, learner_id, now)
         elapsed = now - self._code_since
-        if now - self._started >= self._wait_timeout or elapsed >= self._limit_of(refusal, cluster, limit):
+        is_over = now - self._started >= self._wait_timeout or elapsed >= self._limit_of(refusal, cluster, limit)
+        if is_over and elapsed >= refusal.min_wait:
             raise Refused(self._with_duration(refusal, elapsed))
         self._clock.sleep(self._pause)
         self._pause = min(self._pause * 1.5, _LONGEST_PAUSE)
@@ -88,6 +89,8 @@ class Waiter:
             return limit
         if refusal.retry_policy == codes.FINAL:
             return 0.0 if refusal.final or is_settled(cluster) else ELECTION_WAIT_SECONDS
+        if refusal.code == codes.PEER_URL_UNREACHABLE:
+            return self._stall_timeout
         return ELECTION_WAIT_SECONDS if refusal.retry_policy == codes.ELECTION else self._wait_timeout
 
     def _record_wait(self, refusal: Refusal, now: float) -> None:

@@ -17,7 +17,14 @@ from dataclasses import replace
 
 from ..._client import errors
 from ..._client.errors import EtcdError
-from ..._core.member.decision import baseline_peer_url, learner_to_verify, peer_urls_to_probe, peer_urls_to_view, plan
+from ..._core.member.decision import (
+    baseline_peer_url,
+    learner_to_verify,
+    peer_urls_to_explain,
+    peer_urls_to_probe,
+    peer_urls_to_view,
+    plan,
+)
 from ..._core.member.identity import Identity, find
 from ..._core.member.plan import ABSENT, PRESENT, Goal, Plan
 from ..._core.refusals import refusal as codes
@@ -112,7 +119,10 @@ class _Loop:
             if isinstance(verdict, Refusal):
                 if verdict.code == codes.NO_QUORUM and self._quorum_loss_accepted():
                     return self._outcome(cluster)
-                self._wait_out(verdict, cluster)
+                try:
+                    self._wait_out(verdict, cluster)
+                except Refused as refused:
+                    raise Refused(self._explained(refused.refusal, cluster)) from refused
                 continue
             self._progress.record_plan(cluster, verdict)
             if not verdict.steps or self._check_mode:
@@ -120,6 +130,14 @@ class _Loop:
             executor = self._get_executor()
             if executor.ensure_lock(cluster):
                 self._execute(executor, verdict.steps[0], cluster)
+
+    def _explained(self, refusal: Refusal, cluster: Cluster) -> Refusal:
+        """Probes only after the wait, because this host may be barred from a peer port that works."""
+        peer_urls, target = peer_urls_to_explain(cluster, self._goal, refusal), self._target(cluster)
+        if not peer_urls or target is None:
+            return refusal
+        verdict = plan(with_probes(self._pool, cluster, peer_urls, target.member_id), self._goal)
+        return refusal._replace(next_step=verdict.next_step) if isinstance(verdict, Refusal) else refusal
 
     def _pin_target(self, cluster: Cluster) -> None:
         """Pins a removal to the member ID that was first observed.

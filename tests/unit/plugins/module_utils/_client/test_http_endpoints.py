@@ -16,8 +16,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway.http_endpoints import (
     fetch_health,
     fetch_metrics,
+    fetch_peer_counters,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import EndpointHealth, EndpointMetrics
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import (
+    EndpointHealth,
+    EndpointMetrics,
+    PeerCounters,
+)
 
 METRICS = """etcd_network_known_peers{Local="a",Remote="a"} 1
 etcd_network_known_peers{Local="a",Remote="b"} 1
@@ -136,3 +141,29 @@ def test_who_refuses_connections():
     with pytest.raises(EtcdError) as caught:
         fetch_metrics(url, Connection(), 60.0)
     assert caught.value.code == errors.CONNECTION_REFUSED
+
+
+PEER_METRICS = """# TYPE etcd_network_active_peers gauge
+etcd_network_active_peers{Local="a1",Remote="b2"} 1
+etcd_network_active_peers{Local="a1",Remote="c3"} 0
+etcd_network_peer_received_bytes_total{From="b2"} 1.2345678e+07
+etcd_network_peer_round_trip_time_seconds_bucket{To="b2",le="0.0001"} 0
+etcd_network_peer_round_trip_time_seconds_bucket{To="b2",le="0.0002"} 2
+etcd_network_peer_round_trip_time_seconds_sum{To="b2"} 9.5e-05
+etcd_network_peer_round_trip_time_seconds_count{To="b2"} 2
+etcd_network_peer_round_trip_time_seconds_bucket{To="c3",le="0.0001"} 4
+etcd_network_peer_round_trip_time_seconds_sum{To="c3"} 0
+etcd_network_peer_round_trip_time_seconds_count{To="c3"} 4
+etcd_network_peer_sent_bytes_total{To="c3"} 360
+etcd_network_peer_sent_bytes_total{To="b2"} NaN
+"""
+
+
+def test_peer_counters_are_those_of_the_expected_member():
+    with serving({"/metrics": (200, PEER_METRICS)}) as url:
+        own, other = (fetch_peer_counters(url, Connection(), member_id, 60) for member_id in (0xA1, 0xB2))
+    assert own == {
+        0xB2: PeerCounters(True, 2, 9.5e-05, received_bytes=12345678),
+        0xC3: PeerCounters(False, 4, 0, has_zero_samples=True, sent_bytes=360),
+    }
+    assert other == {}

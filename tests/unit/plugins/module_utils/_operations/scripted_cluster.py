@@ -15,7 +15,14 @@ from typing import Any
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection, Endpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm, Member, MemberList, Status
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import (
+    Alarm,
+    Member,
+    MemberList,
+    PeerCounters,
+    Probe,
+    Status,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.endpoint_pool import EndpointPool
 
 CLUSTER_ID = 0xC1
@@ -50,6 +57,18 @@ class Clock:
 
 
 class ScriptedPool(EndpointPool):
+    def __init__(self, connection: Connection, cluster: ScriptedCluster) -> None:
+        super().__init__(connection, lambda url, _connection, _login: ScriptedEndpoint(cluster, url))
+        self.clock = cluster.clock
+        self._cluster = cluster
+
+    def peer_counters(self, url: str, member_id: int) -> dict[int, PeerCounters]:
+        return {one: self._cluster.link(member_id, one) for one in self._cluster.members if one != member_id}
+
+    def probe_peer_url(self, url: str, cluster_id: int, timeout: float) -> Probe:
+        self._cluster.calls.append("probe")
+        return self._cluster.probes.get(url, Probe(url, False, "Connection refused"))
+
     def members_at_peer_url(self, url: str, cluster_id: int, timeout: float) -> None:
         """Nothing responds at a peer URL."""
 
@@ -88,11 +107,20 @@ class ScriptedCluster:
         self.root_roles: dict[str, None] = {}
         self.auth_enabled = False
         self.behind: dict[int, tuple[Member, ...]] = {}
+        self.up_at: dict[tuple[int, int], float] = {}
+        """The time from which the first member can connect to the second; by default it always could."""
+        self.probes: dict[str, Probe] = {}
         self._script = {call: list(responses) for call, responses in script.items()}
 
     def pool(self, username: str | None = None, password: str | None = None) -> EndpointPool:
         connection = Connection(endpoints=(client_url(1),), username=username, password=password, request_timeout=5.0)
-        return ScriptedPool(connection, lambda url, _connection, _login: ScriptedEndpoint(self, url))
+        return ScriptedPool(connection, self)
+
+    def link(self, source: int, target: int) -> PeerCounters:
+        """The source's metrics. A stream's heartbeats are counted by the member that has accepted it."""
+        is_up = self.up_at.get((source, target), 0) <= self.clock.now
+        streamed = max(self.clock.now - self.up_at.get((target, source), 0), 0)
+        return PeerCounters(is_up, 2, 0.001 if is_up else 0, sent_bytes=streamed)
 
     def script(self, call: str, *responses: Any) -> None:
         self._script.setdefault(call, []).extend(responses)

@@ -227,6 +227,16 @@ def test_blocked_port_names_the_hosts_and_replaces_failed_handshakes():
     assert "peer_unreachable" not in incident.down("h3").codes()
 
 
+def test_a_blocked_port_explains_only_the_broken_links_to_its_member():
+    incident = Incident()
+    links = [{"code": "peer_url_unreachable", "member": name, "message": ""} for name in ("n2", "n3")]
+    incident.response = {**incident.cluster(), "findings": links}
+    assert [one["member"] for one in incident.findings()] == ["n2", "n3"]
+    incident.evidence("h1", ports=[{"url": URL, "unreachable": "timed out", "tls_error": ""}])
+    found = [(one["code"], one["member"]) for one in incident.findings()]
+    assert found == [("peer_unreachable", "n3"), ("peer_url_unreachable", "n2")]
+
+
 def test_failed_handshake_explains_an_unhealthy_member():
     incident = Incident().evidence("h1", ports=[{"url": URL, "unreachable": "", "tls_error": "unknown CA"}])
     assert incident.codes() == []

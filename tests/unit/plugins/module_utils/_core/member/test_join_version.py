@@ -237,3 +237,26 @@ def test_deployment_warns_about_an_untested_version():
     found = planned(of("3.8.0"), *three())
     assert isinstance(found, Deployment)
     assert "etcd 3.8.0 is untested" in found.warnings[0]
+
+
+@pytest.mark.parametrize("joiner", [unstarted_learner(4), unstarted(4), learner("m4")])
+@pytest.mark.parametrize(
+    ("release", "expected"),
+    [("3.7.3", "version_unsupported"), ("3.4.23", "version_unsupported"), ("3.5.2", "version_bug"), ("3.5.30", "")],
+)
+def test_the_version_is_checked_until_the_join_is_complete(joiner, release, expected):
+    observed = cluster(*voters(3), joiner, version="3.5.34")
+    assert verdict(observed, present("m4", [url(4)], release=release)) == (expected or "nothing to do")
+    assert verdict(observed, present("m3", [url(3)], release=release)) == "nothing to do"
+
+
+def test_the_version_is_checked_when_a_learner_gets_another_address():
+    observed = cluster(*voters(3), unstarted_learner(4), version="3.5.34")
+    goal = present(peer_urls=[url(9)], member_id=observed.members[-1].member_id, release="3.7.3")
+    assert verdict(observed, goal) == "version_unsupported"
+
+
+def test_the_log_is_checked_only_until_a_learner_has_started():
+    goal = present("m4", [url(4)], release="3.7.3")
+    assert verdict(cluster(*voters(3), unstarted_learner(4), version="3.6.16"), goal) == "raft_files_unread"
+    assert verdict(cluster(*voters(3), learner("m4"), version="3.6.16"), goal) == "nothing to do"

@@ -72,7 +72,7 @@ class Run:
             "changed": False,
             "complete": True,
             "cluster_id": "c1",
-            "quorum": {"voters": 3, "healthy": 3, "size": 2},
+            "quorum": {"voters": 3, "healthy": 3, "size": 2, "fault_tolerance": 1},
             "members": [member(number) for number in (1, 2, 3)],
             "connected": ["n1", "n2", "n3"],
         }

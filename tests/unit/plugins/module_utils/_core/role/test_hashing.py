@@ -12,11 +12,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.hashing imp
 
 
 @pytest.mark.parametrize(
-    ("healthy", "excess", "is_required", "hashes"),
-    [(3, 0, False, True), (3, 1, False, False), (3, 1, True, True), (2, 0, True, False)],
+    ("tolerance", "excess", "is_required", "hashes"),
+    [(1, 0, False, True), (1, 1, False, False), (1, 1, True, True), (0, 0, True, False)],
 )
-def test_hashing_needs_a_member_to_spare_and_a_small_database(healthy, excess, is_required, hashes):
-    found = {"has_quorum": True, "quorum": {"healthy": healthy, "size": 2}}
+def test_hashing_needs_a_member_to_spare_and_a_small_database(tolerance, excess, is_required, hashes):
+    found = {"has_quorum": True, "quorum": {"fault_tolerance": tolerance}}
     assert (reason_not_to_hash(found, MAX_HASHED_BYTES + excess, is_required) is None) == hashes
 
 

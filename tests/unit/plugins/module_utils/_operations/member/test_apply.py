@@ -492,3 +492,30 @@ def test_wait_for_a_silent_learner_advances_the_log_and_still_stalls(check_mode,
         assert run(cluster, PROMOTE, 600, check_mode).end == end
     assert alarms.called is writes
     assert sum(cluster.clock.pauses) < 31
+
+
+def test_a_promotion_waits_for_the_evidence_beyond_its_timeout():
+    cluster = ScriptedCluster(3, learners=1)
+    cluster.up_at[1, 4] = cluster.clock.now + 3
+
+    assert run(cluster, PROMOTE, wait_timeout=0) == Result("done", ("promote",), ("cluster_unsettled",))
+    assert cluster.count("probe") == 0
+
+
+@pytest.mark.parametrize(("seconds", "end", "probes"), [(20, "done", 0), (50, "peer_url_unreachable", 1)])
+def test_a_broken_link_is_awaited_until_the_stall_timeout_and_then_probed(seconds, end, probes):
+    cluster = ScriptedCluster(3, learners=1)
+    cluster.up_at[2, 4] = cluster.clock.now + seconds
+
+    result = run(cluster, PROMOTE)
+
+    assert (result.end, result.waits[:2]) == (end, ("cluster_unsettled", "peer_url_unreachable"))
+    assert cluster.count("probe") == probes
+
+
+@pytest.mark.parametrize(("seconds", "end"), [(2, "done"), (60, "would_lose_quorum")])
+def test_followers_that_are_reconnecting_do_not_prevent_the_removal_of_the_leader(seconds, end):
+    cluster = ScriptedCluster(3)
+    cluster.up_at = dict.fromkeys([(2, 3), (3, 2)], cluster.clock.now + seconds)
+
+    assert run(cluster, REMOVE_LEADER).end == end

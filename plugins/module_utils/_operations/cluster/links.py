@@ -1,0 +1,44 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Reads the members' own view of their connections to each other."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ..._client.parallel import in_parallel
+from ..._core.state import link_evidence
+from ..._core.state.model import SUSPECT, Cluster
+from .endpoint_pool import EndpointPool
+
+POLL_SECONDS = 0.2
+# Only a link that keeps changing is undecided for longer.
+TIMEOUT_SECONDS = link_evidence.PROBE_SECONDS + link_evidence.STREAM_SECONDS
+
+
+def is_undecided(cluster: Cluster, all_links: bool) -> bool:
+    is_suspect = all_links and any(link.state == SUSPECT for link in cluster.links)
+    return is_suspect or link_evidence.may_hide_disconnected_pair(cluster)
+
+
+def with_links(pool: EndpointPool, cluster: Cluster, member_ids: tuple[int, ...]) -> Cluster:
+    """Adds the links between these members. Takes at most one request timeout.
+
+    It can take several readings to decide a link, so the pool keeps them.
+    """
+    urls = {one: url for one, url in pool.url_of.items() if one in member_ids and one in cluster.connected_ids}
+    began = pool.clock.monotonic()
+    found = in_parallel(tuple(urls), lambda one: pool.peer_counters(urls[one], one), pool.connection.request_timeout)
+    reading = link_evidence.Reading(
+        began,
+        pool.clock.monotonic(),
+        {member_id: peers for member_id, peers in found.items() if peers},
+        frozenset(cluster.connected_ids),
+        frozenset(url for member in cluster.members for url in member.peer_urls),
+    )
+    pool.readings = link_evidence.extended(pool.readings, reading)
+    links = link_evidence.links_between(cluster, pool.readings, member_ids)
+    return replace(cluster, links=links, disconnected_pairs=link_evidence.disconnected_pairs(cluster, links))

@@ -1,0 +1,298 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Members that cannot be reached at their peer URLs: none is promoted, and those that vote are no quorum together."""
+
+from __future__ import annotations
+
+import pytest
+
+from etcd_testbed import Cluster, Member, certificates, waiting
+from etcd_testbed.backend import CUT
+from tests.support.differences import on_releases, one_of_each_minor
+from tests.support.next_steps import options_in
+
+from .driver import ensure, join, listed, peer_urls, run_main, untouched, voters, writable
+
+REFUSED = {"state": "promoted", "wait_timeout": 1}
+"""The wait for etcd's own evidence does not count towards the timeout."""
+
+
+def register_and_start(cluster: Cluster, url: str, host: Member, wait: bool = True) -> None:
+    registered = ensure(cluster, name=host.name, peer_urls=[url])
+    assert registered.done == ["add_learner"], registered
+    host.start(environment=registered["environment"], wait=wait)
+
+
+def join_with_client_port(cluster: Cluster) -> Member:
+    """etcd itself promotes the member."""
+    host = cluster.spare()
+    register_and_start(cluster, host.client_url, host)
+    cluster.leader.gateway.member_promote(host.member_id)
+    return host
+
+
+def info(cluster: Cluster):
+    return run_main("etcd_cluster_info", cluster.connection)
+
+
+def findings(run, code: str) -> dict[str, dict]:
+    return {one["member"]: one for one in run["findings"] if one["code"] == code}
+
+
+def may_stop(cluster: Cluster, member: Member):
+    return run_main("etcd_gate", {**cluster.connection, "state": "stoppable", "name": member.name, "wait_timeout": 1})
+
+
+def assert_survives_the_loss_of_each(cluster: Cluster) -> None:
+    for member in cluster.live:
+        member.kill()
+        assert cluster.leader is not member
+        assert writable(cluster)
+        member.restart()
+
+
+# -- promotion ---------------------------------------------------------------------------------------------------------
+
+
+def refuse_the_client_port_and_follow_the_next_step(cluster: Cluster) -> None:
+    host = cluster.spare()
+    register_and_start(cluster, host.client_url, host)
+
+    with untouched(cluster):
+        run = ensure(cluster, name=host.name, peer_urls=[host.client_url], state="promoted")
+
+    assert run.refusal == "peer_url_unreachable", run
+    assert "etcd1" in run["refusal"]["message"] and host.client_url in run["refusal"]["message"]
+    step = run["refusal"]["next_step"]
+    if "state: absent" in step:
+        assert ensure(cluster, **options_in(step)).done == ["remove"]
+        host.kill()
+        host.wipe()
+        join(cluster, host)
+    else:
+        assert ensure(cluster, host).done == ["update_peer_urls"]
+        assert ensure(cluster, host, state="promoted").done == ["promote"]
+    join(cluster)
+    assert info(cluster)["quorum"]["fault_tolerance"] == 1
+    assert_survives_the_loss_of_each(cluster)
+
+
+@pytest.mark.follows("peer_url_unreachable")
+@pytest.mark.slow
+@pytest.mark.etcd(size=1, strict=False, timing="default")
+def test_a_learner_with_its_client_port_as_peer_url_is_not_promoted(cluster: Cluster):
+    refuse_the_client_port_and_follow_the_next_step(cluster)
+
+
+@pytest.mark.expensive
+@pytest.mark.slow
+@pytest.mark.parametrize("version", on_releases(one_of_each_minor("3.4")))
+@pytest.mark.parametrize("tls", [False, True])
+def test_the_client_port_is_refused_on_each_minor_version(version: str, tls: bool):
+    with Cluster(size=1, version=version, tls=tls, timing="default") as cluster:
+        refuse_the_client_port_and_follow_the_next_step(cluster)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("blocked", ["leader", "follower"])
+@pytest.mark.etcd(size=2, learners=1, partitionable=True)
+def test_a_learner_is_promoted_only_while_each_voter_can_connect(cluster: Cluster, blocked: str):
+    """The link breaks after it has worked, and this host can still connect."""
+    (learner,), voter = cluster.learners, cluster[blocked]
+    assert ensure(cluster, learner, state="promoted", check_mode=True).planned == ["promote"]
+    learner.block_peer_port(voter)
+
+    with untouched(cluster):
+        run = ensure(cluster, learner, **REFUSED)
+
+    assert run.refusal == "peer_url_unreachable", run
+    assert [one.name for one in cluster.members[:2] if one.name in run["refusal"]["message"]] == [voter.name]
+    learner.unblock_peer_port()
+    assert ensure(cluster, learner, state="promoted").done == ["promote"]
+
+
+@pytest.mark.slow
+@pytest.mark.etcd(size=1, timing="default", flags={"snapshot_count": 10, "snapshot_catchup_entries": 1})
+def test_a_learner_that_cannot_receive_its_snapshot_is_not_told_to_start(cluster: Cluster):
+    if cluster.minor in ("3.3", "3.4", "3.5"):
+        pytest.skip("the number of entries kept for followers is configurable from etcd 3.6")
+    for number in range(150):
+        cluster.put(f"key{number}", "value")
+    host, wrong = cluster.spare(), cluster.spare().peer_url
+    register_and_start(cluster, wrong, host, wait=False)
+
+    run = ensure(cluster, peer_urls=[wrong], state="promoted", request_timeout=2, stall_timeout=12)
+
+    assert run.refusal == "peer_url_unreachable", run
+    assert run["refusal"]["progress"]["raft_index"] is None
+    assert ensure(cluster, peer_urls=[wrong], state="absent").done == ["remove"]
+
+
+@pytest.mark.slow
+@pytest.mark.etcd(size=1, timing="default")
+def test_a_peer_url_that_was_changed_after_the_learner_had_joined_is_not_trusted(cluster: Cluster):
+    """The old connection stays open, and the round-trip times of the old URL stay in the metrics."""
+    if cluster.minor in ("3.3", "3.4"):
+        pytest.skip("an update turns a learner into a voter")
+    host = cluster.spare()
+    register_and_start(cluster, host.peer_url, host)
+    assert ensure(cluster, host, state="promoted", check_mode=True).planned == ["promote"]
+    wrong = cluster.spare().peer_url
+    assert ensure(cluster, name=host.name, peer_urls=[wrong], accept=["peer_url_unreachable"]).changed
+    host.restart()
+
+    assert ensure(cluster, name=host.name, **REFUSED).refusal == "peer_url_unreachable"
+
+
+@pytest.mark.slow
+@pytest.mark.etcd(size=1, timing="default")
+def test_one_working_peer_url_is_enough(cluster: Cluster):
+    host = cluster.spare()
+    urls = [cluster.spare().peer_url, host.peer_url]
+    host.start(environment=ensure(cluster, name=host.name, peer_urls=urls)["environment"])
+
+    run = ensure(cluster, name=host.name, state="promoted")
+
+    assert (run.done, run.warnings) == (["promote"], ""), run
+
+
+@pytest.mark.etcd(size=1, learners=1)
+def test_a_learner_is_promoted_with_a_warning_if_the_voters_serve_no_metrics(cluster: Cluster):
+    if cluster.minor in ("3.3", "3.4"):
+        pytest.skip("listen-client-http-urls needs a newer etcd")
+    (learner,), leader = cluster.learners, cluster.leader
+    leader.restart(wait=False, listen_client_http_urls=cluster.spare().client_url)
+
+    run_main("etcd_gate", {**cluster.connection, "state": "running", "name": leader.name})
+    run = ensure(cluster, learner, state="promoted")
+
+    assert run.done == ["promote"], run
+    assert learner.peer_url in run.warnings
+
+
+# -- clusters that already have such members ---------------------------------------------------------------------------
+
+
+@pytest.mark.slow
+@pytest.mark.etcd(size=1, strict=False, timing="default")
+def test_two_members_that_cannot_reach_each_other_are_no_quorum_until_their_urls_are_corrected(cluster: Cluster):
+    first = cluster.leader
+    second, third = join_with_client_port(cluster), join_with_client_port(cluster)
+
+    with untouched(cluster):
+        state = info(cluster)
+        unchanged = ensure(cluster, first)
+        removal = ensure(cluster, first, state="absent")
+        stop = may_stop(cluster, first)
+        transfer = run_main("etcd_leader", {**cluster.connection, "member": second.name, "wait_timeout": 1})
+
+    assert (state["healthy"], state["quorum"]["fault_tolerance"]) == (False, 0)
+    assert set(findings(state, "peer_url_unreachable")) == {second.name, third.name}
+    assert unchanged["quorum"] == state["quorum"]
+    assert (removal.refusal, stop.refusal) == ("would_lose_quorum", "would_lose_quorum")
+    assert (transfer.refusal, cluster.leader) == ("member_unhealthy", first)
+    assert may_stop(cluster, second).ok
+
+    for member in (second, third):
+        assert ensure(cluster, member).done == ["update_peer_urls"]
+    state = info(cluster)
+    assert (state["healthy"], state["quorum"]["fault_tolerance"], state["concerns"]) == (True, 1, [])
+    assert_survives_the_loss_of_each(cluster)
+
+
+@pytest.mark.slow
+@pytest.mark.etcd(size=2, strict=False)
+def test_one_unreachable_member_is_reported_but_still_counts(cluster: Cluster):
+    member = join_with_client_port(cluster)
+
+    state = info(cluster)
+
+    assert set(findings(state, "peer_url_unreachable")) == {member.name}
+    assert state["quorum"]["fault_tolerance"] == 1
+    cluster.leader.kill()
+    assert cluster.leader.is_running and writable(cluster)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("fault", ["reset", "dropped"])
+@pytest.mark.etcd(size=3, partitionable=True)
+def test_the_leader_is_not_stopped_after_the_link_between_the_followers_has_failed(cluster: Cluster, fault: str):
+    leader, (one, other) = cluster.leader, cluster.followers
+    assert may_stop(cluster, one)["quorum"]["fault_tolerance"] == 1
+    if fault == "reset":
+        one.block_peer_port(other)
+        other.block_peer_port(one)
+    else:
+        cluster._set_link_faults({(one.name, other.name): CUT})
+
+    def tolerance() -> str | None:
+        return "a fault tolerance" if ensure(cluster, leader)["quorum"]["fault_tolerance"] else None
+
+    waiting.until("the members to notice", tolerance)
+    assert may_stop(cluster, leader).refusal == "would_lose_quorum"
+
+    cluster.heal()
+    one.unblock_peer_port()
+    other.unblock_peer_port()
+    waiting.until("the members to reconnect", lambda: None if tolerance() else "no fault tolerance")
+    assert may_stop(cluster, leader).ok
+
+
+# -- what responds at the URL ------------------------------------------------------------------------------------------
+
+
+@pytest.mark.follows("learner_not_started")
+@pytest.mark.etcd(size=1, timing="default")
+def test_a_host_that_runs_its_own_cluster_is_told_to_stop_it(cluster: Cluster):
+    host = cluster.spare()
+    host.start(environment={"ETCD_NAME": "own", "ETCD_INITIAL_CLUSTER": f"own={host.peer_url}"})
+    other_id = f"{host.status()['cluster_id']:x}"
+    options = {"endpoints": [cluster.members[0].client_url]}
+    registered = ensure(cluster, host, **options)
+
+    run = ensure(cluster, host, **REFUSED, **options)
+
+    assert run.refusal == "learner_not_started"
+    assert other_id in run["refusal"]["next_step"]
+    host.stop()
+    host.wipe()
+    host.start(environment=registered["environment"])
+    assert ensure(cluster, host, state="promoted").done == ["promote"]
+    assert listed(cluster) == voters("etcd1", host)
+
+
+@pytest.mark.slow
+@pytest.mark.etcd(size=3)
+def test_the_peer_urls_change_to_https_on_the_same_ports(cluster: Cluster, tmp_path):
+    files = certificates.write(tmp_path, ("127.0.0.1",))
+    tls = {"peer_cert_file": files.server, "peer_key_file": files.server_key, "peer_trusted_ca_file": files.ca}
+    wanted = {member.name: [member.peer_url.replace("http:", "https:")] for member in cluster.members}
+
+    with untouched(cluster):
+        run = ensure(cluster, name="etcd1", peer_urls=wanted["etcd1"])
+
+    assert run.refusal == "peer_url_unreachable"
+    assert all(flag.replace("_", "-") in run["refusal"]["next_step"] for flag in tls)
+    for member in cluster.members:
+        member.restart(**tls)
+    for member in cluster.members:
+        assert may_stop(cluster, member).ok
+        member.restart(wait=False, listen_peer_urls=wanted[member.name][0])
+        assert run_main("etcd_gate", {**cluster.connection, "state": "running", "wait_timeout": 60}).ok
+        assert ensure(cluster, name=member.name, peer_urls=wanted[member.name]).done == ["update_peer_urls"]
+    assert peer_urls(cluster) == wanted
+    assert info(cluster)["concerns"] == []
+
+
+@pytest.mark.follows("not_etcd")
+@pytest.mark.parametrize("transport", ["auto", "gateway", "grpc"])
+@pytest.mark.etcd(size=1, tls=True)
+def test_a_peer_port_in_the_endpoints_is_recognized(cluster: Cluster, transport: str):
+    (member,) = cluster.members
+
+    run = ensure(cluster, member, endpoints=[member.peer_url], transport=transport)
+
+    assert run.error == "not_etcd"
+    assert "peer port" in run.message
+    assert ensure(cluster, member, endpoints=[member.client_url], transport=transport).ok

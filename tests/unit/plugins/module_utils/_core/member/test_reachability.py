@@ -1,0 +1,268 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Promotions, removals and stops in clusters with broken links, and the next step for what responds at a peer URL."""
+
+from __future__ import annotations
+
+import itertools
+from dataclasses import replace
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.convergence import DesiredMember, moves
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import concerns
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.decision import peer_urls_to_explain
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import FOLLOWER, LEADER, STOPPABLE, Goal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import CONTEXTS, MODULE, wording
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state import model
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import (
+    BROKEN,
+    SUSPECT,
+    UNKNOWN,
+    UNTESTED,
+    WORKING,
+    Link,
+    Probe,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum import quorum_of
+from hypothesis import given
+from hypothesis import strategies as st
+
+from tests.unit.plugins.module_utils._core.clusters import (
+    absent,
+    cluster,
+    dead_learner,
+    healthy,
+    id_of,
+    identity,
+    learner,
+    present,
+    promoted,
+    refusal,
+    unstarted,
+    unstarted_learner,
+    url,
+    verdict,
+    voters,
+    warnings,
+)
+
+CLIENT_URL = "http://m4:2379"
+LISTENERS = (
+    *("", model.PEER_PORT, model.CLIENT_PORT, model.OTHER_CLUSTER, model.OTHER_MEMBER, model.OTHER_SERVER),
+    *(model.OTHER_SCHEME, model.BAD_CERTIFICATE, model.UNIDENTIFIED),
+)
+
+
+def joining(*states, joiner=None, has_connected=False, **facts):
+    """Three voters, whose links to m4 have these states."""
+    joiner = joiner or learner("m4")
+    links = tuple(
+        Link(id_of(f"m{number}"), joiner.record.member_id, state, has_connected=has_connected)
+        for number, state in enumerate(states, 1)
+    )
+    return cluster(*voters(3), joiner, links=links, **facts)
+
+
+def split(size, *pairs, **facts):
+    numbered = tuple(tuple(sorted(id_of(f"m{number}") for number in pair)) for pair in pairs)
+    return cluster(*voters(size), disconnected_pairs=numbered, **facts)
+
+
+def step(observed, goal):
+    return wording(refusal(observed, goal).next_step, MODULE)
+
+
+def found_at(address, listener):
+    return (Probe(address, False, "it is so: cluster ID 7", listener),)
+
+
+# Promotion
+
+
+@pytest.mark.parametrize(
+    ("states", "expected"),
+    [
+        ((WORKING, WORKING, WORKING), "promote m4"),
+        ((WORKING, UNKNOWN, WORKING), "promote m4"),
+        ((WORKING, BROKEN, WORKING), "peer_url_unreachable"),
+        ((UNKNOWN, BROKEN, UNKNOWN), "peer_url_unreachable"),
+        ((UNTESTED, WORKING, WORKING), "cluster_unsettled"),
+        ((SUSPECT, BROKEN, WORKING), "cluster_unsettled"),
+    ],
+)
+def test_every_voter_must_be_able_to_connect(states, expected):
+    assert verdict(joining(*states), promoted("m4")) == expected
+
+
+def test_the_refusal_names_the_voters_and_the_url_and_can_be_accepted():
+    observed = joining(BROKEN, WORKING, BROKEN)
+    message = refusal(observed, promoted("m4")).message
+    assert [one for one in ("m1", "m2", "m3", url(4)) if one in message] == ["m1", "m3", url(4)]
+    assert verdict(observed, promoted("m4", accept=("peer_url_unreachable",))) == "promote m4"
+
+
+def test_missing_evidence_is_a_warning():
+    assert warnings(joining(WORKING, WORKING, WORKING), promoted("m4")) == ()
+    (warning,) = warnings(joining(WORKING, UNKNOWN, WORKING), promoted("m4"))
+    assert "m2" in warning and url(4) in warning
+
+
+def test_a_client_url_is_refused_at_once_and_without_metrics_unless_it_works():
+    joiner = learner("m4", peer_urls=[CLIENT_URL])
+    found = refusal(joining(UNKNOWN, joiner=joiner), promoted("m4"))
+    assert (found.code, found.retry_policy) == ("peer_url_unreachable", "final")
+    assert refusal(joining(BROKEN), promoted("m4")).retry_policy == "wait"
+    assert verdict(joining(WORKING, joiner=joiner), promoted("m4")) == "promote m4"
+
+
+def test_links_from_the_learner_do_not_prevent_its_promotion():
+    observed = replace(joining(), links=(Link(id_of("m4"), id_of("m2"), BROKEN),))
+    assert verdict(observed, promoted("m4")) == "promote m4"
+
+
+@pytest.mark.parametrize(
+    ("joiner", "otherwise"), [(unstarted_learner(4), "learner_not_started"), (dead_learner("m4"), "learner_not_live")]
+)
+def test_a_silent_learner_is_unreachable_only_if_the_leader_has_never_connected(joiner, otherwise):
+    goal = promoted(peer_urls=[url(4)])
+    assert verdict(joining(BROKEN, joiner=joiner), goal) == "peer_url_unreachable"
+    assert verdict(joining(BROKEN, joiner=joiner, has_connected=True), goal) == otherwise
+    assert verdict(joining(SUSPECT, joiner=joiner), goal) == otherwise
+
+
+def test_accepting_a_dead_learner_does_not_wait_for_its_links():
+    observed = joining(SUSPECT, joiner=dead_learner("m4"))
+    assert verdict(observed, promoted("m4", accept=("learner_not_live",))) == "promote m4"
+
+
+# Quorum
+
+
+def test_the_only_link_between_two_members_is_neither_removed_nor_stopped():
+    observed = split(3, (2, 3))
+    assert quorum_of(observed).fault_tolerance == 0
+    for goal in (absent("m1"), absent("m1", move_leader=False), Goal(STOPPABLE, identity("m1"))):
+        found = refusal(observed, goal)
+        assert (found.code, found.after.healthy, found.after.size) == ("would_lose_quorum", 1, 2)
+        assert url(2) in step(observed, goal) and url(3) in step(observed, goal)
+
+
+def test_the_disconnected_members_can_be_stopped_removed_and_corrected():
+    observed = split(3, (2, 3), probes=(Probe(url(9), True),))
+    assert verdict(observed, Goal(STOPPABLE, identity("m2"))) == "nothing to do"
+    assert verdict(observed, absent("m2")) == "remove m2"
+    assert verdict(observed, present("m2", [url(9)])) == "update_peer_urls m2"
+
+
+def test_a_star_without_any_connected_quorum_can_be_corrected():
+    observed = split(5, *itertools.combinations((2, 3, 4, 5), 2), probes=(Probe(url(9), True),))
+    assert verdict(observed, present("m2", [url(9)])) == "update_peer_urls m2"
+
+
+def test_a_plan_removes_the_first_member_only_after_a_correction():
+    def planned(second_url):
+        wanted = [DesiredMember("m2", (second_url,), True), DesiredMember("m3", (url(3),), True)]
+        return [move.refusal.code if move.refusal else move.action for move in moves(split(3, (2, 3)), wanted)]
+
+    assert planned(url(2)) == ["would_lose_quorum"]
+    assert planned(url(9)) == ["update_peer_urls", "move_leader", "remove"]
+
+
+@pytest.mark.parametrize("pair", [(2, 3), (2, 4), (3, 4)])
+def test_leadership_moves_to_a_member_that_reaches_all(pair):
+    (free,) = {2, 3, 4} - set(pair)
+    observed = split(4, pair)
+    assert verdict(observed, absent("m1")) == f"move_leader m{free}, remove m1"
+    assert verdict(observed, Goal(FOLLOWER, identity("m1"))) == f"move_leader m{free}"
+    assert verdict(observed, Goal(LEADER, identity(f"m{pair[0]}"))) == "member_unhealthy"
+
+
+def test_the_minimum_fault_tolerance_counts_links():
+    assert verdict(split(5, (2, 3)), absent("m5", min_fault_tolerance=1)) == "below_min_fault_tolerance"
+    assert verdict(split(5, (2, 3)), absent("m2", min_fault_tolerance=1)) == "remove m2"
+
+
+@given(st.data(), st.integers(3, 7))
+def test_the_fault_tolerance_is_the_most_failures_that_always_leave_a_connected_quorum(data, size):
+    cut = data.draw(st.sets(st.sampled_from(list(itertools.combinations(range(2, size + 1), 2)))))
+    members = frozenset(range(1, size + 1))
+    subsets = [frozenset(some) for count in range(size + 1) for some in itertools.combinations(members, count)]
+    quorums = [one for one in subsets if 2 * len(one) > size and not any(one >= set(pair) for pair in cut)]
+    fatal = min(len(lost) for lost in subsets if not any(one <= members - lost for one in quorums))
+    assert quorum_of(split(size, *cut)).fault_tolerance == max(fatal - 1, 0)
+
+
+def test_each_unreachable_member_is_a_finding():
+    links = tuple(Link(id_of(source), id_of(target), BROKEN) for source, target in (("m2", "m3"), ("m3", "m2")))
+    found = concerns(split(3, (2, 3), links=(*links, Link(id_of("m2"), id_of("m1"), SUSPECT))))
+    assert [(one.code, one.member) for one in found] == [
+        ("no_fault_tolerance", ""),
+        ("peer_url_unreachable", "m2"),
+        ("peer_url_unreachable", "m3"),
+    ]
+
+
+# Next steps
+
+
+@pytest.mark.parametrize("listener", LISTENERS)
+@pytest.mark.parametrize(("version", "updates"), [("3.5.30", False), ("3.6.14", True)])
+def test_a_running_learner_is_updated_only_where_etcd_allows_it(listener, version, updates):
+    observed = joining(BROKEN, probes=found_at(url(4), listener), version=version)
+    advice = step(observed, promoted("m4"))
+    is_wrong = listener != model.PEER_PORT
+    assert ("state: absent" in advice, "name: m4" in advice) == (is_wrong and not updates, is_wrong and updates)
+    assert ("firewalls" in advice) == (listener in ("", model.PEER_PORT, model.UNIDENTIFIED))
+    assert ("client port" in advice) == (listener == model.CLIENT_PORT)
+
+
+def test_peer_certificates_are_suspected_only_with_tls():
+    secure = learner("m4", peer_urls=["https://10.0.0.4:2380"])
+    assert "certificates" in step(joining(BROKEN, joiner=secure), promoted("m4"))
+    assert "certificates" not in step(joining(BROKEN), promoted("m4"))
+
+
+@pytest.mark.parametrize("listener", LISTENERS)
+@pytest.mark.parametrize("joiner", [unstarted_learner(4), unstarted(4)], ids=["learner", "voter"])
+def test_a_member_is_not_simply_told_to_start_on_an_address_that_is_taken(listener, joiner):
+    observed, goal = joining(joiner=joiner, probes=found_at(url(4), listener)), promoted(peer_urls=[url(4)])
+    advice = step(observed, goal)
+    assert advice.startswith("Start etcd") == (not listener)
+    assert advice.startswith("Another cluster") == (listener == model.OTHER_CLUSTER)
+    assert peer_urls_to_explain(observed, goal, refusal(observed, goal)) == (url(4),)
+
+
+@pytest.mark.parametrize("listener", LISTENERS)
+def test_a_silent_learner_is_removed_only_if_another_cluster_has_its_address(listener):
+    observed = joining(joiner=dead_learner("m4"), probes=found_at(url(4), listener))
+    assert ("state: absent" in step(observed, promoted("m4"))) == (listener == model.OTHER_CLUSTER)
+
+
+def test_other_refusals_need_no_probe():
+    observed = joining(joiner=learner("m4", lag=2000))
+    assert peer_urls_to_explain(observed, promoted("m4"), refusal(observed, promoted("m4"))) == ()
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "listener", "expected"),
+    [
+        ("http://a:2380", "https://a:2380", model.OTHER_SCHEME, "peer-trusted-ca-file"),
+        ("http://a:2380", "https://a.example:2380", model.OTHER_SCHEME, "peer-trusted-ca-file"),
+        ("http://a:2380", "https://a:2380", "", "peer-trusted-ca-file"),
+        ("https://a:2380", "http://a:2380", model.OTHER_SCHEME, "Keep the peer TLS files"),
+        ("http://a:2380", "https://a:2380", model.BAD_CERTIFICATE, "valid peer certificate"),
+        ("http://a:2380", "https://a:2380", model.UNIDENTIFIED, "accept: [peer_url_unreachable]"),
+        ("http://a:2380", "https://a:2381", model.OTHER_SCHEME, "Correct the scheme"),
+        ("http://a:2380", "https://b:2380", "", "listen on the new address"),
+        ("http://a:2380", "http://a:2379", model.CLIENT_PORT, "client port"),
+        ("http://a:2380", "http://m3:2379", "", "client port"),
+        ("http://a:2380", "http://b:2380", model.OTHER_CLUSTER, "Another process"),
+    ],
+)
+def test_the_next_step_for_a_new_peer_url(old, new, listener, expected):
+    observed = cluster(*voters(2), healthy("m3", [old]), probes=found_at(new, listener))
+    found = refusal(observed, present("m3", [new]))
+    assert found.code == "peer_url_unreachable"
+    assert expected in wording(found.next_step, MODULE)
+    assert all(wording(found.next_step, context) for context in CONTEXTS)

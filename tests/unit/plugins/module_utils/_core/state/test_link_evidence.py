@@ -1,0 +1,172 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Link states from sequences of readings. The counters follow those of etcd 3.4 to 3.7 under each fault."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state import link_evidence as evidence
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import (
+    BROKEN,
+    SUSPECT,
+    UNKNOWN,
+    UNTESTED,
+    WORKING,
+    Link,
+    PeerCounters,
+)
+
+from tests.unit.plugins.module_utils._core.clusters import cluster, dead_learner, id_of, voters
+
+LEADER, A, B, LEARNER = map(id_of, ("m1", "m2", "m3", "m4"))
+THREE = cluster(*voters(3))
+ALL = (LEADER, A, B)
+
+
+def history(seconds, counters, running=lambda _now: ALL, urls=lambda _now: ()):
+    """Two readings per second. `counters` maps the time to the metrics by member and peer."""
+    found = ()
+    for now in (step / 2 for step in range(int(2 * seconds) + 1)):
+        reading = evidence.Reading(now, now, counters(now), frozenset(running(now)), frozenset(urls(now)))
+        found = evidence.extended(found, reading)
+    return found
+
+
+def link(found, source, target, observed=THREE):
+    links = evidence.links_between(observed, found, [member.member_id for member in observed.members])
+    return next((one for one in links if (one.source_id, one.target_id) == (source, target)), None)
+
+
+def heartbeats(now):
+    return 60 * int(now / 1.67)
+
+
+def samples(now):
+    return 2 * int(now / 5)
+
+
+def probed(**fields):
+    return PeerCounters(**{"is_active": True, "samples": 2, "probe_seconds": 0.001, **fields})
+
+
+def never_probed(now, **fields):
+    return PeerCounters(**{"is_active": True, "samples": samples(now), "has_zero_samples": now >= 5, **fields})
+
+
+def late_start(now):
+    """The first probe came before the target had started."""
+    return never_probed(now) if now < 10 else probed(samples=4, has_zero_samples=True)
+
+
+FROM_THE_LEADER = {
+    "fresh": (lambda now: probed() if now >= 5 else never_probed(now), {0: UNTESTED, 4.5: UNTESTED, 5: WORKING}),
+    "late start": (late_start, {5: SUSPECT, 9.5: SUSPECT, 10: WORKING, 30: WORKING}),
+    "earlier late start": (lambda now: probed(has_zero_samples=True), {5: UNTESTED, 5.5: WORKING, 30: WORKING}),
+    "client port": (never_probed, {4: UNTESTED, 10.5: SUSPECT, 11: BROKEN, 60: BROKEN}),
+    "closed port": (lambda now: never_probed(now, is_active=False), {3.5: SUSPECT, 4: BROKEN}),
+    "another etcd": (lambda now: probed(is_active=False), {3.5: SUSPECT, 4: BROKEN}),
+    "changed URL": (
+        lambda now: probed(samples=4 + samples(now), has_zero_samples=True),
+        {4.5: UNTESTED, 5: SUSPECT, 11: BROKEN, 60: BROKEN},
+    ),
+    "blip": (lambda now: probed(is_active=not 20 <= now < 23), {19: WORKING, 22.5: SUSPECT, 23: WORKING}),
+    "breaks later": (lambda now: probed(is_active=now < 20), {23.5: SUSPECT, 24: BROKEN}),
+    "repaired": (lambda now: probed(is_active=now >= 20), {19: BROKEN, 20: WORKING}),
+    "no probes": (lambda now: PeerCounters(is_active=True), {10.5: UNTESTED, 11: UNKNOWN}),
+}
+
+
+@pytest.mark.parametrize(("counters", "states"), FROM_THE_LEADER.values(), ids=FROM_THE_LEADER)
+def test_link_from_the_leader(counters, states):
+    """The follower's byte count grows in every case, because it posts its responses."""
+
+    def both(now):
+        return {LEADER: {A: counters(now)}, A: {LEADER: probed(sent_bytes=1000 * now)}}
+
+    assert {now: link(history(now, both), LEADER, A).state for now in states} == states
+
+
+BETWEEN_FOLLOWERS = {
+    "fresh": (never_probed, heartbeats, {1.5: UNTESTED, 2: WORKING, 30: WORKING}),
+    "established": (lambda now: probed(), lambda now: 600 + heartbeats(now), {0: WORKING, 30: WORKING}),
+    "client port": (never_probed, lambda now: 0, {3.5: UNTESTED, 4: BROKEN}),
+    "changed URL, restarted": (lambda now: probed(has_zero_samples=True), lambda now: 0, {0: SUSPECT, 4: BROKEN}),
+    "stream ends": (lambda now: probed(), lambda now: heartbeats(min(now, 20)), {20: WORKING, 24: BROKEN}),
+}
+
+
+@pytest.mark.parametrize(("counters", "written", "states"), BETWEEN_FOLLOWERS.values(), ids=BETWEEN_FOLLOWERS)
+def test_link_between_followers(counters, written, states):
+    def both(now):
+        return {A: {B: counters(now)}, B: {A: probed(sent_bytes=written(now))}}
+
+    assert {now: link(history(now, both), A, B).state for now in states} == states
+
+
+def closed(now):
+    return {LEADER: {A: PeerCounters()}}
+
+
+def test_the_time_in_which_the_target_was_down_does_not_count():
+    found = history(22, closed, running=lambda now: ALL if now >= 20 else (LEADER,))
+    assert link(found, LEADER, A).state == SUSPECT
+    assert link(history(22, closed, running=lambda now: (LEADER,)), LEADER, A) is None
+
+
+def test_readings_from_before_an_update_or_a_long_pause_do_not_count():
+    assert link(history(22, closed, urls=lambda now: ("new" if now >= 20 else "old",)), LEADER, A).state == SUSPECT
+    old = history(10, closed)
+    assert link(evidence.extended(old, old[-1]._replace(began=60, ended=60)), LEADER, A).state == SUSPECT
+
+
+def test_a_slow_reading_does_not_count_as_time_between_readings():
+    first = evidence.Reading(0, 5, closed(0), frozenset(ALL), frozenset())
+    assert link(evidence.extended((first,), first._replace(began=6, ended=11)), LEADER, A).state == SUSPECT
+
+
+def test_the_history_is_bounded():
+    assert len(history(300, closed)) == len(history(30, closed))
+
+
+def test_a_member_without_metrics_gives_no_evidence():
+    assert link(history(20, closed), A, LEADER).state == UNKNOWN
+
+
+@pytest.mark.parametrize(("rate", "expected"), [(100, BROKEN), (0, None)])
+def test_a_learner_that_serves_no_clients_runs_if_its_messages_arrive(rate, expected):
+    found = history(6, lambda now: {LEADER: {LEARNER: PeerCounters(received_bytes=500 + rate * now)}})
+    one = link(found, LEADER, LEARNER, cluster(*voters(3), dead_learner("m4")))
+    assert (one and one.state) == expected
+
+
+def pairs(a_to_b, b_to_a, a=A, b=B):
+    found = history(5, lambda now: {a: {b: a_to_b(now)}, b: {a: b_to_a(now)}})
+    return evidence.disconnected_pairs(THREE, evidence.links_between(THREE, found, (a, b)))
+
+
+def test_a_pair_is_disconnected_if_neither_can_connect():
+    assert pairs(lambda now: PeerCounters(), lambda now: PeerCounters()) == (tuple(sorted((A, B))),)
+    assert pairs(lambda now: PeerCounters(), lambda now: PeerCounters(), a=LEADER) == ()
+
+
+def test_one_direction_is_enough_unless_messages_go_to_a_lost_stream():
+    def lost(now):
+        return PeerCounters(sent_bytes=heartbeats(now))
+
+    assert pairs(lost, lambda now: probed()) == ()
+    assert pairs(lost, lambda now: probed(sent_bytes=heartbeats(now))) == (tuple(sorted((A, B))),)
+
+
+@pytest.mark.parametrize(
+    ("links", "expected"),
+    [
+        ([Link(A, B, UNTESTED), Link(B, A, SUSPECT)], False),
+        ([Link(A, B, SUSPECT, is_active=False), Link(B, A, WORKING)], True),
+        ([Link(A, B, BROKEN, is_active=False), Link(B, A, UNTESTED)], True),
+        ([Link(A, B, BROKEN, is_active=False), Link(B, A, UNKNOWN)], False),
+        ([Link(LEADER, B, SUSPECT, is_active=False)], False),
+    ],
+)
+def test_only_an_inactive_pair_of_followers_delays_the_quorum(links, expected):
+    assert evidence.may_hide_disconnected_pair(cluster(*voters(3), links=tuple(links))) is expected
