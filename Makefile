@@ -86,8 +86,9 @@ molecule: environment releases images ## Run the Molecule scenarios in container
 	@.venv/bin/python -m tools.scenarios $(SCENARIO)
 
 .PHONY: kills
-kills: environment releases images ## Interrupt a rolling upgrade after every task or module that makes a change [HOP=3.6.16-3.7.3]
-	@QUORUM_ETCD_HOPS=$(or $(HOP),3.6.16-3.7.3) .venv/bin/python -m tools.scenarios role_killed
+kills: environment releases images ## Interrupt a rolling upgrade after every task or module that makes a change [HOP=3.6-3.7]
+	@$(if $(HOP),$(ETCD_RELEASES) --brief --fetch $(subst -, ,$(HOP)))
+	@QUORUM_ETCD_HOPS=$(or $(HOP),3.6-3.7) .venv/bin/python -m tools.scenarios role_killed
 
 # IMAGES= skips building the container images.
 IMAGES := images
@@ -101,7 +102,8 @@ targets: environment releases ## Run the ansible-test integration targets [TARGE
 	@.venv/bin/python -m tools.targets $(TARGET)
 
 .PHONY: compatibility
-compatibility: environment releases images ## Test all ansible-core and Python versions, or one etcd version, and update the docs [RELEASE=3.6.16 PART=integration]
+compatibility: environment releases images ## Test all ansible-core and Python versions, or one etcd version, and update the docs [RELEASE=3.6 PART=integration]
+	@$(if $(filter 3.%,$(RELEASE)),$(ETCD_RELEASES) --brief --fetch $(RELEASE))
 	@.venv/bin/python -m tools.compatibility "$(RELEASE)" $(PART)
 
 .PHONY: quick

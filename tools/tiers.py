@@ -118,7 +118,7 @@ TIERS = {
         Step("molecule", ("molecule",), optional=True),
         Step(
             "kills",
-            ("molecule", "SCENARIO=--if-available role_killed role_recover_killed", "QUORUM_ETCD_HOPS=3.6.16-3.7.3"),
+            ("molecule", "SCENARIO=--if-available role_killed role_recover_killed", "QUORUM_ETCD_HOPS=3.6-3.7"),
             optional=True,
         ),
         Step("bare", ("bare",), optional=True),

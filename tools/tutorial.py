@@ -13,14 +13,14 @@ import sys
 
 import yaml
 
-from etcd_testbed import ReleaseMissing
+from etcd_testbed import ReleaseMissing, catalogue
 from etcd_testbed.backend import BackendUnavailable
 from etcd_testbed.docker import lab
 from tests.support.ansible_playbook import ROOT
 from tests.support.mirror import Mirror
 
 DIRECTORY = ROOT / ".cache" / "tutorial"
-VERSION = "3.7.3"
+VERSION = catalogue.exact(catalogue.LATEST)
 LAB = lab.Scenario(
     "tutorial", DIRECTORY / ".lab", ("n1", "n2", "n3", "n4"), {}, "systemd", VERSION, has_etcd=False, stock=True
 )

@@ -5,7 +5,7 @@
 - name: Deploy the newer release
   ansible.builtin.import_playbook: quorum.etcd.deploy
   vars:
-    archived: 3.7.3
+    archived: "{{ tested['3.7'] }}"
 
 - name: Start a writer
   ansible.builtin.import_playbook: ../shared/role_writer.yml
@@ -16,10 +16,10 @@
 - name: Downgrade in runs that are refused, killed and cancelled
   ansible.builtin.import_playbook: ../shared/runs.yml
   vars:
-    run_arguments: [--extra-vars=etcd_cluster_downgrade_to=3.6.16 archived=3.6.16]
+    run_arguments: ["--extra-vars=etcd_cluster_downgrade_to={{ tested['3.6'] }} archived={{ tested['3.6'] }}"]
     runs:
       - playbook: quorum.etcd.downgrade
-        arguments: [--extra-vars=etcd_cluster_downgrade_to=3.5.34]
+        arguments: ["--extra-vars=etcd_cluster_downgrade_to={{ tested['3.5'] }}"]
         refused: true
         says: would skip a minor version
       - playbook: quorum.etcd.downgrade

@@ -12,8 +12,8 @@ driver:
   name: docker
   options:
     kind: systemd
-    version: 3.6.16
-    releases: [3.7.3, 3.6.16]
+    version: "3.6"
+    releases: ["3.7", "3.6", "3.5"]
 provisioner:
   inventory:
     links:

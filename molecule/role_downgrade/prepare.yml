@@ -3,4 +3,4 @@
   ansible.builtin.import_playbook: ../shared/pack_releases.yml
   vars:
     # The last is the default for runs that do not set `archived`.
-    packed: [3.7.3, 3.6.16, 3.5.34]
+    packed: ["{{ tested['3.7'] }}", "{{ tested['3.6'] }}", "{{ tested['3.5'] }}"]

@@ -5,7 +5,7 @@
 - name: Deploy the first release
   ansible.builtin.import_playbook: quorum.etcd.deploy
   vars:
-    archived: "{{ lookup('ansible.builtin.env', 'QUORUM_ETCD_HOPS') | split('-') | first }}"
+    archived: "{{ hops | first }}"
 
 - name: Start a writer
   ansible.builtin.import_playbook: ../shared/role_writer.yml
@@ -14,12 +14,10 @@
   hosts: localhost
   connection: local
   gather_facts: false
-  vars:
-    releases: "{{ lookup('ansible.builtin.env', 'QUORUM_ETCD_HOPS') | split('-') }}"
   tasks:
     - name: Change to the next version
       ansible.builtin.include_tasks: tasks/hop.yml
-      loop: "{{ releases[:-1] | zip(releases[1:]) }}"
+      loop: "{{ hops[:-1] | zip(hops[1:]) }}"
       loop_control:
         loop_var: hop
         label: "{{ hop | join('-') }}"
@@ -27,4 +25,4 @@
 - name: Show the result
   ansible.builtin.import_playbook: quorum.etcd.status
   vars:
-    archived: "{{ lookup('ansible.builtin.env', 'QUORUM_ETCD_HOPS') | split('-') | last }}"
+    archived: "{{ hops | last }}"

@@ -1,5 +1,5 @@
 ---
-# Takes a cluster through the versions in QUORUM_ETCD_HOPS (3.6.16-3.7.3) under load, and kills a run after every task
+# Takes a cluster through the versions in QUORUM_ETCD_HOPS (3.6-3.7) under load, and kills a run after every task
 # that may change something. Each version change takes two minutes. Run it with `make kills` or by name.
 platforms:
   - name: etcd1
@@ -12,7 +12,7 @@ driver:
   name: docker
   options:
     kind: systemd
-    version: 3.7.3
+    version: "3.7"
 provisioner:
   inventory:
     links:

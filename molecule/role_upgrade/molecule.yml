@@ -12,8 +12,8 @@ driver:
   name: docker
   options:
     kind: systemd
-    version: 3.5.34
-    releases: [3.4.23, 3.5.34]
+    version: "3.5"
+    releases: [3.4.23, "3.5"]
 provisioner:
   inventory:
     links:

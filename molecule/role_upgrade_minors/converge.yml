@@ -5,7 +5,7 @@
 - name: Deploy etcd 3.5
   ansible.builtin.import_playbook: quorum.etcd.deploy
   vars:
-    archived: 3.5.34
+    archived: "{{ tested['3.5'] }}"
 
 - name: Start a writer
   ansible.builtin.import_playbook: ../shared/role_writer.yml
@@ -13,12 +13,14 @@
 - name: Upgrade to etcd 3.6, with kills at three random points
   ansible.builtin.import_playbook: ../shared/kill_chain.yml
   vars:
-    run_arguments: [quorum.etcd.upgrade, --extra-vars=etcd_cluster_upgrade_to=3.6.16 archived=3.6.16]
+    run_arguments:
+      - quorum.etcd.upgrade
+      - --extra-vars=etcd_cluster_upgrade_to={{ tested['3.6'] }} archived={{ tested['3.6'] }}
 
 - name: Upgrade to etcd 3.7, refused without snapshots, killed between two of them, and finished
   ansible.builtin.import_playbook: ../shared/runs.yml
   vars:
-    run_arguments: [--extra-vars=etcd_cluster_upgrade_to=3.7.3 archived=3.7.3]
+    run_arguments: ["--extra-vars=etcd_cluster_upgrade_to={{ tested['3.7'] }} archived={{ tested['3.7'] }}"]
     runs:
       - playbook: quorum.etcd.upgrade
         arguments: ['--extra-vars={"etcd_cluster_upgrade_take_snapshots": false}']

@@ -1,6 +1,6 @@
 ---
 # Upgrades a cluster without Raft snapshots from etcd 3.5 through 3.6 to 3.7 under load. Its WAL still has entries from
-# 3.5, which make 3.7 panic. On the hosts of role_upgrade it also has entries from 3.4, which make 3.6 panic. The
+# 3.5, which can make 3.7 panic. On the hosts of role_upgrade it also has entries from 3.4, which make 3.6 panic. The
 # members therefore take snapshots first. Runs are killed and resumed between two snapshots, and at random points of the
 # upgrade to 3.6.
 platforms:
@@ -14,8 +14,8 @@ driver:
   name: docker
   options:
     kind: systemd
-    version: 3.7.3
-    releases: [3.5.34, 3.6.16, 3.7.3]
+    version: "3.7"
+    releases: ["3.5", "3.6", "3.7"]
 provisioner:
   inventory:
     links:

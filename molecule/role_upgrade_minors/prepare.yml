@@ -2,4 +2,4 @@
 - name: Build the release archives
   ansible.builtin.import_playbook: ../shared/pack_releases.yml
   vars:
-    packed: [3.5.34, 3.6.16, 3.7.3]
+    packed: ["{{ tested['3.5'] }}", "{{ tested['3.6'] }}", "{{ tested['3.7'] }}"]

@@ -18,6 +18,7 @@ from etcd_testbed.gateway import Gateway, GatewayError
 from etcd_testbed.member import MemberExited
 from tests.support import differences
 from tests.support.differences import Difference
+from tests.support.tested_releases import ETCD_3_5, ETCD_3_7
 
 READER = ("reader", "only-reads")
 WRITES = 150
@@ -265,8 +266,8 @@ LOOKS = (
     Look(differences.UPDATE_OF_A_LEARNER, {"size": 1, "unstarted_learners": 1}, _update_of_a_learner, changes=True),
     Look(differences.CODE_OF_A_CALL_THAT_A_LEARNER_REFUSES, WITH_A_LEARNER, _code_of_a_call_that_a_learner_refuses),
     Look(differences.READINESS_OF_A_LEARNER, WITH_A_LEARNER, _readiness_of_a_learner),
-    Look(differences.JOINER_OF_3_5, ONE, functools.partial(_joiner_of, "3.5.34"), changes=True),
-    Look(differences.JOINER_OF_3_7, ONE, functools.partial(_joiner_of, "3.7.3"), changes=True),
+    Look(differences.JOINER_OF_3_5, ONE, functools.partial(_joiner_of, ETCD_3_5), changes=True),
+    Look(differences.JOINER_OF_3_7, ONE, functools.partial(_joiner_of, "3.7.0"), changes=True),
     Look(differences.JOINER_BY_SNAPSHOT, ONE_WITH_USERS, _joiner_by_snapshot, changes=True),
     Look(
         differences.PROMOTION_AT_A_FOLLOWER_WITH_AUTHENTICATION,
@@ -290,7 +291,7 @@ def every_question() -> list:
     """
     groups: dict[tuple[str, str], list[list[Look]]] = {}
     for look in sorted(LOOKS, key=lambda look: look.changes):
-        for release in look.difference.answers:
+        for release in look.difference.asked:
             same = groups.setdefault((release, str(look.state)), [[]])
             if same[-1] and same[-1][-1].changes:
                 same.append([])
@@ -311,7 +312,7 @@ def every_question() -> list:
 def test_a_release_answers_what_the_table_says(etcd_cluster: Cluster, release: str, looks: list[Look]):
     if etcd_cluster.state.killed and etcd_cluster.state.size > 2:
         etcd_cluster.wait_settled()
-    expected = {look.difference.question: look.difference.answers[release] for look in looks}
+    expected = {look.difference.question: look.difference.answer(release) for look in looks}
     assert {look.difference.question: look.ask(etcd_cluster) for look in looks} == expected
 
 
@@ -320,8 +321,8 @@ def test_every_row_of_the_table_is_asked_of_real_servers():
 
 
 def test_every_row_has_the_newest_release_of_the_tests():
-    """Else a release that is new to the table would pass with the answers of the one before it."""
-    assert [row.question for row in differences.ALL if differences.RELEASES[-1] not in row.answers] == []
+    """Else a minor version that is new to the table would pass with the answers of the one before it."""
+    assert [row.question for row in differences.ALL if differences.RELEASES[-1] not in row.asked] == []
 
 
 ADDITION, HASH, LEARNERS = (
@@ -336,10 +337,10 @@ ADDITION, HASH, LEARNERS = (
     [
         ("3.5.30", [], ("3.5.30",)),
         ("3.5.30", [ADDITION], ("3.5.16", "3.5.30")),
-        ("3.7.3", [LEARNERS, HASH], ("3.3.25", "3.4.23", "3.7.3")),
+        (ETCD_3_7, [LEARNERS, HASH], ("3.3.25", "3.4.23", ETCD_3_7)),
         ("3.5.1", [], ("3.5.1",)),
-        ("3.5.1", [ADDITION], ("3.5.1", "3.7.3")),
-        ("3.7.3", [ADDITION], ("3.5.16", "3.7.3")),
+        ("3.5.1", [ADDITION], ("3.5.1", ETCD_3_7)),
+        (ETCD_3_7, [ADDITION], ("3.5.16", ETCD_3_7)),
     ],
 )
 def test_a_test_runs_once_for_each_answer_and_on_the_newest_release_here(
@@ -356,6 +357,11 @@ def test_a_test_runs_once_for_each_answer_and_on_the_newest_release_here(
 )
 def test_a_release_that_the_table_does_not_list_answers_like_the_next_older_one(release: str, answer: str):
     assert ADDITION.answer(release) == answer
+
+
+@pytest.mark.parametrize("row", differences.ALL, ids=lambda row: row.question)
+def test_every_answer_is_asked_of_a_real_server(row: Difference):
+    assert {row.answer(release) for release in row.asked} == set(row.answers.values())
 
 
 def test_one_release_can_be_chosen_for_everything(monkeypatch: pytest.MonkeyPatch):

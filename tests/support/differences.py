@@ -20,9 +20,9 @@ from typing import Any
 
 import pytest
 
-from etcd_testbed import ReleaseMissing, releases
+from etcd_testbed import ReleaseMissing, catalogue, releases
 
-RELEASES = ("3.3.25", "3.4.23", "3.5.16", "3.5.34", "3.6.16", "3.7.3")
+RELEASES = tuple(sorted({"3.5.16", *map(catalogue.exact, ("3.3", *releases.TESTED_MINORS))}, key=releases.numbers))
 """Those of the tests, oldest first: the newest of each minor, and 3.5.16, which Debian packages and which answers much
 like 3.4. A row names others where their answer is another one.
 """
@@ -36,9 +36,18 @@ class Difference:
 
     question: str
     answers: Mapping[str, str]
-    """What a release answers, for every release that has the question."""
+    """What a release was seen to answer. Later patch releases are expected to answer the same."""
     source: str
     """Where etcd's code or change log says so."""
+
+    @property
+    def asked(self) -> tuple[str, ...]:
+        """The releases that the tests ask: the listed ones, or the current one of their minor version for those that
+        `releases.toml` does not have.
+        """
+        known = catalogue.load()
+        current = (one if one in known else catalogue.exact(catalogue.minor(one)) for one in self.answers)
+        return tuple(dict.fromkeys(current))
 
     def answer(self, release: str) -> str:
         """What any release answers, also one that the table does not list: what the next older one does, of its minor
@@ -53,8 +62,8 @@ class Difference:
         """One release for each answer that differs: the newest of all where it gives it, else the newest listed one, of
         `RELEASES` before others.
         """
-        listed = sorted(self.answers, key=lambda release: release in RELEASES)
-        one_each = {self.answers[release]: release for release in listed}
+        listed = sorted(self.asked, key=lambda release: release in RELEASES)
+        one_each = {self.answer(release): release for release in listed}
         return {*one_each.values()} - {one_each.get(self.answer(newest))} | {newest}
 
 
@@ -129,14 +138,14 @@ READINESS_OF_A_LEARNER = Difference(
     "server/etcdserver/api/etcdhttp/health.go learnerCheck",
 )
 JOINER_OF_3_5 = Difference(
-    "what becomes of etcd 3.5.34 that joins as a learner",
+    "what becomes of etcd 3.5 that joins as a learner",
     {"3.4.23": "lives", "3.5.34": "lives", "3.6.16": "ends", "3.7.3": "ends"},
     "server/etcdserver/cluster_util.go isCompatibleWithVers: the joiner judges, after it was added",
 )
 JOINER_OF_3_7 = Difference(
-    "what becomes of etcd 3.7.3 that joins as a learner",
+    "what becomes of etcd 3.7.0 that joins as a learner",
     {"3.5.34": "ends", "3.6.16": "lives", "3.7.3": "lives"},
-    "server/etcdserver/apply/apply.go MustUnmarshalMessage: 3.7 reads no requests of 3.5 (pull request 21263)",
+    "server/etcdserver/apply/apply.go MustUnmarshalMessage: it reads no requests of 3.5 (pull request 21263; 3.7.4)",
 )
 JOINER_BY_SNAPSHOT = Difference(
     "whether a learner that joins after 150 writes, where 10 entries are kept for it, gets a snapshot and so does not "
@@ -260,25 +269,28 @@ def rows_on_releases(rows: Iterable[Any], difference: Difference, among: Collect
 
 @functools.cache
 def newest_here() -> str:
-    """The release on which everything runs that does not differ: the newest of this machine, or of the tests where it
-    has none.
+    """The release on which everything runs that does not differ: the default of this machine, or the newest of the
+    tests where it has none.
     """
+    return _release_for(None)
+
+
+def _release_for(minor: str | None) -> str:
     try:
-        return releases.find().version
+        return releases.find(minor).version
     except ReleaseMissing:
-        return RELEASES[-1]
+        return catalogue.exact(minor or catalogue.LATEST)
 
 
 @functools.cache
 def one_of_each_minor(since: str = "3.3") -> tuple[str, ...]:
-    """The newest release of every minor, for what is asked of all: of those on this machine, and of the tests' own
-    minors also what it lacks, which leaves tests out. The chosen release alone, if one is.
+    """One release of every minor of the tests, for what is asked of all: the one that this machine has for it, or else
+    the missing one, which leaves tests out. The chosen release alone, if one is.
     """
     if chosen := os.environ.get(CHOICE):
         return (chosen,) if releases.numbers(chosen) >= releases.numbers(since) else ()
-    newest = {releases.numbers(release)[:2]: release for release in RELEASES}
-    newest.update({release.numbers[:2]: version for version, release in releases.available().items()})
-    return tuple(newest[minor] for minor in sorted(newest) if minor >= releases.numbers(since))
+    minors = dict.fromkeys(map(catalogue.minor, RELEASES))
+    return tuple(_release_for(minor) for minor in minors if releases.numbers(minor) >= releases.numbers(since))
 
 
 def oldest_and_newest(since: str = "3.3") -> tuple[str, ...]:

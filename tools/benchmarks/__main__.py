@@ -33,7 +33,7 @@ BENCHMARKS = (
     "clients",
     "suite",
 )
-RELEASES = ("3.7.3",)
+RELEASES = releases.TESTED_MINORS[-1:]
 ROW_NAMES = tuple(row.name for row in ROWS)
 
 

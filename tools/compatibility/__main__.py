@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`python -m tools.compatibility 3.6.16 [integration] [molecule]`: runs the named parts, or both.
+"""`python -m tools.compatibility 3.6 [integration] [molecule]`: runs the named parts, or both.
 
 Without an etcd version, tests the ansible-core and Python versions. The argument `page` only regenerates the page.
 """
@@ -58,13 +58,14 @@ def main(arguments: Sequence[str]) -> int:
         return 0
     release, *named = arguments or [""]
     if set(named) - PARTS.keys() or (named and not release):
-        print("usage: make compatibility [RELEASE=3.6.16 [PART=integration|molecule]]", file=sys.stderr)
+        print("usage: make compatibility [RELEASE=3.6 [PART=integration|molecule]]", file=sys.stderr)
         return 2
     if not release:
         all_passed = pythons.run_all()
         results.write(results.read())
         return 0 if all_passed else 1
     try:
+        release = releases.find(release).version
         environment = environment_for(release)
     except ReleaseMissing as missing:
         print(f"compatibility: {missing}", file=sys.stderr)

@@ -34,7 +34,7 @@ This generated page lists the tested versions of etcd, ansible-core and Python, 
 
 ## etcd
 
-`make compatibility RELEASE=3.6.16` runs the integration tests and scenarios on that etcd version, adds the result to
+`make compatibility RELEASE=3.6` runs the integration tests and scenarios on that etcd version, adds the result to
 `tools/compatibility/results.json`, and regenerates this page. Tests that need other versions, such as an upgrade from
 3.4, do not run. A result covers the features that existed on its date.
 """

@@ -18,7 +18,10 @@
       vars:
         refused_playbook: quorum.etcd.downgrade
         refused_runs:
-          - variables: {etcd_cluster_downgrade_to: 3.6.16, etcd_cluster_wait_timeout: 1, archived: 3.6.16}
+          - variables:
+              etcd_cluster_downgrade_to: "{{ tested['3.6'] }}"
+              etcd_cluster_wait_timeout: 1
+              archived: "{{ tested['3.6'] }}"
             says: Refused [(]cluster_unsettled[)].*etcd3.*etcd needs all 3
 
 - name: Start the member again

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 
+from etcd_testbed import catalogue
 from etcd_testbed.verification.starts import ran_before, starts
 from etcd_testbed.verification.writes import (
     test_no_acknowledged_write_is_lost,
@@ -15,7 +16,7 @@ from etcd_testbed.verification.writes import (
 
 __all__ = ["test_no_acknowledged_write_is_lost", "test_write_gaps_are_reported"]
 
-RELEASE = "3.6.16"
+RELEASE = catalogue.exact("3.6")
 STARTS = {"etcd3": 2}
 """One start for the downgrade, and one more on the host where etcd was stopped."""
 

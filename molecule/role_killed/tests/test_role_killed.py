@@ -8,6 +8,7 @@ from __future__ import annotations
 import os
 from pathlib import Path
 
+from etcd_testbed import catalogue
 from etcd_testbed.verification.starts import starts
 from etcd_testbed.verification.writes import (
     test_no_acknowledged_write_is_lost,
@@ -16,7 +17,7 @@ from etcd_testbed.verification.writes import (
 
 __all__ = ["test_no_acknowledged_write_is_lost", "test_write_gaps_are_reported"]
 
-HOPS = os.environ["QUORUM_ETCD_HOPS"].split("-")
+HOPS = [catalogue.exact(version) for version in os.environ["QUORUM_ETCD_HOPS"].split("-")]
 
 
 def points(hop: tuple[str, str]) -> list[str]:

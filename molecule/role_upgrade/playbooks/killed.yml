@@ -20,7 +20,7 @@
               lookup('ansible.builtin.env', 'MOLECULE_SCENARIO_DIRECTORY') ~ '/../shared/killed.py',
               'quorum.etcd.upgrade']
              + killed_run
-             + ['--extra-vars=etcd_cluster_upgrade_to=3.5.34',
+             + ['--extra-vars=etcd_cluster_upgrade_to=' ~ tested['3.5'],
                 '--inventory=' ~ lookup('ansible.builtin.env', 'MOLECULE_EPHEMERAL_DIRECTORY') ~ '/inventory'] }}
       loop: "{{ killed_runs }}"
       loop_control:

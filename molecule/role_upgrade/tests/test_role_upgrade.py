@@ -9,6 +9,7 @@ import json
 import os
 from pathlib import Path
 
+from etcd_testbed import catalogue
 from etcd_testbed.verification.writes import (
     test_no_acknowledged_write_is_lost,
     test_write_gaps_are_reported,
@@ -16,7 +17,7 @@ from etcd_testbed.verification.writes import (
 
 __all__ = ["test_no_acknowledged_write_is_lost", "test_write_gaps_are_reported"]
 
-RELEASE = "3.5.34"
+RELEASE = catalogue.exact("3.5")
 
 
 def test_server_and_cluster_versions_are_upgraded(node):

@@ -15,6 +15,16 @@ etcd_cluster_settings:
 etcd_cluster_install_from: archive
 etcd_cluster_archive: "{{ lookup('ansible.builtin.env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}/etcd-{{ archived }}.tar.gz"
 etcd_cluster_archive_checksum: "{{ lookup('ansible.builtin.file', etcd_cluster_archive ~ '.checksum') }}"
-archived: 3.5.34
+archived: "{{ tested['3.5'] }}"
 # The role has to create this directory.
 etcd_cluster_program_dir: /opt/etcd/bin
+
+# `tested` maps a minor version to its last release in the test bed's list.
+releases_file: >-
+  {{ lookup('ansible.builtin.env', 'MOLECULE_PROJECT_DIRECTORY') }}/tests/testbed/etcd_testbed/releases.toml
+tested: >-
+  {{ dict(lookup('ansible.builtin.file', releases_file) | regex_findall('(?m)^"(([0-9]+[.][0-9]+)[.][0-9]+)"')
+          | map('reverse') | map('list')) }}
+# The releases of role_killed. QUORUM_ETCD_HOPS may name minor versions or exact ones.
+named_hops: "{{ lookup('ansible.builtin.env', 'QUORUM_ETCD_HOPS') | split('-') }}"
+hops: "{{ named_hops | map('extract', dict(named_hops | zip(named_hops)) | combine(tested)) }}"

@@ -16,13 +16,14 @@ from tests.integration.playbooks.client_site import client, client_site
 from tests.support import reboots
 from tests.support.ansible_playbook import ROOT
 from tests.support.cores import artifact_on, assert_refused_once, required_pair
+from tests.support.tested_releases import ETCD_3_6, ETCD_3_7
 from tools.matrix import CORES
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
 
 ROLE = "quorum.etcd.etcd_cluster"
 ROOT_PASSWORD = "root-secret"
-OLD, NEW = "3.6.16", "3.7.3"
+OLD, NEW = ETCD_3_6, ETCD_3_7
 HANDWRITTEN_UNIT = """
 set -e
 address=$(hostname -i)

@@ -13,6 +13,7 @@ import pytest
 
 from etcd_testbed import Cluster, Member, waiting
 from tests.support.differences import HASH_OVER_THE_GATEWAY, STATUS_WITH_AUTHENTICATION, on_releases
+from tests.support.tested_releases import ETCD_3_5, ETCD_3_7
 from tests.support.timing import NEVER
 
 from ..client import servers
@@ -224,7 +225,7 @@ def test_a_removed_member_that_still_answers_is_a_concern(cluster: Cluster):
     assert removed.name not in [member["name"] for member in run["members"]]
 
 
-@pytest.mark.parametrize("version", on_releases(["3.5.34", "3.7.3"]))
+@pytest.mark.parametrize("version", on_releases([ETCD_3_5, ETCD_3_7]))
 # Over gRPC the name in a client certificate is a user, who needs no token.
 @pytest.mark.parametrize("transport", [pytest.param("gateway", marks=pytest.mark.etcd(tls=True)), "grpc"])
 @pytest.mark.etcd(size=3, auth=True, strict=False)
@@ -249,13 +250,13 @@ def test_without_a_quorum_to_log_in_the_endpoints_say_what_they_tell_anyone(
     assert (before["voters"], before["size"], before["healthy"]) == (3, 2, 0)
 
 
-@pytest.mark.parametrize("version", on_releases(["3.7.3"]))
+@pytest.mark.parametrize("version", on_releases([ETCD_3_7]))
 @pytest.mark.etcd(size=3, dead=2, auth=True, strict=False)
 @pytest.mark.slow
 def test_every_refusal_says_who_answers_where_nobody_can_log_in(cluster: Cluster):
     run = ensure(cluster, cluster.spare(), request_timeout=2)
     assert run.refusal == "no_quorum", run
-    assert f"{cluster.live[0].client_url} responds (etcd 3.7.3, RAFT NO LEADER)" in run.message
+    assert f"{cluster.live[0].client_url} responds (etcd {ETCD_3_7}, RAFT NO LEADER)" in run.message
 
 
 def storage_other_than(version: str, cluster: Cluster) -> str | None:
@@ -264,7 +265,7 @@ def storage_other_than(version: str, cluster: Cluster) -> str | None:
     return None if found <= {None, version} else str(found)
 
 
-@pytest.mark.parametrize("version", on_releases(["3.5.34", "3.7.3"]))
+@pytest.mark.parametrize("version", on_releases([ETCD_3_5, ETCD_3_7]))
 @pytest.mark.etcd(size=3, flags={"quota_backend_bytes": 100_000_000})
 def test_versions_quota_and_feature_gates_are_told(cluster: Cluster, version: str):
     minor = f"{cluster.minor}.0"

@@ -16,9 +16,10 @@ from etcd_testbed.member import MemberExited
 from tests.integration.modules.driver import Run, run_main, untouched, writable
 from tests.integration.modules.test_deployment import found, moves, plan
 from tests.integration.modules.test_upgrade import cluster_version, upgraded, wait_for_cluster_version
+from tests.support.tested_releases import ETCD_3_5, ETCD_3_6, ETCD_3_7
 from tests.support.timing import under_writes
 
-NEWEST, MIDDLE, OLDEST = "3.7.3", "3.6.16", "3.5.34"
+NEWEST, MIDDLE, OLDEST = ETCD_3_7, ETCD_3_6, ETCD_3_5
 
 
 def plan_downgrade(cluster: Cluster, release: str, *members: Member, **options: Any) -> Run:
@@ -122,7 +123,7 @@ def test_check_mode_and_validation_change_nothing(etcd_cluster):
 
 @pytest.mark.etcd(size=3, version=NEWEST)
 @pytest.mark.parametrize(
-    ("release", "words"), [(OLDEST, "skip a minor version"), ("3.7.4", "be upgraded"), ("3.6", "not an etcd version")]
+    ("release", "words"), [(OLDEST, "skip a minor version"), ("3.7.99", "be upgraded"), ("3.6", "not an etcd version")]
 )
 def test_a_release_that_etcd_cannot_go_down_to_is_refused(etcd_cluster, release, words):
     with untouched(etcd_cluster):
@@ -171,6 +172,7 @@ def test_an_older_program_that_was_put_on_a_host_by_hand_is_started_only_on_data
         pytest.param({"size": 1, "learners": 1}, "another_learner", id="a learner waits for its vote"),
     ],
 )
+@pytest.mark.etcd(version=NEWEST)
 def test_nothing_is_enabled_while_anybody_is_missing(state, code):
     """etcd itself would enable it, and keep it on for ever."""
     with Cluster(version=NEWEST, timing="default", **state) as cluster:

@@ -22,6 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.rejoi
 from tests.integration.modules.restoring import BUMP, refusal, restored, small_snapshot
 from tests.integration.modules.test_raft_files import ask_v2
 from tests.integration.modules.test_restore_paths import LAYOUTS
+from tests.support.tested_releases import ETCD_3_5
 
 
 @pytest.fixture(scope="module")
@@ -64,7 +65,7 @@ def test_data_that_was_staged_at_another_revision_is_staged_again(snapshot, tmp_
 
 
 @pytest.mark.several_releases
-@pytest.mark.etcd(size=1, version="3.5.34", flags={"enable_v2": True})
+@pytest.mark.etcd(size=1, version=ETCD_3_5, flags={"enable_v2": True})
 @pytest.mark.parametrize("snapshot_count", [1, 10_000])
 def test_v2_keys_are_found_until_they_are_deleted(etcd_cluster, snapshot_count):
     (member,) = etcd_cluster.members

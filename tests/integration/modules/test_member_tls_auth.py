@@ -20,6 +20,7 @@ from etcd_testbed.cluster import PASSWORD
 from etcd_testbed.recording_proxy import Recorded
 from tests.support.differences import on_releases
 from tests.support.raft_log import CATCH_UP_BY_SNAPSHOT, fill_log
+from tests.support.tested_releases import ETCD_3_6, ETCD_3_7
 
 from .driver import ensure, join, listed, untouched, voters, wait_listening
 from .recorded import recorded
@@ -173,7 +174,7 @@ def test_a_user_is_given_and_authentication_is_off(cluster: Cluster):
     assert run.done == ["add_learner"], run
 
 
-@pytest.mark.parametrize("version", on_releases(["3.6.16", "3.7.3"]))
+@pytest.mark.parametrize("version", on_releases([ETCD_3_6, ETCD_3_7]))
 @pytest.mark.etcd(size=1, unstarted_learners=1, auth=True, strict=False, flags=CATCH_UP_BY_SNAPSHOT)
 def test_a_learner_that_came_by_snapshot_gets_its_vote(cluster: Cluster):
     """A snapshot holds no tokens: the learner starts, and is brought up to date by one, once this run has its token."""

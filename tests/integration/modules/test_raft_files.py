@@ -22,8 +22,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.raft_
 from etcd_testbed import Cluster, Member, releases, waiting
 from etcd_testbed.member import MemberExited
 from tests.integration.modules.test_deployment import found
+from tests.support.tested_releases import ETCD_3_5, ETCD_3_6, ETCD_3_7
 
-OLD, BETWEEN, NEW = "3.5.34", "3.6.16", "3.7.3"
+OLD, BETWEEN, NEW = ETCD_3_5, ETCD_3_6, ETCD_3_7
+STRICT = "3.7.0"
+"""It panics on every v2 request. From 3.7.4, etcd skips those that 3.5 writes at every start."""
 PANIC = "unmarshal should never fail"
 DISALLOWED = "detected disallowed"
 OFTEN, SELDOM = 1, 10_000
@@ -97,12 +100,13 @@ def test_a_quiet_member_from_3_5_is_in_the_way_of_3_7_until_it_has_a_snapshot(et
     upgrade(member, BETWEEN)
     at_first = raft_files(member)
     assert at_first.snapshot_index == 0 < at_first.last_v2_request_index <= at_first.last_index
-    assert PANIC in complaint_of(member, NEW, BETWEEN, tmp_path)
+    assert PANIC in complaint_of(member, STRICT, BETWEEN, tmp_path)
+    assert not complaint_of(member, NEW, BETWEEN, tmp_path)
     take_snapshot(etcd_cluster, member)
     then = raft_files(member)
     assert then.snapshot_index > at_first.last_v2_request_index
     assert then.last_v2_request_index == 0
-    assert not complaint_of(member, NEW, BETWEEN, tmp_path)
+    assert not complaint_of(member, STRICT, BETWEEN, tmp_path)
     told = found(member, {"raft_files": True})["raft_files"]
     assert told == {
         "snapshot_index": raft_files(member).snapshot_index,
@@ -136,7 +140,7 @@ def test_after_any_history_3_7_starts_just_where_nothing_is_in_its_way(etcd_clus
         for happen in chance.sample(happenings, 2):
             happen()
             running = raft_files(member)
-            complaint = complaint_of(member, NEW, version, tmp_path)
+            complaint = complaint_of(member, STRICT, version, tmp_path)
             assert bool(running.last_v2_request_index) == (PANIC in complaint) == bool(complaint), (running, complaint)
 
 

@@ -9,11 +9,12 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.rejoin import MemberData
 
 from etcd_testbed import Cluster, waiting
+from tests.support.tested_releases import ETCD_3_5, ETCD_3_6, ETCD_3_7
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.several_releases]
 
 
-@pytest.mark.parametrize("version", ["3.4.23", "3.5.1", "3.5.34", "3.6.16", "3.7.3"])
+@pytest.mark.parametrize("version", ["3.4.23", "3.5.1", ETCD_3_5, ETCD_3_6, ETCD_3_7])
 @pytest.mark.parametrize("writes", [1, 5100], ids=["from_the_log", "from_a_snapshot"])
 def test_a_fenced_member_does_not_start_and_a_joined_one_catches_up(version, writes):
     with Cluster(3, version=version, tls=True, strict=False, flags={"snapshot_count": 1000}) as cluster:

@@ -30,6 +30,7 @@ from etcd_testbed import Cluster, Member, releases
 from etcd_testbed.gateway import GatewayError
 from tests.integration.modules.restoring import BUMP, URLS, restored, save, small_snapshot
 from tests.support.differences import one_of_each_minor, sampled_from
+from tests.support.tested_releases import ETCD_3_6
 
 
 def keys_of(data_dir: Path) -> dict[str, dict[bytes, bytes]]:
@@ -114,7 +115,7 @@ def start(members: list[Member]) -> None:
         member.wait_ready()
 
 
-@pytest.mark.etcd(size=1, version="3.6.16")
+@pytest.mark.etcd(size=1, version=ETCD_3_6)
 def test_it_is_what_etcds_own_tool_makes(etcd_cluster, tmp_path):
     """Byte for byte in the log, key for key in the database, whose pages bbolt checks."""
     for number in range(300):

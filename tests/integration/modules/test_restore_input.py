@@ -19,6 +19,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.offli
 from etcd_testbed import Cluster, releases
 from tests.integration.modules.restoring import URLS, edited, refusal, restored, small_snapshot
 from tests.support.differences import one_of_each_minor, sampled_from
+from tests.support.tested_releases import ETCD_3_6
 
 
 @pytest.fixture(scope="module")
@@ -147,7 +148,7 @@ def test_rehearsal_needs_no_password_and_keeps_authentication(etcd_cluster, tmp_
 
 @pytest.mark.several_releases
 def test_rehearsal_catches_a_snapshot_that_the_binary_rejects(snapshot, tmp_path):
-    assert refusal(snapshot, tmp_path / "data", rehearse_with=str(releases.find("3.6.16").etcd)) == "rehearsal_failed"
+    assert refusal(snapshot, tmp_path / "data", rehearse_with=str(releases.find(ETCD_3_6).etcd)) == "rehearsal_failed"
 
 
 @pytest.mark.parametrize("binary", ["/bin/false", "/bin/true", "/missing/etcd"])

@@ -16,8 +16,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_ho
 from etcd_testbed import Cluster
 from etcd_testbed.member import Member
 from tests.integration.modules.driver import run_main
+from tests.support.tested_releases import ETCD_3_5, ETCD_3_6, ETCD_3_7
 
-WAY = ["3.5.34", "3.6.16", "3.7.3"]
+WAY = [ETCD_3_5, ETCD_3_6, ETCD_3_7]
 # As someone wrote them for 3.5, and as someone did for 3.7. 3.7 reads no log of 3.5, so there has to be a snapshot.
 WRITTEN = {
     "for 3.5": {
@@ -79,6 +80,7 @@ def outdated(member: Member, release: str, settings: dict) -> list[str]:
         return run_main("etcd_host_info", host)["host"]["outdated"]
 
 
+@pytest.mark.etcd(version=WAY[-1])
 def test_a_restart_is_due_where_the_program_of_the_host_reads_other_names():
     """Half-way through an upgrade each host is judged by its own program; those that are done need no restart."""
     with Cluster(1, version=WAY[-1], flags={"snapshot_catchup_entries": 77}) as cluster:
@@ -93,6 +95,7 @@ def test_a_restart_is_due_where_the_program_of_the_host_reads_other_names():
         }
 
 
+@pytest.mark.etcd(version=WAY[-1])
 def test_without_the_translation_a_check_would_be_off_in_silence():
     """etcd starts, and says so in one line of its log."""
     with Cluster(1, version=WAY[-1], flags={"experimental_initial_corrupt_check": True}) as cluster:

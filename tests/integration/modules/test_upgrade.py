@@ -15,6 +15,7 @@ import pytest
 from etcd_testbed import Cluster, Member, releases, waiting
 from tests.integration.modules.driver import Run, ensure, join, run_main, untouched, writable
 from tests.integration.modules.test_deployment import found, gate, plan
+from tests.support.tested_releases import ETCD_3_5, ETCD_3_6, ETCD_3_7
 from tests.support.timing import under_writes
 
 OLD = "3.4"
@@ -216,7 +217,7 @@ def outcomes(run: Run, check: str) -> set[str]:
     return {one["outcome"] for one in run["checks"] if one["check"] == check}
 
 
-def wait_for_due_snapshots(cluster: Cluster, expected: set[str], release: str = "3.7.3") -> None:
+def wait_for_due_snapshots(cluster: Cluster, expected: set[str], release: str = ETCD_3_7) -> None:
     """A member takes its snapshot as soon as it has applied its log, which may be a moment after it is healthy."""
 
     def look() -> str | None:
@@ -227,16 +228,16 @@ def wait_for_due_snapshots(cluster: Cluster, expected: set[str], release: str = 
 
 
 @pytest.mark.follows("v2_requests_in_log")
-@pytest.mark.etcd(size=3, version="3.5.34", timing="default")
+@pytest.mark.etcd(size=3, version=ETCD_3_5, timing="default")
 def test_a_quiet_cluster_that_began_with_3_5_takes_snapshots_before_3_7_and_then_starts(etcd_cluster):
-    """etcd 3.7.3 panics at the entries that 3.5 has written; a member of 3.6 that was started once with the
+    """etcd 3.7 may panic at the entries that 3.5 has written; a member of 3.6 that was started once with the
     snapshot-count of the plan has a snapshot behind them, without anybody writing.
     """
-    rolled(etcd_cluster, "3.6.16")
+    rolled(etcd_cluster, ETCD_3_6)
     with untouched(etcd_cluster):
         # Storage version 3.6 is waited for.
-        refused = plan_upgrade(etcd_cluster, "3.7.3", wait_timeout=15)
-        run = plan_upgrade(etcd_cluster, "3.7.3", take_snapshots=True)
+        refused = plan_upgrade(etcd_cluster, ETCD_3_7, wait_timeout=15)
+        run = plan_upgrade(etcd_cluster, ETCD_3_7, take_snapshots=True)
     assert refused.refusal == "v2_requests_in_log"
     assert outcomes(refused, "3.7 can read its log") == {"stands in the way"}
     assert outcomes(run, "3.7 can read its log") == {"would be put right"}
@@ -249,10 +250,10 @@ def test_a_quiet_cluster_that_began_with_3_5_takes_snapshots_before_3_7_and_then
         assert gate(etcd_cluster, "running", etcd_cluster[name]).ok
         # What was killed after this member goes on with the others.
         wait_for_due_snapshots(etcd_cluster, set([*counts][done:]))
-    assert outcomes(plan_upgrade(etcd_cluster, "3.7.3"), "3.7 can read its log") == {"passes"}
-    rolled(etcd_cluster, "3.7.3")
+    assert outcomes(plan_upgrade(etcd_cluster, ETCD_3_7), "3.7 can read its log") == {"passes"}
+    rolled(etcd_cluster, ETCD_3_7)
     assert writable(etcd_cluster)
-    assert plan_upgrade(etcd_cluster, "3.7.3")["plan"] == []
+    assert plan_upgrade(etcd_cluster, ETCD_3_7)["plan"] == []
 
 
 def climbed(cluster: Cluster, release: str) -> list[str]:
@@ -284,7 +285,7 @@ def test_from_3_4_to_3_7_through_all_minors_under_load_no_write_is_lost(capsys):
         cluster.leader.gateway.get("/health", 1.0)
         with under_writes(cluster, capsys, "3.4 to 3.7", rate=100):
             moves = []
-            for release in ("3.5.34", "3.6.16", "3.7.3"):
+            for release in (ETCD_3_5, ETCD_3_6, ETCD_3_7):
                 moves.append(climbed(cluster, release))
                 wait_for_cluster_version(cluster.leader, release.rpartition(".")[0] + ".0")
         # Looks at /health of 3.4 are in the way of 3.6. The snapshots behind them, one after the other under load, may
@@ -294,13 +295,13 @@ def test_from_3_4_to_3_7_through_all_minors_under_load_no_write_is_lost(capsys):
         assert cluster.get("before") == "the upgrades"
 
 
-@pytest.mark.etcd(size=1, version="3.5.34", timing="default", flags={"enable_v2": True})
+@pytest.mark.etcd(size=1, version=ETCD_3_5, timing="default", flags={"enable_v2": True})
 def test_a_key_of_version_2_stands_in_the_way_of_3_6(etcd_cluster):
     (member,) = etcd_cluster.members
     request = urllib.request.Request(f"{member.client_url}/v2/keys/foo", b"value=1", method="PUT")
     urllib.request.urlopen(request, timeout=3).close()
     with untouched(etcd_cluster):
-        run = plan_upgrade(etcd_cluster, "3.6.16")
+        run = plan_upgrade(etcd_cluster, ETCD_3_6)
     assert run.refusal == "v2_keys"
     assert f"exist on {member.name} (" in run.message
     assert "/foo" in run.message
@@ -320,19 +321,19 @@ def marked_removed(cluster: Cluster) -> set[str]:
 @pytest.mark.etcd(size=3, version="3.4.23")
 def test_a_cluster_of_3_4_that_nobody_wrote_to_takes_snapshots_and_3_5_marks_nobody_as_removed(etcd_cluster):
     with untouched(etcd_cluster):
-        assert plan_upgrade(etcd_cluster, "3.5.34").refusal == "members_not_stored"
-    assert climbed(etcd_cluster, "3.5.34") == ["snapshot"] * 3 + ["upgrade"] * 3
+        assert plan_upgrade(etcd_cluster, ETCD_3_5).refusal == "members_not_stored"
+    assert climbed(etcd_cluster, ETCD_3_5) == ["snapshot"] * 3 + ["upgrade"] * 3
     assert marked_removed(etcd_cluster) == set()
 
 
 @pytest.mark.follows("member_marked_removed")
 @pytest.mark.etcd(size=3, version="3.4.23", strict=False)
 def test_members_that_3_5_has_marked_as_removed_are_replaced_before_3_6_would_shut_them_out(etcd_cluster):
-    rolled(etcd_cluster, "3.5.34")
+    rolled(etcd_cluster, ETCD_3_5)
     marked = marked_removed(etcd_cluster)
     assert len(marked) == 2
     with untouched(etcd_cluster):
-        refused = plan_upgrade(etcd_cluster, "3.6.16")
+        refused = plan_upgrade(etcd_cluster, ETCD_3_6)
     assert refused.refusal == "member_marked_removed"
     assert ", ".join(sorted(marked)) in refused["refusal"]["next_step"]
     for name in sorted(marked):
@@ -340,7 +341,7 @@ def test_members_that_3_5_has_marked_as_removed_are_replaced_before_3_6_would_sh
         etcd_cluster[name].stop()
         etcd_cluster[name].wipe()
         join(etcd_cluster, etcd_cluster[name])
-    assert climbed(etcd_cluster, "3.6.16")[-3:] == ["upgrade"] * 3
+    assert climbed(etcd_cluster, ETCD_3_6)[-3:] == ["upgrade"] * 3
     assert writable(etcd_cluster)
 
 
@@ -355,39 +356,39 @@ def add(cluster: Cluster, release: str, **options) -> Run:
     )
 
 
-@pytest.mark.etcd(size=1, version="3.6.16")
+@pytest.mark.etcd(size=1, version=ETCD_3_6)
 def test_a_joiner_of_a_wrong_release_is_refused_and_leaves_no_learner_behind(etcd_cluster):
     spare = etcd_cluster.spare()
     with untouched(etcd_cluster):
-        assert add(etcd_cluster, "3.5.34").refusal == "version_unsupported"
+        assert add(etcd_cluster, ETCD_3_5).refusal == "version_unsupported"
         assert add(etcd_cluster, "3.8.0").refusal == "version_unsupported"
         assert add(etcd_cluster, "3.6.2").refusal == "version_bug"
-        assert add(etcd_cluster, "3.7.3").refusal == "raft_files_unread"
-        hosts = [found(etcd_cluster.members[0], {"raft_files": True}), found(spare, release="3.5.34")]
+        assert add(etcd_cluster, ETCD_3_7).refusal == "raft_files_unread"
+        hosts = [found(etcd_cluster.members[0], {"raft_files": True}), found(spare, release=ETCD_3_5)]
         assert plan(etcd_cluster, *hosts).refusal == "version_unsupported"
         # It began with 3.6, and its files say so.
-        hosts[1]["release"] = "3.7.3"
+        hosts[1]["release"] = ETCD_3_7
         assert plan(etcd_cluster, *hosts)["checks"] == [
-            {"host": spare.name, "check": "joins with etcd 3.7.3", "outcome": "passes", "code": None}
+            {"host": spare.name, "check": f"joins with etcd {ETCD_3_7}", "outcome": "passes", "code": None}
         ]
 
 
-@pytest.mark.etcd(size=1, version="3.6.16")
-@pytest.mark.parametrize("release", ["3.6.16", "3.5.34", None])
+@pytest.mark.etcd(size=1, version=ETCD_3_6)
+@pytest.mark.parametrize("release", [ETCD_3_6, ETCD_3_5, None])
 def test_nobody_joins_while_a_downgrade_is_on(etcd_cluster, release):
     (member,) = etcd_cluster.members
     wait_for_cluster_version(member, "3.6.0")
     member.gateway.call("/maintenance/downgrade", {"action": "ENABLE", "version": "3.5"})
     with untouched(etcd_cluster):
         assert add(etcd_cluster, release).refusal == "downgrade_in_progress"
-    assert plan_upgrade(etcd_cluster, "3.6.17").refusal == "downgrade_in_progress"
+    assert plan_upgrade(etcd_cluster, "3.6.99").refusal == "downgrade_in_progress"
 
 
-@pytest.mark.etcd(size=3, version="3.6.16", timing="default")
+@pytest.mark.etcd(size=3, version=ETCD_3_6, timing="default")
 def test_neither_deploy_nor_replace_adds_a_member_while_a_downgrade_is_on(etcd_cluster):
     wait_for_cluster_version(etcd_cluster.leader, "3.6.0")
-    hosts = [found(member, release="3.6.16") for member in etcd_cluster.members]
-    joiner = found(etcd_cluster.spare(), release="3.6.16")
+    hosts = [found(member, release=ETCD_3_6) for member in etcd_cluster.members]
+    joiner = found(etcd_cluster.spare(), release=ETCD_3_6)
     follower = etcd_cluster.followers[0].name
     etcd_cluster.leader.gateway.call("/maintenance/downgrade", {"action": "ENABLE", "version": "3.5"})
     with untouched(etcd_cluster):

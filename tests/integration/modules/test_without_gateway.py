@@ -23,6 +23,7 @@ from etcd_testbed.filling import fragment
 from etcd_testbed.releases import numbers
 from tests.integration.inventory_plugin.listing import InventoryFile
 from tests.support.next_steps import options_in, step_of
+from tests.support.tested_releases import ETCD_3_5
 
 from .driver import PATIENCE, UNHURRIED, Run, run_main
 from .grpc_layouts import LAYOUTS, Site, site_of
@@ -211,7 +212,7 @@ def test_without_quorum_a_running_member_is_reported_as_responding(start: Start)
 
 @pytest.mark.follows("quota_unknown")
 @pytest.mark.expensive
-@pytest.mark.parametrize(("layout", "version"), [("grpc_only", "3.5.34")])
+@pytest.mark.parametrize(("layout", "version"), [("grpc_only", ETCD_3_5)])
 def test_unknown_quota_is_accepted(start: Start):
     def raise_alarm(cluster):
         request = {"action": "ACTIVATE", "memberID": cluster.leader.member_id, "alarm": "NOSPACE"}

@@ -22,13 +22,14 @@ from tests.support import reboots
 from tests.support.ansible_playbook import PlaybookRun, TaskEnded
 from tests.support.commands import printed_by
 from tests.support.site import hosts_with_systemd
+from tests.support.tested_releases import ETCD_3_5, ETCD_3_6, ETCD_3_7
 
 HOSTS = ("n1", "n2", "n3", "n4", "n5")
 FIRST_MEMBERS = HOSTS[:3]
 NEIGHBORS = HOSTS[:4]
 """The hosts of a second cluster, `events`."""
 CLIENT = "c1"
-VERSIONS = ("3.5.34", "3.6.16", "3.7.3")
+VERSIONS = (ETCD_3_5, ETCD_3_6, ETCD_3_7)
 SCHEDULE = "2099-01-01"
 """The timers run only when the oracle starts them."""
 RUN_SECONDS = 900

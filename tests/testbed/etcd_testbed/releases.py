@@ -29,7 +29,7 @@ from .programs import COMMAND
 CACHE = cache.folder() / "etcd"
 OVERRIDE = "ETCD_TEST_ETCD"
 CHOICE_FOR_SCENARIOS = "ETCD_LAB_VERSION"
-"""Selects an exact or minor version for Molecule scenarios that specify none. Defaults to the newest installed."""
+"""Selects an exact or minor version for Molecule scenarios that specify none. Defaults to that of `find()`."""
 TESTED_MINORS = catalogue.tested_minors()
 """The minor versions on which every behavior test must pass."""
 
@@ -70,16 +70,21 @@ def available() -> dict[str, Release]:
 
 
 def find(version: str | None = None) -> Release:
-    """Returns the newest release that matches: exact (``3.5.1``), minor (``3.5``), or ``None`` for any.
+    """Returns the release that matches: exact (``3.5.1``), minor (``3.5``), or ``None`` for any.
 
-    Without a version, ``ETCD_TEST_ETCD`` takes precedence. Raises :class:`ReleaseMissing`.
+    The newest match in ``releases.toml`` is preferred, so that other releases in the shared cache do not change the
+    result. If it is not installed, the newest installed match is returned. ``ETCD_TEST_ETCD`` takes precedence if it
+    names a newer match, or if no version is given. Raises :class:`ReleaseMissing`.
     """
     if version is None and (chosen := _from_override()):
         return chosen[0]
     matching = [release for release in available().values() if _fits(release.version, version)]
     if not matching:
         raise ReleaseMissing(_how_to_get(version))
-    return matching[-1]
+    tested = max((each for each in catalogue.load() if _fits(each, version)), key=numbers, default=None)
+    if not any(release.version == tested for release in matching):
+        return matching[-1]
+    return [release for release in matching if release.version == tested or release.source == OVERRIDE][-1]
 
 
 def _fits(version: str, wanted: str | None) -> bool:

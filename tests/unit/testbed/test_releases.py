@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from etcd_testbed import releases
+from etcd_testbed import catalogue, releases
 
 
 @pytest.fixture
@@ -45,6 +45,20 @@ def test_the_newest_that_fits_is_found(wanted, found, program):
         program(version)
     assert releases.find(wanted).version == found
     assert list(releases.available()) == ["3.4.23", "3.5.1", "3.5.16", "3.10.2"]
+
+
+@pytest.mark.parametrize(("wanted", "found"), [(None, "3.7.3"), ("3.7", "3.7.3"), ("3.6", "3.6.9"), ("3.7.5", "3.7.5")])
+def test_the_tested_release_is_preferred_to_newer_ones_in_the_cache(wanted, found, program, monkeypatch):
+    monkeypatch.setattr(catalogue, "load", lambda: dict.fromkeys(("3.6.0", "3.6.16", "3.7.0", "3.7.3"), ()))
+    for version in ("3.6.0", "3.6.9", "3.7.0", "3.7.3", "3.7.5", "3.8.0"):
+        program(version)
+    assert releases.find(wanted).version == found
+
+
+def test_a_named_binary_is_preferred_to_an_older_tested_release(program, monkeypatch):
+    program(catalogue.exact("3.7"))
+    monkeypatch.setenv(releases.OVERRIDE, program("3.7.99", name="named"))
+    assert releases.find("3.7").version == "3.7.99"
 
 
 def test_a_prefix_of_a_number_is_not_a_minor(program):

@@ -12,10 +12,11 @@ from tests.integration.existing import day_two
 from tests.integration.existing.cluster import origin
 from tests.integration.playbooks.deployment import codes
 from tests.support.next_steps import arguments_in, step_of
+from tests.support.tested_releases import ETCD_3_6, ETCD_3_7
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
-OLD, NEW = "3.6.16", "3.7.3"
+OLD, NEW = ETCD_3_6, ETCD_3_7
 UNITS = "/etc/systemd/system"
 TIMERS = "etcd-backup.timer etcd-maintain.timer"
 STALE_LINK = f"{UNITS}/timers.target.wants/etcd-backup.timer"

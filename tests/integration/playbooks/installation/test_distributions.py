@@ -17,6 +17,7 @@ from tests.support.ansible_playbook import run
 from tests.support.commands import printed_by
 from tests.support.mirror import ARCHITECTURE, serving
 from tests.support.site import hosts_with_systemd
+from tests.support.tested_releases import ETCD_3_5, ETCD_3_6, ETCD_3_7
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
 
@@ -94,67 +95,67 @@ def hosts_of(engine, tmp_path):
 
 def test_the_version_alone_installs_and_upgrades_on_debian_13(hosts_of):
     with hosts_of(13, "n1", "n2", "n3") as hosts:
-        hosts.mirror.add("3.6.16")
-        hosts.mirror.add("3.7.3")
+        hosts.mirror.add(ETCD_3_6)
+        hosts.mirror.add(ETCD_3_7)
         hosts.shell(RESTORECON)
 
         (failure,) = hosts.failures("deploy", version="3.6.99")
         assert "v3.6.99/SHA256SUMS" in str(failure)
         assert hosts.shell("getent passwd etcd; ls -d /etc/etcd 2> /dev/null; true") == {""}
 
-        hosts.succeeds("deploy", version="3.6.16")
-        assert hosts.running == {"/usr/local/bin/etcd 3.6.16"}
-        assert hosts.mirror.downloads == [f"etcd-v3.6.16-linux-{ARCHITECTURE}.tar.gz"]
+        hosts.succeeds("deploy", version=ETCD_3_6)
+        assert hosts.running == {f"/usr/local/bin/etcd {ETCD_3_6}"}
+        assert hosts.mirror.downloads == [f"etcd-v{ETCD_3_6}-linux-{ARCHITECTURE}.tar.gz"]
         (relabeled,) = hosts.shell("sort -u /root/relabeled")
         installed = ("/usr/local/bin/etcd", "/etc/systemd/system/etcd.service", "/etc/etcd/pki/peer.key")
         assert {*installed, "/var/lib/etcd/data"} <= set(relabeled.split())
 
-        summary, changed = hosts.succeeds("deploy", version="3.7.3")
+        summary, changed = hosts.succeeds("deploy", version=ETCD_3_7)
         assert not changed
         assert ["quorum.etcd.upgrade" in step for step in summary["next_steps"]] == [True]
-        assert hosts.running == {"/usr/local/bin/etcd 3.6.16"}
+        assert hosts.running == {f"/usr/local/bin/etcd {ETCD_3_6}"}
 
-        hosts.succeeds("upgrade", "--limit=n2", version="3.7.3")
-        assert hosts.running == {"/usr/local/bin/etcd 3.6.16", "/usr/local/bin/etcd 3.7.3"}
-        assert not hosts.succeeds("upgrade", "--limit=n2", version="3.7.3")[1]
-        hosts.succeeds("upgrade", version="3.7.3")
-        assert hosts.running == {"/usr/local/bin/etcd 3.7.3"}
+        hosts.succeeds("upgrade", "--limit=n2", version=ETCD_3_7)
+        assert hosts.running == {f"/usr/local/bin/etcd {ETCD_3_6}", f"/usr/local/bin/etcd {ETCD_3_7}"}
+        assert not hosts.succeeds("upgrade", "--limit=n2", version=ETCD_3_7)[1]
+        hosts.succeeds("upgrade", version=ETCD_3_7)
+        assert hosts.running == {f"/usr/local/bin/etcd {ETCD_3_7}"}
         assert len(hosts.mirror.downloads) == 2
-        summary, changed = hosts.succeeds("deploy", version="3.7.3")
+        summary, changed = hosts.succeeds("deploy", version=ETCD_3_7)
         assert (changed, summary["next_steps"], hosts.leftovers) == (False, [], set())
 
-        hosts.succeeds("downgrade", version="3.6.16")
-        assert hosts.running == {"/usr/local/bin/etcd 3.6.16"}
+        hosts.succeeds("downgrade", version=ETCD_3_6)
+        assert hosts.running == {f"/usr/local/bin/etcd {ETCD_3_6}"}
         assert len(hosts.mirror.downloads) == 2
 
 
 def test_the_package_of_debian_12_is_replaced_only_by_an_upgrade(hosts_of):
     with hosts_of(12, "n1") as hosts:
-        hosts.mirror.add("3.5.34")
+        hosts.mirror.add(ETCD_3_5)
         hosts.succeeds("deploy")
         assert hosts.running == {"/usr/bin/etcd 3.4.23"}
         assert hosts.shell("apt-mark showhold | xargs") == {"etcd-client etcd-server"}
         assert hosts.shell("etcdctl.sh put before upgrade") == {"OK"}
 
-        _summary, changed = hosts.succeeds("deploy", version="3.5.34")
+        _summary, changed = hosts.succeeds("deploy", version=ETCD_3_5)
         assert (changed, hosts.running) == (False, {"/usr/bin/etcd 3.4.23"})
 
         drop_in = "/etc/systemd/system/etcd.service.d"
         fails = "[Service]\\nExecStartPre=/usr/bin/test ! -e /usr/local/bin/etcd\\n"
         hosts.shell(f"mkdir {drop_in} && printf '{fails}' > {drop_in}/test.conf && systemctl daemon-reload")
-        (failure,) = hosts.failures("upgrade", version="3.5.34")
+        (failure,) = hosts.failures("upgrade", version=ETCD_3_5)
         assert (failure["error"]["code"], hosts.running) == ("rolled_back", {"/usr/bin/etcd 3.4.23"})
 
         hosts.shell(f"rm -r {drop_in} && systemctl daemon-reload")
-        hosts.succeeds("upgrade", version="3.5.34")
-        assert hosts.running == {"/usr/local/bin/etcd 3.5.34"}
+        hosts.succeeds("upgrade", version=ETCD_3_5)
+        assert hosts.running == {f"/usr/local/bin/etcd {ETCD_3_5}"}
         assert hosts.shell("etcdctl.sh get before --print-value-only") == {"upgrade"}
-        _summary, changed = hosts.succeeds("deploy", version="3.5.34")
+        _summary, changed = hosts.succeeds("deploy", version=ETCD_3_5)
         assert (changed, hosts.leftovers) == (False, set())
 
-        hosts.succeeds("uninstall", version="3.5.34", forget="etcd")
+        hosts.succeeds("uninstall", version=ETCD_3_5, forget="etcd")
         assert hosts.shell("apt-mark showhold; find /usr/local/bin -name 'etcd*' ! -name 'etcd-st*'") == {""}
-        hosts.succeeds("deploy", version="3.5.34")
+        hosts.succeeds("deploy", version=ETCD_3_5)
         assert hosts.shell("etcdctl.sh get before --print-value-only") == {"upgrade"}
 
 
@@ -163,11 +164,11 @@ def test_debian_11_has_no_usable_package_and_installs_from_a_directory(hosts_of)
         (failure,) = hosts.failures("deploy")
         assert "Set etcd_cluster_version" in failure["msg"]
 
-        directory = str(hosts.mirror.add("3.6.16").parent)
+        directory = str(hosts.mirror.add(ETCD_3_6).parent)
         timers = {"backup_schedule": "daily", "maintain_schedule": "weekly", "textfile_dir": "/srv/textfiles"}
-        hosts.succeeds("deploy", version="3.6.16", mirror=directory, **timers)
-        assert (hosts.running, hosts.mirror.requests) == ({"/usr/local/bin/etcd 3.6.16"}, [])
-        hosts.succeeds("restart", version="3.6.16", mirror=directory)
+        hosts.succeeds("deploy", version=ETCD_3_6, mirror=directory, **timers)
+        assert (hosts.running, hosts.mirror.requests) == ({f"/usr/local/bin/etcd {ETCD_3_6}"}, [])
+        hosts.succeeds("restart", version=ETCD_3_6, mirror=directory)
 
 
 def test_the_package_of_debian_13_is_installed_and_held(hosts_of):

@@ -28,8 +28,9 @@ from etcd_testbed.docker.ownership import LAB
 from tests.integration.playbooks.deployment import prefixed
 from tests.support.ansible_playbook import TaskEnded, run
 from tests.support.commands import printed_by
+from tests.support.tested_releases import ETCD_3_6, ETCD_3_7
 
-OLD, NEW = "3.6.16", "3.7.3"
+OLD, NEW = ETCD_3_6, ETCD_3_7
 TOO_LARGE = "3.7.2"
 """A release whose packages say that they need more than any disk has."""
 ANOTHER = f"{NEW}0"
@@ -269,9 +270,9 @@ def refuses_packages(host: AptHost) -> None:
     assert f"is etcd {ANOTHER}+vendor, but etcd {NEW} was requested" in words
     unknown, too_large = (
         host.stops("upgrade", release=f"={version}*", etcd_cluster_upgrade_to=version)
-        for version in ("3.7.9", TOO_LARGE)
+        for version in ("3.7.99", TOO_LARGE)
     )
-    assert "Version '3.7.9*' for 'etcd-server' was not found" in unknown
+    assert "Version '3.7.99*' for 'etcd-server' was not found" in unknown
     assert "/usr/bin on etcd1: 18.4 TB needed" in too_large
     host.root(PIN, NEW)
     pinned = host.stops("upgrade", release=f"={NEW}-*", etcd_cluster_upgrade_to=NEW)

@@ -17,6 +17,7 @@ from etcd_testbed.gateway import encoded
 from tests.integration.playbooks.deployment import NAMES, Deployment, codes, prefixed
 from tests.support.next_steps import arguments_in, step_of
 from tests.support.site import hosts_with_systemd
+from tests.support.tested_releases import ETCD_3_5
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.several_releases, pytest.mark.timeout(900)]
 
@@ -34,7 +35,7 @@ FAULTS = {"stopped": "systemctl stop etcd", "damaged": DAMAGE}
 def site(tmp_path_factory):
     folder, binary = tmp_path_factory.mktemp("discard"), io.BytesIO()
     with tarfile.open(fileobj=binary, mode="w", dereference=True) as archive:
-        archive.add(releases.find("3.5.34").etcd, "etcd")
+        archive.add(releases.find(ETCD_3_5).etcd, "etcd")
     with hosts_with_systemd(folder, *NAMES) as hosts:
         made = Deployment(folder, hosts, tls=False)
         made.shell("mkdir -p /opt/etcd/bin")
