@@ -27,7 +27,7 @@ options:
     required: true
   release:
     description:
-      - The etcd version to validate C(etcd_cluster_settings) against, for example V(3.5.30). It must support every
+      - The etcd version to validate C(etcd_cluster_settings) against, for example V(3.5.37). It must support every
         flag, possibly under another name. If empty, the flags of all supported versions are accepted.
     type: str
     default: ''

@@ -29,7 +29,7 @@ options:
     required: true
   release:
     description:
-      - The target etcd version, for example V(3.7.3). Settings that it does not support are omitted. Use
+      - The target etcd version, for example V(3.7.5). Settings that it does not support are omitted. Use
         P(quorum.etcd.option_problems#filter) to detect them beforehand.
       - If empty, setting names are not translated.
     type: str
@@ -44,7 +44,7 @@ EXAMPLES = r"""
 
 - name: Convert settings for etcd 3.7
   ansible.builtin.debug:
-    msg: "{{ {'experimental-initial-corrupt-check': true} | quorum.etcd.settings_as_environment('3.7.3') }}"
+    msg: "{{ {'experimental-initial-corrupt-check': true} | quorum.etcd.settings_as_environment('3.7.5') }}"
     # ETCD_FEATURE_GATES is 'InitialCorruptCheck=true'
 """
 

@@ -192,7 +192,7 @@ options:
             default: false
       release:
         description:
-          - The version of the host's etcd binary, for example V(3.6.16). A host with an incompatible version is not
+          - The version of the host's etcd binary, for example V(3.6.18). A host with an incompatible version is not
             added, and a member is not restarted if this would upgrade it to another minor version.
         type: str
       raft_files:
@@ -301,7 +301,7 @@ options:
     type: str
   upgrade_to:
     description:
-      - The etcd version to upgrade to, for example V(3.5.30). The plan then only upgrades the members that run another
+      - The etcd version to upgrade to, for example V(3.5.37). The plan then only upgrades the members that run another
         version, one at a time and the leader last.
       - The results of the pre-upgrade checks are returned in RV(checks).
       - The module refuses if the upgrade path is unsupported, a member is unhealthy, or O(hosts) does not match the
@@ -331,7 +331,7 @@ options:
     default: false
   downgrade_to:
     description:
-      - The etcd version to downgrade to, for example V(3.6.16). If this is the previous minor version, the plan first
+      - The etcd version to downgrade to, for example V(3.6.18). If this is the previous minor version, the plan first
         enables the downgrade. It then downgrades the members that run another version, one at a time and the leader
         last.
       - The module refuses if the downgrade path is unsupported, the cluster has a learner, a member is unhealthy, or

@@ -50,7 +50,7 @@ options:
     default: enabled
   release:
     description:
-      - The target version, for example V(3.6) or V(3.6.16). It must be one minor version below the cluster version.
+      - The target version, for example V(3.6) or V(3.6.18). It must be one minor version below the cluster version.
         etcd ignores the patch version.
       - Required unless O(state=cancelled).
     type: str
@@ -64,13 +64,13 @@ EXAMPLES = r"""
     endpoints:
       - http://10.0.0.1:2379
       - http://10.0.0.2:2379
-    release: 3.6.16
+    release: 3.6.18
 
 - name: Wait for the downgrade to finish after restarting all members with etcd 3.6
   quorum.etcd.etcd_downgrade:
     endpoints:
       - http://10.0.0.1:2379
-    release: 3.6.16
+    release: 3.6.18
     state: finished
 
 - name: Cancel the downgrade

@@ -540,7 +540,7 @@ host:
         last_v2_request_index:
           description:
             - Index of the last entry after that snapshot that etcd 3.7 cannot read. V(0) when there is none.
-            - etcd up to 3.5 writes such entries at every start of a member. etcd 3.6 reads them, and etcd 3.7 panics.
+            - etcd up to 3.5 writes such entries at every start of a member. etcd 3.6 reads them; 3.7 may panic.
           type: int
           returned: always
           sample: 4

@@ -94,7 +94,7 @@ options:
     default: true
   release:
     description:
-      - The etcd version that the new member will run, for example V(3.6.16).
+      - The etcd version that the new member will run, for example V(3.6.18).
       - If this version is incompatible with the cluster, the module refuses to add the member. etcd itself only detects
         this when the member starts, and leaves it in the member list.
       - Only used with O(state=present). It is also checked for a learner or an unstarted member that is already

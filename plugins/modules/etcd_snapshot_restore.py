@@ -104,7 +104,7 @@ options:
     default: etcd-cluster
   release:
     description:
-      - The etcd version that will run on the restored data, for example V(3.6.16). If set, snapshots from a newer minor
+      - The etcd version that will run on the restored data, for example V(3.6.18). If set, snapshots from a newer minor
         version are refused.
     type: str
   bump_revision:

@@ -60,7 +60,7 @@ options:
 EXAMPLES = r"""
 - name: Install etcd
   quorum.etcd.member_binaries:
-    archive: /srv/etcd-v3.6.16-linux-amd64.tar.gz
+    archive: /srv/etcd-v3.6.18-linux-amd64.tar.gz
     checksum: "{{ lookup('ansible.builtin.file', '/srv/checksum') }}"
     staging_dir: /usr/local/bin/.quorum-etcd
     dest: /usr/local/bin

@@ -28,7 +28,7 @@ attributes:
 options:
   version:
     description:
-      - The release, such as V(3.6.16).
+      - The release, such as V(3.6.18).
     type: str
     required: true
   architecture:
@@ -38,7 +38,7 @@ options:
     required: true
   mirror:
     description:
-      - A URL or a directory that has a subdirectory such as C(v3.6.16) for each release. A directory may also hold the
+      - A URL or a directory that has a subdirectory such as C(v3.6.18) for each release. A directory may also hold the
         files directly.
     type: str
     required: true
@@ -58,7 +58,7 @@ options:
 EXAMPLES = r"""
 - name: Download etcd
   quorum.etcd.release_archive:
-    version: 3.6.16
+    version: 3.6.18
     architecture: amd64
     mirror: https://github.com/etcd-io/etcd/releases/download
     dest: ~/.cache/quorum.etcd

@@ -422,7 +422,7 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
     ],
     "etcd_cluster_downgrade_to": [
         ("3.6", "etcd_cluster_downgrade_to is '3.6'. It must be a full version"),
-        ("", "etcd_cluster_downgrade_to is empty. It must be a full version, such as 3.6.16"),
+        ("", "etcd_cluster_downgrade_to is empty. It must be a full version, such as 3.6."),
         ("3.6.16", "etcd_cluster_packages does not specify version 3.6.16"),
         (
             {

@@ -3,7 +3,7 @@ name: Upgrade the etcd members
 description: Upgrades the members one at a time, the leader last
 spec:
   - question_name: etcd version
-    question_description: The full version, such as 3.5.30. The inventory must name its packages or archive.
+    question_description: The full version, such as 3.6.18. The inventory must name its packages or archive.
     variable: etcd_cluster_upgrade_to
     type: text
     required: true

@@ -15,7 +15,7 @@ from .._core.backup.restore_checks import check_revision_bump, check_snapshot_ve
 from .._core.refusals import refusal as codes
 from .._core.refusals.refusal import Refusal
 from .._core.state.model import hex_id
-from .._core.state.versions import minor_of
+from .._core.state.versions import EXAMPLE_VERSION, minor_of
 from .._formats.raft.bootstrap_files import BUMP, InitialMember, NewCluster, restored_cluster
 from .._operations.backup.snapshot_input import open_snapshot
 from .._operations.backup.snapshot_records import record_warnings
@@ -43,7 +43,9 @@ def restore_member(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
         raise Refused(_not_a_member(params["name"], initial_cluster))
     if params["release"] and minor_of(params["release"]) is None:
         message = f"{params['release']!r} is not an etcd version"
-        raise Refused(Refusal(codes.VERSION_UNSUPPORTED, message, "Set release to a version such as 3.6.16."))
+        raise Refused(
+            Refusal(codes.VERSION_UNSUPPORTED, message, f"Set release to a version such as {EXAMPLE_VERSION}.")
+        )
     refusal = check_unique_addresses(initial_cluster)
     if refusal:
         raise Refused(refusal)

@@ -133,7 +133,7 @@ argument_specs:
         default: []
       etcd_cluster_version:
         description:
-          - The etcd release to install, such as V(3.6.16).
+          - The etcd release to install, such as V(3.6.18).
           - C(quorum.etcd.deploy) installs it on new hosts, and only reports members that run another version.
             C(quorum.etcd.upgrade) and C(quorum.etcd.downgrade) move the cluster to it.
         type: str
@@ -141,7 +141,7 @@ argument_specs:
       etcd_cluster_mirror:
         description:
           - URL or directory from which the controller gets the release archives and C(SHA256SUMS).
-          - The files of a release are in a subdirectory such as C(v3.6.16). A directory may also hold them directly.
+          - The files of a release are in a subdirectory such as C(v3.6.18). A directory may also hold them directly.
         type: str
         default: https://github.com/etcd-io/etcd/releases/download
       etcd_cluster_download_dir:
@@ -691,7 +691,7 @@ argument_specs:
       <<: *options
       etcd_cluster_upgrade_to:
         description:
-          - Target etcd version, such as V(3.5.30).
+          - Target etcd version, such as V(3.6.18).
           - O(etcd_cluster_install_from) must provide exactly this version.
         type: str
         default: "{{ etcd_cluster_version }}"
@@ -716,7 +716,7 @@ argument_specs:
       <<: *options
       etcd_cluster_downgrade_to:
         description:
-          - Target etcd version, such as V(3.6.16).
+          - Target etcd version, such as V(3.6.18).
           - O(etcd_cluster_install_from) must provide exactly this version. Required unless
             O(etcd_cluster_downgrade_cancel) is set.
         type: str

@@ -86,7 +86,8 @@ _EXITS = (
     Exit(
         "version_incompatible",
         r'version "[\d.]+" is not supported|invalid downgrade|cannot be downgraded|unmarshal should never fail'
-        r"|disallowed (v2|custom content)|illegal v2store|incompatible with current running cluster",
+        r"|non-metadata legacy v2 request|disallowed (v2|custom content)|illegal v2store"
+        r"|incompatible with current running cluster",
         "its etcd version does not fit its data or the cluster",
         "Install the version that it ran before, or that of the cluster for a new member.",
     ),

@@ -15,6 +15,7 @@ from ..config.environment import is_one_line
 from ..config.spelling import nearest
 from ..refusals.refusal import ACCEPTABLE, CODES
 from ..state import peer_urls
+from ..state.versions import EXAMPLE_VERSION
 
 Check = t.Callable[[t.Any], str]
 """Returns an error message, or "" if the value is valid."""
@@ -190,10 +191,6 @@ def reboot_options(value: t.Mapping[t.Any, t.Any]) -> str:
     return f"{wrong[0]} must be a whole number of seconds." if wrong else ""
 
 
-def target_version(example: str) -> Check:
-    return matching(_VERSION, f"a full version, such as {example}. Its default is etcd_cluster_version")
-
-
 def count(unit: str, minimum: int, maximum: int = 10**6) -> Check:
     return between(minimum, maximum, f"It must be a whole number of {unit}, {minimum} or more.")
 
@@ -201,7 +198,8 @@ def count(unit: str, minimum: int, maximum: int = 10**6) -> Check:
 port = between(1, _MAX_PORT, f"It must be a port, from 1 to {_MAX_PORT}.")
 days = between(1, MAX_DAYS, f"It must be a whole number of days, from 1 to {MAX_DAYS}.")
 size = between(1, 10**15, "It must be a size of 1 byte or more, such as 32GiB.")
-version = matching(_VERSION, "a full version, such as 3.6.16")
+version = matching(_VERSION, f"a full version, such as {EXAMPLE_VERSION}")
+target_version = matching(_VERSION, f"a full version, such as {EXAMPLE_VERSION}. Its default is etcd_cluster_version")
 cluster_name = matching(
     rf"(?=.{{1,{_MAX_NAME_LENGTH}}}$)\w([\w .+@-]*\w)?",
     f"a name of letters, digits, spaces and . _ + @ -, with at most {_MAX_NAME_LENGTH} characters",

@@ -14,7 +14,7 @@ from ..records.desired import Installation
 from ..records.discovery import Data
 from ..records.options import HostFacts, Options, Variables
 from ..records.steps import Download
-from ..state.versions import same_release
+from ..state.versions import EXAMPLE_VERSION, same_release
 from .distributions import family_of, with_packages
 from .operations import OPERATIONS
 from .state import Run
@@ -89,7 +89,7 @@ def check_source(run: Run) -> t.Iterator[str]:
     elif run.desired["packages"] and "packages" not in options["explicit"] and not family_of(system).packages:
         yield (
             f"{system['name']} on {run.host} has no package of etcd 3.4 or newer. Set etcd_cluster_version, for "
-            "example to 3.6.16. If you have your own repository, set etcd_cluster_packages."
+            f"example to {EXAMPLE_VERSION}. If you have your own repository, set etcd_cluster_packages."
         )
 
 

@@ -46,7 +46,9 @@ def parse_target(target: str) -> Minor | None:
 
 def invalid_target(target: str) -> Refusal:
     return Refusal(
-        codes.VERSION_UNSUPPORTED, f"{target!r} is not an etcd version", "Specify a version number, for example 3.6.16."
+        codes.VERSION_UNSUPPORTED,
+        f"{target!r} is not an etcd version",
+        f"Specify a version number, for example {versions.EXAMPLE_VERSION}.",
     )
 
 

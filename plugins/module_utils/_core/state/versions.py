@@ -171,6 +171,37 @@ MAY_REJECT_PLAINTEXT = VersionRule(
     {(3, 4): None, (3, 5): 8},
 )
 
+# etcd issue 22340; 3.5.35 server/etcdserver/api/snap/db.go SaveDBFrom syncs the directory after the rename.
+RECEIVED_SNAPSHOT_NOT_SYNCED = VersionRule(
+    "a member that loses power just after it received a snapshot may fail to start",
+    {(3, 4): None, (3, 5): 35, (3, 6): 15, (3, 7): 2},
+)
+
+# etcd PR 22386; 3.5.36 server/etcdserver/apply.go Alarm keeps the applier that checks permissions.
+ALARM_SKIPS_PERMISSIONS = VersionRule(
+    "after a NOSPACE alarm is raised, any user can delete keys, change users and roles, and disable authentication",
+    {(3, 4): None, (3, 5): 36},
+)
+
+# 3.7.4 server/etcdserver/apply/apply.go Apply drops these entries. It still panics on any other v2 request.
+V2_METADATA_PANICS = VersionRule(
+    "a member panics on the WAL entries in which 3.5 records member attributes and the cluster version",
+    {(3, 7): 4},
+    since=(3, 7, 0),
+)
+
+# 3.6.18 server/storage/backend/backend.go defrag syncs the directory after the rename.
+DEFRAG_NOT_SYNCED = VersionRule(
+    "a power loss after a defragmentation may bring back the member's old database",
+    {(3, 4): None, (3, 5): 37, (3, 6): 18, (3, 7): 5},
+)
+
+# 3.6.18 server/etcdserver/txn/txn.go mkGteRange.
+EMPTY_RANGE_END_IS_UNBOUNDED = VersionRule(
+    "a request with an explicitly empty range end may extend to all later keys",
+    {(3, 4): None, (3, 5): 37, (3, 6): 18, (3, 7): 5},
+)
+
 CRITICAL_BUGS = (
     INCONSISTENT_AFTER_CRASH,
     REVISION_DIFFERS_AFTER_DEFRAG,
@@ -188,14 +219,17 @@ class Recommendation(t.NamedTuple):
     reason: str
 
 
+_DEFRAG_REASON = f"in earlier versions, {DEFRAG_NOT_SYNCED.summary}"
+
 RECOMMENDED_VERSIONS: t.Mapping[Minor, Recommendation] = {
-    # etcd issues 19557 and 20793; etcd.io/blog, "upgrade from 3.5 to 3.6", requires 3.5.32.
-    (3, 5): Recommendation("3.5.33", "in earlier versions, membership changes may block the upgrade to 3.6"),
-    # etcd issue 21694 (PR 21736, 21737).
-    (3, 6): Recommendation("3.6.12", "in earlier versions, updating a learner can record it as a voting member"),
-    # etcd PR 22201.
-    (3, 7): Recommendation("3.7.2", "in earlier versions, a downgrade to 3.6 is less safe"),
+    (3, 5): Recommendation("3.5.37", _DEFRAG_REASON),
+    (3, 6): Recommendation("3.6.18", _DEFRAG_REASON),
+    (3, 7): Recommendation("3.7.5", _DEFRAG_REASON),
 }
+"""The releases that the collection is tested with. An upgrade to an earlier patch only causes a warning."""
+
+EXAMPLE_VERSION = RECOMMENDED_VERSIONS[3, 6].release
+"""For messages that show what a version looks like."""
 
 
 @dataclass(frozen=True)
@@ -206,7 +240,7 @@ class UpgradeRequirements:
     first: the version to upgrade to first if it has one of them.
     without_authentication: authentication must be disabled.
     v2_keys_panic: the new version does not start with v2 keys, or with v2 reads in its WAL.
-    v2_requests_panic: the new version does not start with any v2 request in its WAL.
+    v2_requests_panic: the new version may fail to start on any v2 request in its WAL.
     needs_storage_version: every member's storage version must be the previous minor version.
     replays_changes: the new version replays membership changes that the database has not recorded as applied, and marks
         members that the replay has not yet added as removed.
@@ -248,7 +282,7 @@ UPGRADE_REQUIREMENTS: t.Mapping[Minor, UpgradeRequirements] = {
     ),
     # etcd.io/docs/v3.7/upgrades/upgrade_3_7; PR 21263 removed apply_v2.go, so 3.7.3
     # server/etcdserver/apply/apply.go panics (MustUnmarshalMessage); 3.6.16 server/etcdserver/version/monitor.go
-    # UpdateStorageVersionIfNeeded.
+    # UpdateStorageVersionIfNeeded. 3.7.4 skips only some v2 requests (V2_METADATA_PANICS), so the requirement stays.
     (3, 7): UpgradeRequirements((INCOMPATIBLE_WITH_3_7,), "3.6.11", v2_requests_panic=True, needs_storage_version=True),
 }
 """Keyed by target minor version."""

@@ -18,3 +18,9 @@ LOGS = [block.splitlines() for block in Path(__file__).with_name("fatal_lines.tx
 def test_the_cause_is_recognized(log):
     heading, *lines = log
     assert heading.startswith(f"# {exit_of(exit_reason(lines)).code}:")
+
+
+def test_a_v2_request_that_3_7_does_not_skip_is_a_version_problem():
+    """The message is from etcd 3.7.4 server/etcdserver/apply/apply.go."""
+    line = '{"level":"panic","msg":"unexpected non-metadata legacy v2 request","error":"proto: cannot parse"}'
+    assert exit_of(exit_reason([line])).code == "version_incompatible"

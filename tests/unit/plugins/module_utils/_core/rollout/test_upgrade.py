@@ -28,6 +28,7 @@ from hypothesis import event, given, settings
 from hypothesis import strategies as st
 
 from tests.support.next_steps import playbook_step
+from tests.support.tested_releases import ETCD_3_5, ETCD_3_6, ETCD_3_7
 from tests.unit.plugins.module_utils._core.anything import clusters
 from tests.unit.plugins.module_utils._core.clusters import (
     CLUSTER_ID,
@@ -240,20 +241,20 @@ def test_unsupported_upgrade_cannot_be_accepted():
 def test_version_that_does_not_store_promotions_warns():
     warning, advice = permitted(of("3.4.23", "3.4.23", "3.4.23"), "3.5.16").warnings
     assert "On etcd 3.5.16 a promotion is not stored" in warning
-    assert advice.startswith("Prefer 3.5.33 or newer to 3.5.16: ")
-    assert permitted(of("3.4.23", "3.4.23", "3.4.23"), "3.5.33").warnings == ()
+    assert advice.startswith(f"Prefer {ETCD_3_5} or newer to 3.5.16: ")
+    assert permitted(of("3.4.23", "3.4.23", "3.4.23"), ETCD_3_5).warnings == ()
 
 
 def test_upgrade_to_3_6_from_below_the_advised_version_warns():
-    (warning,) = permitted(of("3.5.32", "3.5.26", "3.5.32"), "3.6.14").warnings
-    assert warning == "etcd advises upgrading to 3.5.32 before 3.6.14: m2 (3.5.26)."
-    assert permitted(of("3.5.32", "3.5.32", "3.5.32"), "3.6.14").warnings == ()
+    (warning,) = permitted(of("3.5.32", "3.5.26", "3.5.32"), ETCD_3_6).warnings
+    assert warning == f"etcd advises upgrading to 3.5.32 before {ETCD_3_6}: m2 (3.5.26)."
+    assert permitted(of("3.5.32", "3.5.32", "3.5.32"), ETCD_3_6).warnings == ()
 
 
 def test_better_patch_version_is_advised():
-    (warning,) = permitted(of("3.6.16", "3.6.16", "3.6.16"), "3.7.1").warnings
-    assert warning.startswith("Prefer 3.7.2 or newer to 3.7.1: ")
-    assert permitted(of("3.6.16", "3.6.16", "3.6.16"), "3.7.2").warnings == ()
+    (warning,) = permitted(of("3.6.16", "3.6.16", "3.6.16"), "3.7.3").warnings
+    assert warning.startswith(f"Prefer {ETCD_3_7} or newer to 3.7.3: ")
+    assert permitted(of("3.6.16", "3.6.16", "3.6.16"), ETCD_3_7).warnings == ()
 
 
 def test_unknown_minor_is_untested_and_requires_the_storage_version():

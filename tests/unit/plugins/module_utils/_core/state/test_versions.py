@@ -51,6 +51,11 @@ TABLE = {
     "SNAPSHOT_DEFRAG_RACE": ("3.4.0 3.4.37 3.5.0 3.5.22 3.6.0 3.6.4", "3.3.27 3.4.38 3.5.23 3.6.5 3.7.0"),
     "MAY_REJECT_PLAINTEXT": ("3.4.23 3.4.45 3.5.0 3.5.7", "3.5.8 3.5.34 3.6.0 3.7.3"),
     "AUTH_NOT_IN_SNAPSHOT": ("3.4.0 3.4.21 3.5.0 3.5.5", "3.3.27 3.4.22 3.4.45 3.5.6 3.5.33 3.6.0"),
+    "RECEIVED_SNAPSHOT_NOT_SYNCED": ("3.4.45 3.5.34 3.6.14 3.7.1", "3.5.35 3.6.15 3.7.2 3.8.0"),
+    "ALARM_SKIPS_PERMISSIONS": ("3.4.45 3.5.0 3.5.35", "3.5.36 3.6.0 3.7.0"),
+    "V2_METADATA_PANICS": ("3.7.0 3.7.3", "3.6.16 3.7.4 3.8.0"),
+    "DEFRAG_NOT_SYNCED": ("3.4.45 3.5.36 3.6.17 3.7.4", "3.5.37 3.6.18 3.7.5 3.8.0"),
+    "EMPTY_RANGE_END_IS_UNBOUNDED": ("3.4.45 3.5.36 3.6.17 3.7.4", "3.5.37 3.6.18 3.7.5 3.8.0"),
 }
 
 
@@ -136,6 +141,12 @@ def test_newer_minor_version_is_untested():
 
 def test_older_minor_version_has_no_upgrade_requirements():
     assert versions.upgrade_requirements((3, 3)) == versions.UpgradeRequirements()
+
+
+@pytest.mark.parametrize("release", ["3.4.23", "3.5.34", "3.6.16", "3.7.3"])
+def test_widely_deployed_versions_have_no_critical_bugs(release):
+    """A critical bug is refused as a target, and makes `check` fail."""
+    assert [rule.summary for rule in versions.CRITICAL_BUGS if affected(rule, [release])] == []
 
 
 def test_recommended_versions_have_no_critical_bugs():
