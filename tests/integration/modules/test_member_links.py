@@ -63,7 +63,8 @@ def refuse_the_client_port_and_follow_the_next_step(cluster: Cluster) -> None:
         run = ensure(cluster, name=host.name, peer_urls=[host.client_url], state="promoted")
 
     assert run.refusal == "peer_url_unreachable", run
-    assert "etcd1" in run["refusal"]["message"] and host.client_url in run["refusal"]["message"]
+    assert "etcd1" in run["refusal"]["message"]
+    assert host.client_url in run["refusal"]["message"]
     step = run["refusal"]["next_step"]
     if "state: absent" in step:
         assert ensure(cluster, **options_in(step)).done == ["remove"]
@@ -211,7 +212,8 @@ def test_one_unreachable_member_is_reported_but_still_counts(cluster: Cluster):
     assert set(findings(state, "peer_url_unreachable")) == {member.name}
     assert state["quorum"]["fault_tolerance"] == 1
     cluster.leader.kill()
-    assert cluster.leader.is_running and writable(cluster)
+    assert cluster.leader.is_running
+    assert writable(cluster)
 
 
 @pytest.mark.slow

@@ -105,7 +105,8 @@ def test_the_refusal_names_the_voters_and_the_url_and_can_be_accepted():
 def test_missing_evidence_is_a_warning():
     assert warnings(joining(WORKING, WORKING, WORKING), promoted("m4")) == ()
     (warning,) = warnings(joining(WORKING, UNKNOWN, WORKING), promoted("m4"))
-    assert "m2" in warning and url(4) in warning
+    assert "m2" in warning
+    assert url(4) in warning
 
 
 def test_a_client_url_is_refused_at_once_and_without_metrics_unless_it_works():
@@ -145,7 +146,8 @@ def test_the_only_link_between_two_members_is_neither_removed_nor_stopped():
     for goal in (absent("m1"), absent("m1", move_leader=False), Goal(STOPPABLE, identity("m1"))):
         found = refusal(observed, goal)
         assert (found.code, found.after.healthy, found.after.size) == ("would_lose_quorum", 1, 2)
-        assert url(2) in step(observed, goal) and url(3) in step(observed, goal)
+        assert url(2) in step(observed, goal)
+        assert url(3) in step(observed, goal)
 
 
 def test_the_disconnected_members_can_be_stopped_removed_and_corrected():
