@@ -125,7 +125,13 @@ class TransportEndpoint(Endpoint):
         )
 
     def count_keys(self, key: bytes, range_end: bytes = b"", timeout: float | None = None) -> int:
-        request = {"key": key, "range_end": range_end, "count_only": True, "serializable": True}
+        # Before 3.5.37, 3.6.18 and 3.7.5, an explicitly empty end extends the range to all later keys.
+        request = {
+            "key": key,
+            **({"range_end": range_end} if range_end else {}),
+            "count_only": True,
+            "serializable": True,
+        }
         return self._call(rpcs.COUNT, request, self._deadline(timeout), responses.count)
 
     def hash_kv(self, revision: int = 0, timeout: float | None = None) -> KeyspaceHash:

@@ -85,6 +85,12 @@ def test_a_list_of_3_4_without_quorum_fails():
     assert "MemberList" not in transport.methods
 
 
+def test_a_count_of_one_key_sends_no_range_end():
+    transport = Scripted({"Range": {"count": "1"}})
+    assert endpoint_of(NOBODY, transport).count_keys(b"key") == 1
+    assert "range_end" not in transport.asked[0].request
+
+
 def test_a_local_list_asks_nothing_else():
     transport = Scripted({"MemberList": LIST})
     endpoint_of(NOBODY, transport).member_list(linearizable=False)
