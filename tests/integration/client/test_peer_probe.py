@@ -11,7 +11,13 @@ import pytest
 import trustme
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection
 from ansible_collections.quorum.etcd.plugins.module_utils._client.net.peer_probe import probe_peer_url
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Probe
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import (
+    CLIENT_PORT,
+    OTHER_CLUSTER,
+    OTHER_SCHEME,
+    PEER_PORT,
+    Probe,
+)
 
 from etcd_testbed import Cluster
 from etcd_testbed.certificates import ca_of_testbed
@@ -54,8 +60,10 @@ def unreachable(url: str, connection: Connection = PLAIN, cluster_id: int | None
 
 def test_a_member_of_this_cluster(cluster):
     member = cluster.leader
-    assert probe_peer_url(member.peer_url, PLAIN, member.status()["cluster_id"]) == Probe(member.peer_url, True)
-    assert probe_peer_url(member.peer_url, PLAIN) == Probe(member.peer_url, True)
+    assert probe_peer_url(member.peer_url, PLAIN, member.status()["cluster_id"]) == Probe(
+        member.peer_url, True, "", PEER_PORT
+    )
+    assert probe_peer_url(member.peer_url, PLAIN) == Probe(member.peer_url, True, "", PEER_PORT)
 
 
 def test_a_member_of_another_cluster(cluster):
@@ -68,6 +76,17 @@ def test_a_member_of_another_cluster(cluster):
 
 def test_the_client_port_is_no_peer_port(cluster):
     assert "not as an etcd peer" in unreachable(cluster.leader.client_url)
+
+
+def test_the_probe_says_what_listens(cluster, secured, trusting):
+    plain, secure = cluster.leader, secured.leader
+    expected = {
+        plain.client_url: CLIENT_PORT,
+        plain.peer_url: OTHER_CLUSTER,
+        plain.peer_url.replace("http:", "https:"): OTHER_SCHEME,
+        secure.peer_url.replace("https:", "http:"): OTHER_SCHEME,
+    }
+    assert {url: probe_peer_url(url, trusting, 0xABC).listener for url in expected} == expected
 
 
 def test_a_member_that_does_not_run(cluster):
@@ -96,7 +115,9 @@ def test_a_member_over_tls(secured):
         ca_cert=options["ca_cert"], client_cert=options["client_cert"], client_key=options["client_key"]
     )
     member = secured.leader
-    assert probe_peer_url(member.peer_url, connection, member.status()["cluster_id"]) == Probe(member.peer_url, True)
+    assert probe_peer_url(member.peer_url, connection, member.status()["cluster_id"]) == Probe(
+        member.peer_url, True, "", PEER_PORT
+    )
     assert "another cluster" in unreachable(member.peer_url, connection, 0xABC)
 
 

@@ -165,7 +165,7 @@ def test_a_learner_is_promoted_with_a_warning_if_the_voters_serve_no_metrics(clu
     (learner,), leader = cluster.learners, cluster.leader
     leader.restart(wait=False, listen_client_http_urls=cluster.spare().client_url)
 
-    run_main("etcd_gate", {**cluster.connection, "state": "running", "name": leader.name})
+    waiting.until("the leader to serve", lambda: None if info(cluster).json.get("has_quorum") else "no quorum")
     run = ensure(cluster, learner, state="promoted")
 
     assert run.done == ["promote"], run

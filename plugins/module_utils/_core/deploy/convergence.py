@@ -9,7 +9,7 @@ Pending joins are completed or reverted first. Unhealthy members are removed bef
 An addition precedes a removal if the cluster would otherwise shrink below the desired size.
 
 `decision.plan` checks each move against the projected cluster, so this plan always agrees with etcd_member. The only
-assumption is that a started member runs and catches up.
+assumption is that a started member runs, can be reached and catches up.
 """
 
 from __future__ import annotations
@@ -343,7 +343,13 @@ def _assume_caught_up(cluster: Cluster, learner: Member) -> Cluster:
         replace(status, raft_index=max(status.raft_index, newest)) if status.member_id == learner.member_id else status
         for status in cluster.statuses
     )
-    return replace(cluster, statuses=statuses, live_learner_ids=(*cluster.live_learner_ids, learner.member_id))
+    return replace(
+        cluster,
+        statuses=statuses,
+        live_learner_ids=(*cluster.live_learner_ids, learner.member_id),
+        # The run may still open a port or install a certificate. The promotion itself checks the links.
+        links=tuple(link for link in cluster.links if link.target_id != learner.member_id),
+    )
 
 
 def _assume_started(cluster: Cluster, step: Step) -> Cluster:

@@ -14,7 +14,7 @@ from ..refusals import terms
 from ..refusals.advice import Advice, Text, advise
 from ..refusals.duplicates import check_endpoints_distinct
 from ..refusals.peer_urls import describe_unreachable, unreachable_remedy
-from ..refusals.quorum import describe_disconnected, links_remedy
+from ..refusals.quorum import describe_disconnected
 from ..refusals.refusal import Refusal
 from ..state.model import BROKEN, NOSPACE, REJECTIONS, Cluster, Member, Status, hex_id
 from ..state.quorum import (
@@ -39,6 +39,7 @@ QUOTA_LIMIT_PERCENT = 90
 FRAGMENTED_BYTES = 100 * 1024 * 1024
 
 _REPAIR_MEMBERS = "Repair the unhealthy members before you stop any other."
+_REPAIR_LINKS = "Repair the connections between the members before you stop the leader."
 _CATCH_UP = "Wait for it to catch up. If it does not, check its disk and its network."
 _COMPARE = "Compare the members' hashes ({}). That keeps the alarm, and names the member to remove."
 _RENEW = "Renew it, or run quorum.etcd.rotate_certificates if the role has issued it."
@@ -113,7 +114,12 @@ def _quorum(cluster: Cluster) -> t.Iterator[Finding]:
         yield Finding("too_few_healthy", f"Only {quorum}.", _REPAIR_MEMBERS, evidence=evidence)
     elif quorum.fault_tolerance == 0 and quorum.voters > 2:
         message = f"One more failure stops all writes: {quorum}."
-        yield Finding("no_fault_tolerance", message, links_remedy(cluster) or _REPAIR_MEMBERS, evidence=evidence)
+        yield Finding(
+            "no_fault_tolerance",
+            message,
+            _REPAIR_LINKS if cluster.disconnected_pairs else _REPAIR_MEMBERS,
+            evidence=evidence,
+        )
     if quorum.voters % 2 == 0:
         yield Finding(
             "even_size",
@@ -246,10 +252,10 @@ def _databases(cluster: Cluster) -> t.Iterator[Finding]:
 
 _FINDERS: tuple[t.Callable[[Cluster], t.Iterator[Finding]], ...] = (
     _identity,
+    _links,
     _quorum,
     _alarms,
     _members,
-    _links,
     _versions,
     _databases,
 )

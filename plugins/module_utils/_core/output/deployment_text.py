@@ -12,6 +12,7 @@ import typing as t
 from ..deploy.deployment import BOOTSTRAP, TAKE_SNAPSHOT, WIPE, Deployment
 from ..deploy.move import DOWNGRADE, RESTART, RESTORE, START, Move
 from ..refusals.check_table import checks_text
+from ..refusals.quorum import describe_disconnected
 from ..rollout.upgrade import UPGRADE
 from ..state.hosts import Host
 from ..state.model import Cluster, hex_id
@@ -64,7 +65,7 @@ def plan_text(
         *_certificates(due),
         *_checks(deployment),
         "",
-        *_expected_result(deployment, hosts),
+        *_expected_result(cluster, deployment, hosts),
     ]
     return "\n".join(lines) + "\n"
 
@@ -156,7 +157,7 @@ def _reasons(host: Host) -> str:
     return f"({', '.join(_MARKS.get(name, name) for name in (['settings', *others] if is_long else host.outdated))})"
 
 
-def _expected_result(deployment: Deployment, hosts: t.Sequence[Host]) -> list[str]:
+def _expected_result(cluster: Cluster | None, deployment: Deployment, hosts: t.Sequence[Host]) -> list[str]:
     if not deployment.is_complete:
         return ["Further moves are planned once the members respond."]
     if deployment.deferred:
@@ -166,4 +167,13 @@ def _expected_result(deployment: Deployment, hosts: t.Sequence[Host]) -> list[st
     voters = len(hosts) + sum(1 for member in deployment.unlisted if member.is_voter)
     quorum = Quorum(voters, voters)
     noun = "voter" if voters == 1 else "voters"
-    return [f"Afterwards: {voters} {noun}, quorum {quorum.size}, tolerates {quorum.fault_tolerance}"]
+    tolerance = f"tolerates {quorum.fault_tolerance}{_unless_disconnected(cluster, deployment)}"
+    return [f"Afterwards: {voters} {noun}, quorum {quorum.size}, {tolerance}"]
+
+
+def _unless_disconnected(cluster: Cluster | None, deployment: Deployment) -> str:
+    """A restart with other settings or certificates may repair a link, so the plan cannot predict it."""
+    moved = {move.member_id for move in deployment.moves if move.action in (REMOVE, UPDATE_PEER_URLS)}
+    if cluster is None or all(moved.intersection(pair) for pair in cluster.disconnected_pairs):
+        return ""
+    return f" only if all can reach each other. Now {'; '.join(describe_disconnected(cluster))}"

@@ -18,7 +18,7 @@ from .advice import Advice, Text, advise
 from .refusal import PEER_URL_UNREACHABLE
 
 _SET_PEER_URLS = (
-    "set etcd_cluster_address, etcd_cluster_peer_port or etcd_cluster_peer_urls, and run quorum.etcd.deploy"
+    "check etcd_cluster_address, etcd_cluster_peer_port and etcd_cluster_peer_urls, and run quorum.etcd.deploy"
 )
 
 
@@ -47,19 +47,19 @@ def unreachable_remedy(cluster: Cluster, member: Member) -> Text:
             _finding(probe),
             correct,
         )
-    network = "Check the firewalls, routes and name resolution between the members" + (
+    network = "the firewalls, routes and name resolution between the members" + (
         ", and that they trust each other's peer certificates" if url.startswith("https:") else ""
     )
     if probe.listener == model.PEER_PORT:
         return (
-            f"A member of this cluster responds to this host at {probe.url}. {network}. The members reconnect by "
+            f"A member of this cluster responds to this host at {probe.url}. Check {network}. The members reconnect by "
             "themselves. If they do not, restart the member."
         )
     return advise(
-        "{}If the member has another address in listen-peer-urls, {}. Otherwise: {}.",
-        f"{_finding(probe)} " if probe.reason else "",
+        "{}Check {}. If the member has another address in listen-peer-urls, {}.",
+        f"{_finding(probe)} " if probe.reason and not probe.reachable else "",
+        network,
         correct,
-        network[0].lower() + network[1:],
     )
 
 
@@ -176,9 +176,10 @@ def _finding(probe: Probe) -> str:
 
 def _correction(cluster: Cluster, member: Member) -> Text:
     """How to give the member other peer URLs, as an imperative without a capital."""
-    can_update = member.is_started and not (
-        member.is_learner and versions.affected(versions.UPDATE_TURNS_LEARNER_INTO_VOTER, cluster.versions)
-    )
+    # The leader's request to the client port of a member that awaits its snapshot never ends, even after an update.
+    is_serving = cluster.status_of(member.member_id) is not None
+    has_bug = versions.affected(versions.UPDATE_TURNS_LEARNER_INTO_VOTER, cluster.versions)
+    can_update = member.is_started and (member.is_voter or (is_serving and not has_bug))
     if can_update:
         return Advice(
             f"run etcd_member with name: {shlex.quote(member.name)} and the correct peer_urls",

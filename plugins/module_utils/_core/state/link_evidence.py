@@ -36,6 +36,7 @@ class Reading(t.NamedTuple):
     began, ended: the times before and after they were requested, in seconds.
     counters: by the ID of the member and then that of its peer. A member without usable metrics is missing.
     running: the IDs of the members that were known to run. A failed connection to any other proves nothing.
+    late: the IDs of the members whose metrics did not arrive in time.
     peer_urls: those of all members. Readings from before a change say nothing about the new URLs.
     """
 
@@ -44,6 +45,7 @@ class Reading(t.NamedTuple):
     counters: t.Mapping[int, t.Mapping[int, PeerCounters]]
     running: frozenset[int]
     peer_urls: frozenset[str]
+    late: frozenset[int] = frozenset()
 
     def of(self, member_id: int, peer_id: int) -> PeerCounters:
         return self.counters.get(member_id, {}).get(peer_id, _NO_TRAFFIC)
@@ -95,20 +97,18 @@ def may_hide_disconnected_pair(cluster: Cluster) -> bool:
 
 
 def _link(history: History, source: int, target: int, has_leader: bool) -> Link:
-    if source not in history[-1].counters:
-        return Link(source, target, UNKNOWN)
-    latest = history[-1].of(source, target)
-
-    def is_unchanged(one: Reading) -> bool:
-        return target in one.running and one.of(source, target).is_active == latest.is_active
-
-    series = tuple(itertools.takewhile(is_unchanged, (one for one in reversed(history) if source in one.counters)))[
-        ::-1
-    ]
-    recent = _last(series, STREAM_SECONDS)
-    counts_stream = not has_leader and all(target in one.counters for one in recent)
-    written = {one.of(target, source).sent_bytes for one in recent} if counts_stream else set()
-    state = _stream_state(latest, written, _seconds(recent)) or _probe_state(series, source, target)
+    """One failed request for the metrics does not discard the earlier readings."""
+    series = _current_series(history, source, target)
+    if not series:
+        is_awaited = source in history[-1].late and _seconds(history) < STREAM_SECONDS
+        return Link(source, target, UNTESTED, is_active=False) if is_awaited else Link(source, target, UNKNOWN)
+    latest = series[-1].of(source, target)
+    of_stream = () if has_leader else _last(tuple(one for one in series if target in one.counters), STREAM_SECONDS)
+    written = {one.of(target, source).sent_bytes for one in of_stream}
+    if not latest.is_active:
+        state = BROKEN if _seconds(series) >= STREAM_SECONDS else SUSPECT
+    else:
+        state = _stream_state(latest, written, _seconds(of_stream)) or _probe_state(series, source, target)
     if state in (SUSPECT, UNTESTED) and _seconds(series) >= PROBE_SECONDS:
         state = BROKEN if state == SUSPECT else UNKNOWN
     return Link(
@@ -121,14 +121,20 @@ def _link(history: History, source: int, target: int, has_leader: bool) -> Link:
     )
 
 
+def _current_series(history: History, source: int, target: int) -> History:
+    """The source's readings since the target has started, and since the link has become active or inactive."""
+    since_start = itertools.takewhile(lambda one: target in one.running, reversed(history))
+    readings = (one for one in since_start if source in one.counters)
+    runs = itertools.groupby(readings, key=lambda one: one.of(source, target).is_active)
+    return next((tuple(run)[::-1] for _is_active, run in runs), ())
+
+
 def _stream_state(latest: PeerCounters, written: set[float], seconds: float) -> str:
     """`written` has the target's byte counts for the stream within `seconds`, if known. Empty if undecided."""
-    if latest.is_active and len(written) > 1:
+    if len(written) > 1:
         return WORKING
-    if seconds >= STREAM_SECONDS and (written or not latest.is_active):
+    if seconds >= STREAM_SECONDS:
         return BROKEN
-    if not latest.is_active:
-        return SUSPECT
     if written == {0}:
         return SUSPECT if latest.has_zero_samples else UNTESTED
     return ""
@@ -148,7 +154,7 @@ def _probe_state(series: History, source: int, target: int) -> str:
 
 def _seconds(readings: History) -> float:
     """The time that has passed at least between the first and the last."""
-    return readings[-1].began - readings[0].ended
+    return readings[-1].began - readings[0].ended if readings else 0.0
 
 
 def _last(readings: History, seconds: float) -> History:

@@ -103,15 +103,15 @@ class EndpointPool:
 
         return probe_peer_url(url, self.connection, cluster_id, timeout)
 
-    def peer_counters(self, url: str, member_id: int) -> dict[int, PeerCounters]:
-        """The member's metrics for each peer ID; empty if they are unavailable."""
+    def peer_counters(self, url: str, member_id: int) -> dict[int, PeerCounters] | None:
+        """The member's metrics for each peer ID. Empty if it serves none, and None after a timeout."""
         # Imported lazily: a cluster with fewer than three members does not need it.
         from ..._client.gateway.http_endpoints import fetch_peer_counters  # pylint: disable=import-outside-toplevel
 
         try:
             return fetch_peer_counters(url, self.connection, member_id, self.connection.request_timeout)
-        except EtcdError:
-            return {}
+        except EtcdError as error:
+            return None if error.code == TIMEOUT else {}
 
     def separate_cluster_id(self, url: str, timeout: float) -> int:
         """The cluster ID that the endpoint gives after a login of its own, or 0. It is asked once."""

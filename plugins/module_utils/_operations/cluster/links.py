@@ -38,6 +38,7 @@ def with_links(pool: EndpointPool, cluster: Cluster, member_ids: tuple[int, ...]
         {member_id: peers for member_id, peers in found.items() if peers},
         frozenset(cluster.connected_ids),
         frozenset(url for member in cluster.members for url in member.peer_urls),
+        late=frozenset(member_id for member_id in urls if found.get(member_id) is None),
     )
     pool.readings = link_evidence.extended(pool.readings, reading)
     links = link_evidence.links_between(cluster, pool.readings, member_ids)

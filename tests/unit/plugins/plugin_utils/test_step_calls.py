@@ -108,6 +108,17 @@ def test_a_read_only_run_releases_no_other_runs_lease():
     assert [one.check_mode for one in step.made] == [True]
 
 
+def test_an_unreachable_learner_gets_one_last_attempt_with_the_remaining_time(monkeypatch):
+    run = Run()
+    run.moves(move("promote", 3))
+    refused = {"failed": True, "refusal": {"code": "peer_url_unreachable"}}
+    step = Recorder(run.context(move=moves(run.context())[0]), etcd_member=refused)
+    monkeypatch.setattr(members, "time", SimpleNamespace(monotonic=lambda: 11 * len(step.made)))
+    with pytest.raises(End):
+        members.promote(step)
+    assert [one.args["wait_timeout"] for one in step.made] == [10, step.run.options["wait_timeout"] - 11]
+
+
 def test_a_member_with_a_later_move_is_awaited_by_that_move():
     run = Run()
     run.moves(move("promote", 3))

@@ -10,11 +10,15 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.convergence import DesiredMember, moves
+from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.deployment import Deployment
+from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.move import Move
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import concerns
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.decision import peer_urls_to_explain
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import FOLLOWER, LEADER, STOPPABLE, Goal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.output.deployment_text import plan_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import CONTEXTS, MODULE, wording
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state import model
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import Host
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import (
     BROKEN,
     SUSPECT,
@@ -130,11 +134,18 @@ def test_a_silent_learner_is_unreachable_only_if_the_leader_has_never_connected(
     assert verdict(joining(BROKEN, joiner=joiner), goal) == "peer_url_unreachable"
     assert verdict(joining(BROKEN, joiner=joiner, has_connected=True), goal) == otherwise
     assert verdict(joining(SUSPECT, joiner=joiner), goal) == otherwise
+    assert "state: absent" in step(joining(BROKEN, joiner=joiner), goal)
 
 
 def test_accepting_a_dead_learner_does_not_wait_for_its_links():
     observed = joining(SUSPECT, joiner=dead_learner("m4"))
     assert verdict(observed, promoted("m4", accept=("learner_not_live",))) == "promote m4"
+
+
+@pytest.mark.parametrize("state", [UNTESTED, BROKEN])
+def test_a_plan_leaves_the_links_of_a_learner_to_its_promotion(state):
+    wanted = [DesiredMember(f"m{number}", (url(number),)) for number in (1, 2, 3, 4)]
+    assert [(move.action, move.refusal) for move in moves(joining(state), wanted)] == [("promote", None)]
 
 
 # Quorum
@@ -171,6 +182,13 @@ def test_a_plan_removes_the_first_member_only_after_a_correction():
     assert planned(url(9)) == ["update_peer_urls", "move_leader", "remove"]
 
 
+@pytest.mark.parametrize(("action", "is_conditional"), [("restart", True), ("update_peer_urls", False)])
+def test_a_plan_promises_no_fault_tolerance_that_depends_on_a_broken_link(action, is_conditional):
+    hosts = [Host(f"m{number}", (url(number),)) for number in (1, 2, 3)]
+    text = plan_text(split(3, (2, 3)), hosts, Deployment((Move(action, id_of("m2"), "m2", (url(2),)),)))
+    assert text.endswith("tolerates 1\n") != is_conditional
+
+
 @pytest.mark.parametrize("pair", [(2, 3), (2, 4), (3, 4)])
 def test_leadership_moves_to_a_member_that_reaches_all(pair):
     (free,) = {2, 3, 4} - set(pair)
@@ -199,9 +217,9 @@ def test_each_unreachable_member_is_a_finding():
     links = tuple(Link(id_of(source), id_of(target), BROKEN) for source, target in (("m2", "m3"), ("m3", "m2")))
     found = concerns(split(3, (2, 3), links=(*links, Link(id_of("m2"), id_of("m1"), SUSPECT))))
     assert [(one.code, one.member) for one in found] == [
-        ("no_fault_tolerance", ""),
         ("peer_url_unreachable", "m2"),
         ("peer_url_unreachable", "m3"),
+        ("no_fault_tolerance", ""),
     ]
 
 

@@ -133,6 +133,12 @@ def test_a_member_without_metrics_gives_no_evidence():
     assert link(history(20, closed), A, LEADER).state == UNKNOWN
 
 
+def test_metrics_that_are_late_are_requested_again_before_they_count_as_missing():
+    late = evidence.Reading(0, 5, {}, frozenset(ALL), frozenset(), late=frozenset((A,)))
+    assert evidence.may_hide_disconnected_pair(cluster(*voters(3), links=(link((late,), A, B),)))
+    assert link((late, late._replace(began=10, ended=15)), A, B).state == UNKNOWN
+
+
 @pytest.mark.parametrize(("rate", "expected"), [(100, BROKEN), (0, None)])
 def test_a_learner_that_serves_no_clients_runs_if_its_messages_arrive(rate, expected):
     found = history(6, lambda now: {LEADER: {LEARNER: PeerCounters(received_bytes=500 + rate * now)}})
@@ -148,6 +154,15 @@ def pairs(a_to_b, b_to_a, a=A, b=B):
 def test_a_pair_is_disconnected_if_neither_can_connect():
     assert pairs(lambda now: PeerCounters(), lambda now: PeerCounters()) == (tuple(sorted((A, B))),)
     assert pairs(lambda now: PeerCounters(), lambda now: PeerCounters(), a=LEADER) == ()
+
+
+@pytest.mark.parametrize("silent", [A, B])
+def test_a_failed_request_for_the_metrics_does_not_reconnect_a_pair(silent):
+    def counters(now):
+        found = {A: {B: PeerCounters(sent_bytes=heartbeats(now))}, B: {A: probed(sent_bytes=heartbeats(now))}}
+        return {one: peers for one, peers in found.items() if one != silent or now < 8}
+
+    assert evidence.disconnected_pairs(THREE, evidence.links_between(THREE, history(8, counters), (A, B)))
 
 
 def test_one_direction_is_enough_unless_messages_go_to_a_lost_stream():
