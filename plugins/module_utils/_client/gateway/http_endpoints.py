@@ -11,27 +11,19 @@ do not depend on the API transport.
 
 from __future__ import annotations
 
-import json
 import re
-import time
 import typing as t
 
-from ..._core.state.model import EndpointHealth, EndpointMetrics, Histogram, PeerCounters, Reading
+from ..._core.state.model import EndpointHealth, EndpointMetrics, Histogram, Reading
 from ..._formats.prometheus_text import Sample, samples
 from .. import errors
-from ..net.addresses import parse_endpoint
-from ..net.open_socket import open_connection
-from ..net.tcp import TIMED_OUT, error_text
 from ..rpcs import HTTP_ENDPOINTS
 from ..transport import failure
-from .http1 import HttpConnection, NotHttp
+from .http_session import MAX_MESSAGE_LENGTH, HttpSession
 
 if t.TYPE_CHECKING:
     from ..endpoint import Connection
 
-# The metrics of a small cluster take 200 KB; all other responses are tiny.
-_MAX_BODY_BYTES = 4 * 1024 * 1024
-_MAX_MESSAGE_LENGTH = 2000
 # Without quorum the excluded check hangs for seconds, whereas /health reports a missing leader immediately.
 _READY = "/readyz?verbose&exclude=linearizable_read"
 _FAILED_CHECK = re.compile(r"^\[-\](\w+)", re.MULTILINE)
@@ -44,11 +36,6 @@ _ALLOCATIONS = "go_memstats_mallocs_total"
 _FSYNCS = "etcd_disk_wal_fsync_duration_seconds_bucket"
 _COMMITS = "etcd_disk_backend_commit_duration_seconds_bucket"
 _ROUND_TRIPS = "etcd_network_peer_round_trip_time_seconds_bucket"
-_PEER_METRIC = re.compile(
-    rb"\netcd_network_(active_peers|peer_sent_bytes_total|peer_received_bytes_total|peer_round_trip_time_seconds_\w+)"
-    rb'\{(?:Local="\w+",)?(?:Remote|To|From)="([0-9a-f]{1,16})"(?:,le="0\.0001")?\} '
-    rb"(-?\d{1,19}(?:\.\d+)?(?:e[+-]\d\d)?)(?=\n)"
-)
 _LEADERS = "etcd_server_leader_changes_seen_total"
 _BUCKET_BOUND = re.compile(r"\+Inf|[0-9]+(\.[0-9]+)?(e[+-]?[0-9]+)?")
 # etcd reports these until the leader has set the cluster version (etcdhttp/version.go).
@@ -57,7 +44,7 @@ _UNDECIDED = ("not_decided", "unknown")
 
 def fetch_health(url: str, connection: Connection, timeout: float) -> EndpointHealth:
     """Reads a member's health without a login, within `timeout` seconds. Raises EtcdError if it is unavailable."""
-    with _HttpSession(url, connection, timeout) as session:
+    with HttpSession(url, connection, timeout) as session:
         versions = session.json("/version")
         if not versions:
             raise failure(errors.NOT_ETCD, HTTP_ENDPOINTS, url, "/version is not served")
@@ -76,7 +63,7 @@ def fetch_health(url: str, connection: Connection, timeout: float) -> EndpointHe
 
 def fetch_metrics(url: str, connection: Connection, timeout: float) -> EndpointMetrics:
     """Reads the metrics that a member's status lacks, within `timeout` seconds. Raises EtcdError."""
-    with _HttpSession(url, connection, timeout) as session:
+    with HttpSession(url, connection, timeout) as session:
         cluster_version = _version(session.json("/version"), "etcdcluster")
         content = session.read("/metrics")
     names = (_FEATURE, _QUOTA, _FSYNCS, _COMMITS, _ROUND_TRIPS, _LEADERS, _STARTED)
@@ -107,7 +94,7 @@ def _histograms(found: t.Sequence[Sample], name: str) -> dict[str, Histogram]:
 
 def fetch_process_metrics(url: str, connection: Connection, timeout: float) -> Reading:
     """The member ID, start time and allocation count of the process. Raises EtcdError; the ID is 0 if unknown."""
-    with _HttpSession(url, connection, timeout) as session:
+    with HttpSession(url, connection, timeout) as session:
         found = {one.name: one for one in samples(session.read("/metrics"), (_SERVER_ID, _STARTED, _ALLOCATIONS))}
     member_id = found[_SERVER_ID].label("server_id") if _SERVER_ID in found else ""
     return Reading(
@@ -117,96 +104,22 @@ def fetch_process_metrics(url: str, connection: Connection, timeout: float) -> R
     )
 
 
-def fetch_peer_counters(url: str, connection: Connection, member_id: int, timeout: float) -> dict[int, PeerCounters]:
-    """The member's metrics for each peer ID. Raises EtcdError.
-
-    Empty if another member responds, as behind a load balancer, or if the release has no such metrics.
-    """
-    with _HttpSession(url, connection, timeout) as session:
-        content = session.read("/metrics")
-    if f'\netcd_network_active_peers{{Local="{member_id:x}"'.encode() not in content:
-        return {}
-    peers: dict[int, dict[bytes, float]] = {}
-    for name, peer, value in _PEER_METRIC.findall(content):
-        peers.setdefault(int(peer, 16), {})[name] = float(value)
-    return {
-        peer_id: PeerCounters(
-            is_active=found.get(b"active_peers", 0) > 0,
-            samples=int(found.get(b"peer_round_trip_time_seconds_count", 0)),
-            probe_seconds=found.get(b"peer_round_trip_time_seconds_sum", 0),
-            has_zero_samples=found.get(b"peer_round_trip_time_seconds_bucket", 0) > 0,
-            sent_bytes=found.get(b"peer_sent_bytes_total", 0),
-            received_bytes=found.get(b"peer_received_bytes_total", 0),
-        )
-        for peer_id, found in peers.items()
-    }
-
-
 def lists_v2_keys(url: str, connection: Connection, timeout: float) -> bool:
     """Whether the member serves the v2 API, and shows keys to a guest. Raises EtcdError."""
-    with _HttpSession(url, connection, timeout) as session:
+    with HttpSession(url, connection, timeout) as session:
         # Not parsed, because a long list is truncated.
         return b'"nodes":[{' in session.read("/v2/keys/")
 
 
 def _version(versions: dict[str, t.Any], name: str) -> str:
-    version = str(versions.get(name, ""))[:_MAX_MESSAGE_LENGTH]
+    version = str(versions.get(name, ""))[:MAX_MESSAGE_LENGTH]
     return "" if version in _UNDECIDED else version
 
 
-def _unhealthy_reason(session: _HttpSession) -> str:
+def _unhealthy_reason(session: HttpSession) -> str:
     """The reason that etcd reports for an unhealthy member; empty if it is healthy."""
     try:
         health = session.json("/health")
     except errors.EtcdError as error:
         return "the health check timed out" if error.code == errors.TIMEOUT else error.message
-    return "" if health.get("health") == "true" else str(health.get("reason") or "not healthy")[:_MAX_MESSAGE_LENGTH]
-
-
-class _HttpSession:
-    """Sends sequential GET requests to one endpoint, over a persistent connection and with a shared deadline."""
-
-    def __init__(self, url: str, connection: Connection, timeout: float) -> None:
-        self._url = url
-        self._address = parse_endpoint(url)
-        self._connection = connection
-        self._deadline = time.monotonic() + timeout
-        self._http: HttpConnection | None = None
-
-    def __enter__(self) -> _HttpSession:
-        return self
-
-    def __exit__(self, *_reason: object) -> None:
-        if self._http is not None:
-            self._http.close()
-
-    def json(self, path: str) -> dict[str, t.Any]:
-        try:
-            found = json.loads(self.read(path) or b"{}")
-        except (ValueError, RecursionError):
-            found = None
-        if not isinstance(found, dict):
-            raise failure(errors.NOT_ETCD, HTTP_ENDPOINTS, self._url, f"the response to {path} is not from etcd")
-        return found
-
-    def text(self, path: str) -> str:
-        return self.read(path)[:_MAX_MESSAGE_LENGTH].decode("utf-8", "replace")
-
-    def read(self, path: str) -> bytes:
-        """The response body; empty if this release does not serve the path."""
-        try:
-            response = self._open().exchange("GET", path, {"Accept": "*/*"})
-            content = response.read(_MAX_BODY_BYTES)
-        except TIMED_OUT as error:
-            raise failure(
-                errors.TIMEOUT, HTTP_ENDPOINTS, self._url, f"timed out waiting for a complete response to {path}"
-            ) from error
-        except (OSError, NotHttp) as error:
-            raise failure(errors.NOT_ETCD, HTTP_ENDPOINTS, self._url, f"{path}: {error_text(error)}") from error
-        return content if response.status in (200, 503) else b""
-
-    def _open(self) -> HttpConnection:
-        if self._http is None or not self._http.is_open:
-            sock = open_connection(HTTP_ENDPOINTS, self._address, self._connection, self._deadline)
-            self._http = HttpConnection(sock, self._address.host_and_port, self._deadline)
-        return self._http
+    return "" if health.get("health") == "true" else str(health.get("reason") or "not healthy")[:MAX_MESSAGE_LENGTH]

@@ -252,7 +252,7 @@ class Cluster:
     peer_views: empty unless a member is added or its peer URLs change.
     live_learner_ids: learners that replicated a raft entry written during the liveness check.
     one_way_partitioned_ids: voting members that follow the leader but whose own requests do not reach it.
-    links: those between the followers; between all members if there is a learner, or on request.
+    links: those between all members if there is a learner, or on request; between the followers if one may be broken.
     disconnected_pairs: the IDs of members that both follow the leader, but cannot reach each other.
     removed_ids: members that respond but are no longer in the member list.
     cluster_version, feature_gates, metrics (by member ID): empty unless requested. The version has the form 3.6.0.

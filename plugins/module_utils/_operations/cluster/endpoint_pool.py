@@ -19,6 +19,7 @@ from ..._client.auth.login import Login
 from ..._client.errors import TIMEOUT, EtcdError
 from ..._client.net.addresses import parse_endpoint
 from ..._client.open_endpoint import open_endpoint
+from ..._client.parallel import in_parallel
 
 if t.TYPE_CHECKING:
     from ..._client.endpoint import Connection, Endpoint
@@ -103,10 +104,16 @@ class EndpointPool:
 
         return probe_peer_url(url, self.connection, cluster_id, timeout)
 
+    def read_peer_counters(self, member_ids: t.Sequence[int]) -> dict[int, dict[int, PeerCounters]]:
+        """The metrics of these responding members, within one request timeout. Late ones are missing."""
+        urls, limit = self.url_of, self.connection.request_timeout
+        found = in_parallel(member_ids, lambda member_id: self.peer_counters(urls[member_id], member_id), limit)
+        return {member_id: peers for member_id, peers in found.items() if peers is not None}
+
     def peer_counters(self, url: str, member_id: int) -> dict[int, PeerCounters] | None:
         """The member's metrics for each peer ID. Empty if it serves none, and None after a timeout."""
         # Imported lazily: a cluster with fewer than three members does not need it.
-        from ..._client.gateway.http_endpoints import fetch_peer_counters  # pylint: disable=import-outside-toplevel
+        from ..._client.gateway.peer_metrics import fetch_peer_counters  # pylint: disable=import-outside-toplevel
 
         try:
             return fetch_peer_counters(url, self.connection, member_id, self.connection.request_timeout)

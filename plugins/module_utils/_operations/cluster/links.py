@@ -9,7 +9,6 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ..._client.parallel import in_parallel
 from ..._core.state import link_evidence
 from ..._core.state.model import SUSPECT, Cluster
 from .endpoint_pool import EndpointPool
@@ -29,16 +28,16 @@ def with_links(pool: EndpointPool, cluster: Cluster, member_ids: tuple[int, ...]
 
     It can take several readings to decide a link, so the pool keeps them.
     """
-    urls = {one: url for one, url in pool.url_of.items() if one in member_ids and one in cluster.connected_ids}
+    asked = [one for one in member_ids if one in cluster.connected_ids]
     began = pool.clock.monotonic()
-    found = in_parallel(tuple(urls), lambda one: pool.peer_counters(urls[one], one), pool.connection.request_timeout)
+    found = pool.read_peer_counters(asked)
     reading = link_evidence.Reading(
         began,
         pool.clock.monotonic(),
         {member_id: peers for member_id, peers in found.items() if peers},
         frozenset(cluster.connected_ids),
         frozenset(url for member in cluster.members for url in member.peer_urls),
-        late=frozenset(member_id for member_id in urls if found.get(member_id) is None),
+        late=frozenset(asked).difference(found),
     )
     pool.readings = link_evidence.extended(pool.readings, reading)
     links = link_evidence.links_between(cluster, pool.readings, member_ids)

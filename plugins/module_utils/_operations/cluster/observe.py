@@ -7,6 +7,7 @@
 
 from __future__ import annotations
 
+import itertools
 import typing as t
 from dataclasses import replace
 
@@ -56,12 +57,13 @@ def observe(pool: EndpointPool, all_links: bool = False) -> Cluster:
     the same applies to a link in one direction.
     """
     cluster = _observe_members(pool)
-    if len(_linked_ids(cluster, all_links)) < 2:
+    member_ids = _linked_ids(cluster, all_links)
+    if len(member_ids) < 2 or (not (all_links or cluster.learners or pool.readings) and _are_active(pool, member_ids)):
         return cluster
-    # Imported lazily: a cluster with fewer than three members does not need it.
+    # Imported lazily: most observations find all followers connected.
     from . import links  # pylint: disable=import-outside-toplevel
 
-    cluster = links.with_links(pool, cluster, _linked_ids(cluster, all_links))
+    cluster = links.with_links(pool, cluster, member_ids)
     deadline = pool.clock.monotonic() + links.TIMEOUT_SECONDS
     while links.is_undecided(cluster, all_links) and pool.clock.monotonic() < deadline:
         pool.clock.sleep(links.POLL_SECONDS)
@@ -77,6 +79,13 @@ def _linked_ids(cluster: Cluster, all_links: bool) -> tuple[int, ...]:
     if all_links or cluster.learners:
         return tuple(member.member_id for member in cluster.members)
     return tuple(one for one in cluster.connected_ids if one != cluster.leader_id)
+
+
+def _are_active(pool: EndpointPool, member_ids: tuple[int, ...]) -> bool:
+    """Whether each of the members has all others as active peers, which rules out a disconnected pair."""
+    found = pool.read_peer_counters(member_ids)
+    active = {(one, peer) for one, peers in found.items() for peer, counters in peers.items() if counters.is_active}
+    return active.issuperset(itertools.permutations(member_ids, 2))
 
 
 def _observe_members(pool: EndpointPool) -> Cluster:

@@ -16,8 +16,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway.http_endpoints import (
     fetch_health,
     fetch_metrics,
-    fetch_peer_counters,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway.peer_metrics import fetch_peer_counters
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import (
     EndpointHealth,
     EndpointMetrics,

@@ -1,0 +1,76 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Sends GET requests to the HTTP endpoints on etcd's client port."""
+
+from __future__ import annotations
+
+import json
+import time
+import typing as t
+
+from .. import errors
+from ..net.addresses import parse_endpoint
+from ..net.open_socket import open_connection
+from ..net.tcp import TIMED_OUT, error_text
+from ..rpcs import HTTP_ENDPOINTS
+from ..transport import failure
+from .http1 import HttpConnection, NotHttp
+
+if t.TYPE_CHECKING:
+    from ..endpoint import Connection
+
+# The metrics of a small cluster take 200 KB; all other responses are tiny.
+_MAX_BODY_BYTES = 4 * 1024 * 1024
+MAX_MESSAGE_LENGTH = 2000
+
+
+class HttpSession:
+    """Sends sequential GET requests to one endpoint, over a persistent connection and with a shared deadline."""
+
+    def __init__(self, url: str, connection: Connection, timeout: float) -> None:
+        self._url = url
+        self._address = parse_endpoint(url)
+        self._connection = connection
+        self._deadline = time.monotonic() + timeout
+        self._http: HttpConnection | None = None
+
+    def __enter__(self) -> HttpSession:
+        return self
+
+    def __exit__(self, *_reason: object) -> None:
+        if self._http is not None:
+            self._http.close()
+
+    def json(self, path: str) -> dict[str, t.Any]:
+        try:
+            found = json.loads(self.read(path) or b"{}")
+        except (ValueError, RecursionError):
+            found = None
+        if not isinstance(found, dict):
+            raise failure(errors.NOT_ETCD, HTTP_ENDPOINTS, self._url, f"the response to {path} is not from etcd")
+        return found
+
+    def text(self, path: str) -> str:
+        return self.read(path)[:MAX_MESSAGE_LENGTH].decode("utf-8", "replace")
+
+    def read(self, path: str) -> bytes:
+        """The response body; empty if this release does not serve the path."""
+        try:
+            response = self._open().exchange("GET", path, {"Accept": "*/*"})
+            content = response.read(_MAX_BODY_BYTES)
+        except TIMED_OUT as error:
+            raise failure(
+                errors.TIMEOUT, HTTP_ENDPOINTS, self._url, f"timed out waiting for a complete response to {path}"
+            ) from error
+        except (OSError, NotHttp) as error:
+            raise failure(errors.NOT_ETCD, HTTP_ENDPOINTS, self._url, f"{path}: {error_text(error)}") from error
+        return content if response.status in (200, 503) else b""
+
+    def _open(self) -> HttpConnection:
+        if self._http is None or not self._http.is_open:
+            sock = open_connection(HTTP_ENDPOINTS, self._address, self._connection, self._deadline)
+            self._http = HttpConnection(sock, self._address.host_and_port, self._deadline)
+        return self._http

@@ -1,0 +1,48 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Reads a member's metrics about its peers. Most tasks do, so this skips the general parser."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from ..._core.state.model import PeerCounters
+from .http_session import HttpSession
+
+if t.TYPE_CHECKING:
+    from ..endpoint import Connection
+
+_PEER_METRIC = re.compile(
+    rb"\netcd_network_(active_peers|peer_sent_bytes_total|peer_received_bytes_total|peer_round_trip_time_seconds_\w+)"
+    rb'\{(?:Local="\w+",)?(?:Remote|To|From)="([0-9a-f]{1,16})"(?:,le="0\.0001")?\} '
+    rb"(-?\d{1,19}(?:\.\d+)?(?:e[+-]\d\d)?)(?=\n)"
+)
+
+
+def fetch_peer_counters(url: str, connection: Connection, member_id: int, timeout: float) -> dict[int, PeerCounters]:
+    """The member's metrics for each peer ID. Raises EtcdError.
+
+    Empty if another member responds, as behind a load balancer, or if the release has no such metrics.
+    """
+    with HttpSession(url, connection, timeout) as session:
+        content = session.read("/metrics")
+    if f'\netcd_network_active_peers{{Local="{member_id:x}"'.encode() not in content:
+        return {}
+    peers: dict[int, dict[bytes, float]] = {}
+    for name, peer, value in _PEER_METRIC.findall(content):
+        peers.setdefault(int(peer, 16), {})[name] = float(value)
+    return {
+        peer_id: PeerCounters(
+            is_active=found.get(b"active_peers", 0) > 0,
+            samples=int(found.get(b"peer_round_trip_time_seconds_count", 0)),
+            probe_seconds=found.get(b"peer_round_trip_time_seconds_sum", 0),
+            has_zero_samples=found.get(b"peer_round_trip_time_seconds_bucket", 0) > 0,
+            sent_bytes=found.get(b"peer_sent_bytes_total", 0),
+            received_bytes=found.get(b"peer_received_bytes_total", 0),
+        )
+        for peer_id, found in peers.items()
+    }
