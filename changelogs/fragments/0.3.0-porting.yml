@@ -19,6 +19,9 @@ breaking_changes:
   - '``fault_tolerance`` is lower, and ``healthy`` is false, if members cannot reach each other. A removal,
     restart, leadership transfer or defragmentation that depends on them is refused. Action or override
     - Run ``status`` or ``etcd_cluster_info`` on each cluster that was grown with learners.'
+  - On etcd 3.6, ``etcd_member`` refuses to update the peer URLs of a learner, which would lose its vote
+    at a restart. Action or override - Remove it and add it again. Also replace a member that was updated
+    as a learner on 3.5 or 3.6.
   - '``etcd_member`` also checks ``release`` for a learner that is already registered. Action or override
     - Correct the version.'
   - A peer port in ``endpoints`` that cannot be used fails with ``not_etcd``, instead of ``transport_unavailable``

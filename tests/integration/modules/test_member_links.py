@@ -10,7 +10,7 @@ import pytest
 from etcd_testbed import Cluster, Member, certificates, waiting
 from etcd_testbed.backend import CUT
 from tests.support.differences import on_releases, one_of_each_minor
-from tests.support.next_steps import options_in
+from tests.support.next_steps import options_in, step_of
 
 from .driver import ensure, join, listed, peer_urls, run_main, untouched, voters, writable
 
@@ -65,15 +65,10 @@ def refuse_the_client_port_and_follow_the_next_step(cluster: Cluster) -> None:
     assert run.refusal == "peer_url_unreachable", run
     assert "etcd1" in run["refusal"]["message"]
     assert host.client_url in run["refusal"]["message"]
-    step = run["refusal"]["next_step"]
-    if "state: absent" in step:
-        assert ensure(cluster, **options_in(step)).done == ["remove"]
-        host.kill()
-        host.wipe()
-        join(cluster, host)
-    else:
-        assert ensure(cluster, host).done == ["update_peer_urls"]
-        assert ensure(cluster, host, state="promoted").done == ["promote"]
+    assert ensure(cluster, **options_in(step_of(run.json), "state")).done == ["remove"]
+    host.kill()
+    host.wipe()
+    join(cluster, host)
     join(cluster)
     assert info(cluster)["quorum"]["fault_tolerance"] == 1
     assert_survives_the_loss_of_each(cluster)
@@ -140,7 +135,7 @@ def test_a_peer_url_that_was_changed_after_the_learner_had_joined_is_not_trusted
     register_and_start(cluster, host.peer_url, host)
     assert ensure(cluster, host, state="promoted", check_mode=True).planned == ["promote"]
     wrong = cluster.spare().peer_url
-    assert ensure(cluster, name=host.name, peer_urls=[wrong], accept=["peer_url_unreachable"]).changed
+    assert ensure(cluster, name=host.name, peer_urls=[wrong], accept=["peer_url_unreachable", "version_bug"]).changed
     host.restart()
 
     assert ensure(cluster, name=host.name, **REFUSED).refusal == "peer_url_unreachable"

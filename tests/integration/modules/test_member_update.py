@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import http.server
+import re
 import socket
 import ssl
 import threading
@@ -16,7 +17,8 @@ import pytest
 import trustme
 
 from etcd_testbed import Cluster, Member, certificates
-from tests.support.differences import UPDATE_OF_A_LEARNER
+from tests.support.differences import UPDATE_OF_A_LEARNER, on_releases
+from tests.support.tested_releases import ETCD_3_5, ETCD_3_6, ETCD_3_7
 
 from ..client import servers
 from .driver import ensure, peer_urls, run_main, untouched, wait_listening, writable
@@ -262,7 +264,7 @@ def test_a_learner_is_updated_unless_its_release_would_make_it_a_voter_in_name_o
 
     run = ensure(cluster, name=learner.name, peer_urls=[address])
 
-    if UPDATE_OF_A_LEARNER.answer(version) == "learner":
+    if UPDATE_OF_A_LEARNER.answer(version) == "learner" and cluster.minor != "3.6":
         assert run.done == ["update_peer_urls"], run
         assert peer_urls(cluster)[learner.name] == [address]
     else:
@@ -270,3 +272,20 @@ def test_a_learner_is_updated_unless_its_release_would_make_it_a_voter_in_name_o
         assert version in run.message
     assert [record["name"] for record in cluster.member_list() if record["isLearner"]] == [learner.name]
     assert ensure(cluster, name=learner.name, state="promoted").done == ["promote"]
+
+
+@pytest.mark.expensive
+@pytest.mark.parametrize("version", on_releases([ETCD_3_5, ETCD_3_6, ETCD_3_7]))
+@pytest.mark.etcd(size=1, learners=1)
+def test_only_3_6_takes_the_vote_of_an_updated_learner_away_at_a_restart(cluster: Cluster):
+    (learner,), first = cluster.learners, cluster.leader
+    address = listens_also_on(cluster, learner)
+    assert ensure(cluster, name=learner.name, peer_urls=[address, learner.peer_url], accept=["version_bug"]).changed
+    assert ensure(cluster, name=learner.name, state="promoted").changed
+
+    first.stop()
+    first.restart()
+
+    configurations = re.findall(r"switched to configuration ([^\"]*)", first.log.read_text())
+    assert not any(record["isLearner"] for record in cluster.member_list())
+    assert ("learners" in configurations[-1]) == (cluster.minor == "3.6")

@@ -237,20 +237,18 @@ def no_corrupt_alarm(cluster: Cluster, step: Step) -> MaybeRefusal:
 
 
 def update_keeps_learner(cluster: Cluster, target: Member) -> MaybeRefusal:
-    old = versions.affected(versions.UPDATE_TURNS_LEARNER_INTO_VOTER, cluster.versions) if target.is_learner else ()
-    if not old:
-        return None
-    return Refusal(
-        codes.VERSION_BUG,
-        "cannot update the peer URLs of the learner {}: on etcd {} {}".format(
-            target.label, ", ".join(old), versions.UPDATE_TURNS_LEARNER_INTO_VOTER.summary
-        ),
-        advise(
-            "Remove the learner ({}) and add it again with the correct peer URLs, or upgrade to etcd {}.",
-            terms.removal(target),
-            versions.UPDATE_TURNS_LEARNER_INTO_VOTER.fixed_versions,
-        ),
-    )
+    for rule in (versions.UPDATE_TURNS_LEARNER_INTO_VOTER, versions.UPDATE_REPLAY_UNDOES_PROMOTION):
+        old = versions.affected(rule, cluster.versions)
+        if old and target.is_learner:
+            return Refusal(
+                codes.VERSION_BUG,
+                f"cannot update the peer URLs of the learner {target.label}: on etcd {', '.join(old)} {rule.summary}",
+                advise(
+                    "Remove the learner ({}), empty its data directory, and add it again with the correct peer URLs.",
+                    terms.removal(target),
+                ),
+            )
+    return None
 
 
 def new_peer_urls_reachable(cluster: Cluster, step: Step, target: Member) -> MaybeRefusal:

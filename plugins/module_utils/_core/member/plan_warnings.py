@@ -32,6 +32,17 @@ def promotion_warnings(releases: t.Iterable[str]) -> tuple[str, ...]:
     )
 
 
+def update_warnings(cluster: Cluster, target: Member) -> tuple[str, ...]:
+    """etcd 3.6 also replays the entries that 3.5 has written since its last Raft snapshot."""
+    if target.is_voter or versions.oldest_minor(cluster.versions) != (3, 5):
+        return ()
+    warning = (
+        f"After an upgrade to etcd 3.6, {target.label} would lose its vote, unless every member has taken a Raft "
+        "snapshot since its promotion. To avoid that, remove it and add it again."
+    )
+    return (warning,)
+
+
 def untested_warnings(releases: t.Iterable[str]) -> tuple[str, ...]:
     """A minor version newer than this collection may have restrictions that are not checked."""
     new = versions.untested(releases)

@@ -30,7 +30,7 @@ def _plan_present(cluster: Cluster, goal: Goal, target: Member | None) -> Verdic
     step = Step(UPDATE_PEER_URLS, target.member_id, target.name or goal.identity.name, urls)
     return _checked_plan(
         goal,
-        Plan((step,), target),
+        Plan((step,), target, plan_warnings.update_warnings(cluster, target)),
         (
             *_registered_joiner_checks(cluster, goal, target),
             lambda: checks.peer_url_free(cluster, step),

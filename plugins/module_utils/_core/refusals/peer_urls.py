@@ -10,7 +10,7 @@ from __future__ import annotations
 import shlex
 import typing as t
 
-from ..state import model, versions
+from ..state import model
 from ..state.model import Cluster, Member, Probe, hex_id
 from ..state.peer_urls import addresses
 from . import terms
@@ -33,7 +33,7 @@ def has_client_url_as_peer_url(member: Member) -> bool:
 
 def unreachable_remedy(cluster: Cluster, member: Member) -> Text:
     """For a running member to which others cannot connect."""
-    url, correct = member.peer_urls[0], _correction(cluster, member)
+    url, correct = member.peer_urls[0], _correction(member)
     probe = _probe_of(cluster, member)
     if probe.listener == model.CLIENT_PORT or (
         has_client_url_as_peer_url(member) and probe.listener != model.PEER_PORT
@@ -65,7 +65,7 @@ def unreachable_remedy(cluster: Cluster, member: Member) -> Text:
 
 def occupied_remedy(cluster: Cluster, member: Member, start: Text) -> Text:
     """For a member that does not run, if something else responds at its peer URL. Otherwise empty."""
-    probe, correct = _probe_of(cluster, member), _correction(cluster, member)
+    probe, correct = _probe_of(cluster, member), _correction(member)
     if probe.listener == model.OTHER_CLUSTER:
         return advise(
             "Another cluster responds at {} ({}). If that is the new member's host and the cluster is not needed, "
@@ -174,13 +174,12 @@ def _finding(probe: Probe) -> str:
     return f"A test of {probe.url} from this host shows: {probe.reason}."
 
 
-def _correction(cluster: Cluster, member: Member) -> Text:
-    """How to give the member other peer URLs, as an imperative without a capital."""
-    # The leader's request to the client port of a member that awaits its snapshot never ends, even after an update.
-    is_serving = cluster.status_of(member.member_id) is not None
-    has_bug = versions.affected(versions.UPDATE_TURNS_LEARNER_INTO_VOTER, cluster.versions)
-    can_update = member.is_started and (member.is_voter or (is_serving and not has_bug))
-    if can_update:
+def _correction(member: Member) -> Text:
+    """How to give the member other peer URLs, as an imperative without a capital.
+
+    A learner joins again, because most etcd versions mishandle its update, and it has no data of its own.
+    """
+    if member.is_started and member.is_voter:
         return Advice(
             f"run etcd_member with name: {shlex.quote(member.name)} and the correct peer_urls",
             _SET_PEER_URLS,

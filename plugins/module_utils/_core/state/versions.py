@@ -97,6 +97,14 @@ UPDATE_TURNS_LEARNER_INTO_VOTER = VersionRule(
     {(3, 4): None, (3, 5): 31, (3, 6): 12},
 )
 
+# 3.6.18 server/etcdserver/api/membership/cluster.go UpdateRaftAttributes: a replayed update copies the member, which the
+# database already lists as a voter, to the v2 store. The replayed promotion is then rejected. 3.5's entries count too.
+UPDATE_REPLAY_UNDOES_PROMOTION = VersionRule(
+    "a learner that is updated and then promoted loses its vote at the next restart, but stays listed as a voting member",
+    {(3, 6): None},
+    since=(3, 6, 0),
+)
+
 # etcd issue 19557: a promotion is not written to the v3 store, which breaks the later upgrade to 3.6.
 PROMOTION_NOT_STORED = VersionRule(
     "a promotion is not stored in the v3 store, which breaks the later upgrade to 3.6", {(3, 5): 20}, since=(3, 5, 1)

@@ -547,7 +547,7 @@ def test_only_updates_of_started_members_are_probed():
 
 
 def test_unstarted_member_url_can_be_corrected():
-    observed = cluster(*voters(3), unstarted_learner(4))
+    observed = cluster(*voters(3), unstarted_learner(4), version="3.7.0")
     assert verdict(observed, present(peer_urls=[url(44)], member_id=f"{id_of('unstarted 4'):x}")).startswith(
         "update_peer_urls "
     )
@@ -565,7 +565,7 @@ def test_learner_update_is_refused_on_affected_versions():
         cluster(*voters(3), learner("m4"), version="3.5.30", probes=reached(url(44))), present("m4", [url(44)])
     )
     assert found.code == "version_bug"
-    assert "3.5.31 and 3.6.12" in module_step(found)
+    assert "state: absent" in module_step(found)
 
 
 def test_pending_join_blocks_an_update():

@@ -234,13 +234,13 @@ def test_c17_updating_a_removed_member():
     assert verdict(settled(), present(peer_urls=place(9), member_id="4")) == "member_not_found"
 
 
-@pytest.mark.parametrize("version", ["3.4.23", "3.4.45", "3.5.0", "3.5.16", "3.5.30", "3.6.0", "3.6.11"])
+@pytest.mark.parametrize("version", ["3.4.23", "3.4.45", "3.5.0", "3.5.16", "3.5.30", "3.6.0", "3.6.11", "3.6.12"])
 def test_c18_updating_a_learner_is_refused_on_older_versions(version):
     observed = validated(version, probes=reached(*place(8)))
     assert verdict(observed, present("m1", place(8))) == "version_bug"
 
 
-@pytest.mark.parametrize("version", ["3.5.31", "3.5.33", "3.6.12", "3.7.0"])
+@pytest.mark.parametrize("version", ["3.5.31", "3.5.33", "3.7.0"])
 def test_c18_updating_a_learner_is_fixed(version):
     observed = validated(version, probes=reached(*place(8)))
     assert verdict(observed, present("m1", place(8))) == "update_peer_urls m1"

@@ -221,20 +221,25 @@ def test_each_unreachable_member_is_a_finding():
         ("peer_url_unreachable", "m3"),
         ("no_fault_tolerance", ""),
     ]
+    assert "name: m2" in wording(found[0].next_step, MODULE)
 
 
 # Next steps
 
 
 @pytest.mark.parametrize("listener", LISTENERS)
-@pytest.mark.parametrize(("version", "updates"), [("3.5.30", False), ("3.6.14", True)])
-def test_a_running_learner_is_updated_only_where_etcd_allows_it(listener, version, updates):
-    observed = joining(BROKEN, probes=found_at(url(4), listener), version=version)
-    advice = step(observed, promoted("m4"))
-    is_wrong = listener != model.PEER_PORT
-    assert ("state: absent" in advice, "name: m4" in advice) == (is_wrong and not updates, is_wrong and updates)
+def test_a_running_learner_joins_again_unless_its_url_is_right(listener):
+    advice = step(joining(BROKEN, probes=found_at(url(4), listener)), promoted("m4"))
+    assert ("state: absent" in advice) == (listener != model.PEER_PORT)
     assert ("firewalls" in advice) == (listener in ("", model.PEER_PORT, model.UNIDENTIFIED))
     assert ("client port" in advice) == (listener == model.CLIENT_PORT)
+
+
+@pytest.mark.parametrize(("version", "name", "count"), [("3.5.34", "m4", 1), ("3.5.34", "m3", 0), ("3.7.0", "m4", 0)])
+def test_the_update_of_a_learner_on_3_5_warns_about_the_upgrade(version, name, count):
+    observed = cluster(*voters(3), learner("m4"), version=version, probes=(Probe(url(9), True),))
+    observed = observed if name == "m4" else replace(observed, members=observed.members[:3])
+    assert len(warnings(observed, present(name, [url(9)]))) == count
 
 
 def test_peer_certificates_are_suspected_only_with_tls():
