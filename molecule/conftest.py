@@ -3,6 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 from __future__ import annotations
 
-from etcd_testbed.verification.fixtures import inventory_nodes, node, nodes, writer
+from etcd_testbed.verification.fixtures import complete_docker_output, inventory_nodes, node, nodes, writer
 
-__all__ = ["inventory_nodes", "node", "nodes", "writer"]
+__all__ = ["complete_docker_output", "inventory_nodes", "node", "nodes", "writer"]

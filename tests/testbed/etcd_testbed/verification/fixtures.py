@@ -10,10 +10,35 @@ from typing import Any
 
 import pytest
 import testinfra
+from testinfra.backend.base import CommandResult
+from testinfra.backend.docker import DockerBackend
 from testinfra.host import Host
 
 from .. import writing
 from .node import Node
+
+END = "<end of output>"
+
+
+@pytest.fixture(autouse=True)
+def complete_docker_output(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Makes testinfra repeat a command once if Docker lost its output, so commands must be safe to repeat.
+
+    A busy engine can drop the output of a short command and still report its exit code (moby issue 27289).
+    """
+    run = DockerBackend.run
+
+    def run_with_end_mark(backend: DockerBackend, command: str, *arguments: str, **options: Any) -> CommandResult:
+        command = backend.quote(command, *arguments)
+        marked = f"({command}\n); code=$?; printf '{END}'; printf '{END}' >&2; exit $code"
+        end = END.encode()
+        result = run(backend, marked, **options)
+        if not (result.stdout_bytes.endswith(end) and result.stderr_bytes.endswith(end)):
+            result = run(backend, marked, **options)
+        stdout, stderr = result.stdout_bytes.removesuffix(end), result.stderr_bytes.removesuffix(end)
+        return backend.result(result.rc, backend.encode(command), stdout, stderr)
+
+    monkeypatch.setattr(DockerBackend, "run", run_with_end_mark)
 
 
 @pytest.fixture

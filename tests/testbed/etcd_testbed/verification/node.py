@@ -73,15 +73,11 @@ class Node:
 
     def data(self, prefix: str) -> dict[str, str]:
         """All keys under a prefix and their values, read linearizably through this host's own etcd."""
-        lines = self._read("get", "--prefix", prefix).splitlines()
+        lines = self.etcdctl("get", "--prefix", prefix).splitlines()
         return dict(zip(lines[::2], lines[1::2], strict=True))
 
     def _read_json(self, *arguments: str) -> Any:
-        return json.loads(self._read(*arguments, "-w", "json"))
-
-    def _read(self, *arguments: str) -> str:
-        """Runs etcdctl. Retries once on empty output, which Docker can lose (moby issue 27289)."""
-        return self.etcdctl(*arguments) or self.etcdctl(*arguments)
+        return json.loads(self.etcdctl(*arguments, "-w", "json"))
 
     def _command(self, arguments: tuple[str, ...], own: bool) -> str:
         environment = {"ETCDCTL_API": "3", **self.variables.get("etcdctl_environment", {})}
