@@ -3,7 +3,6 @@
 # location even if the checkout has no .git. The collection is loaded from the checkout through a symlink in .cache; an
 # installed copy would shadow it.
 
-# The collection is used from the checkout, through a link below .cache; an installed copy would shadow it.
 prerun: false
 dependency:
   enabled: false
@@ -32,6 +31,9 @@ verifier:
     c: ${MOLECULE_PROJECT_DIRECTORY}/molecule/pytest.ini
     # The etcd group contains the hosts that must be members at the end.
     hosts: ansible://etcd
+  env:
+    # Lets a test reach any other host with testinfra.get_host("ansible://etcd3").
+    ANSIBLE_INVENTORY: ${MOLECULE_EPHEMERAL_DIRECTORY}/inventory
   # Checks common to all scenarios. The path is relative to a scenario's tests directory.
   additional_files_or_dirs: [../../../tests/testbed/etcd_testbed/verification/test_cluster.py]
 scenario:

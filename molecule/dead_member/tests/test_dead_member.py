@@ -1,15 +1,35 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The dead member was removed and its replacement joined."""
+"""The dead member etcd3 was removed, and etcd4 joined in its place.
+
+A test that takes `host` runs on etcd1, etcd2 and etcd4.
+"""
 
 from __future__ import annotations
 
-from etcd_testbed.verification.node import Node
-from etcd_testbed.verification.platforms import test_it_ran_on_every_platform_of_the_cluster
+import json
 
-__all__ = ["test_it_ran_on_every_platform_of_the_cluster"]
+import testinfra
 
 
-def test_dead_member_is_not_listed(node: Node) -> None:
-    assert "etcd3" not in [member["name"] for member in node.members()]
+def test_etcd4_votes_in_place_of_etcd3(host):
+    members = json.loads(host.check_output("etcdctl member list -w json"))["members"]
+    assert sorted(member["name"] for member in members) == ["etcd1", "etcd2", "etcd4"]
+    assert not any(member.get("isLearner") for member in members)
+
+
+def test_etcd_runs_and_listens(host):
+    assert len(host.process.filter(comm="etcd")) == 1
+    assert host.socket("tcp://0.0.0.0:2379").is_listening
+    assert host.socket("tcp://0.0.0.0:2380").is_listening
+
+
+def test_the_data_survived_the_replacement(host):
+    assert host.check_output("etcdctl get before/0 --print-value-only") == "written before the scenario, 0"
+
+
+def test_the_dead_member_was_not_started():
+    dead = testinfra.get_host("ansible://etcd3")
+    assert dead.process.filter(comm="etcd") == []
+    assert not dead.socket("tcp://0.0.0.0:2379").is_listening

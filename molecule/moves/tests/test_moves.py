@@ -1,22 +1,43 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The final cluster has two members, and tasks/verify.yml ran after every change."""
+"""After all membership changes, etcd1 and etcd4 are the cluster.
+
+A test that takes `host` runs on etcd1 and etcd4.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Callable
+import json
 
-from etcd_testbed.verification.node import Node
-from etcd_testbed.verification.platforms import test_it_ran_on_every_platform_of_the_cluster
-
-__all__ = ["test_it_ran_on_every_platform_of_the_cluster"]
+import pytest
+import testinfra
 
 
-def test_etcd_is_stopped_on_removed_members(inventory_nodes: Callable[..., list[Node]]) -> None:
-    assert [former.is_running for former in inventory_nodes("ansible://former")] == [False, False]
+def test_the_last_two_members_vote(host):
+    members = json.loads(host.check_output("etcdctl member list -w json"))["members"]
+    assert sorted(member["name"] for member in members) == ["etcd1", "etcd4"]
+    assert not any(member.get("isLearner") for member in members)
 
 
-def test_every_move_was_verified(inventory_nodes: Callable[..., list[Node]]) -> None:
-    (first,) = inventory_nodes("ansible://etcd1")
-    assert len(first.host.file("/root/moves-verified").content_string.splitlines()) == 14
+def test_etcd_runs_and_listens(host):
+    assert len(host.process.filter(comm="etcd")) == 1
+    assert host.socket("tcp://0.0.0.0:2379").is_listening
+    assert host.socket("tcp://0.0.0.0:2380").is_listening
+
+
+def test_the_data_survived_every_change(host):
+    assert host.check_output("etcdctl get before/0 --print-value-only") == "written before the scenario, 0"
+
+
+@pytest.mark.parametrize("name", ["etcd2", "etcd3"])
+def test_former_members_have_no_process_and_no_data(name):
+    former = testinfra.get_host(f"ansible://{name}")
+    assert former.process.filter(comm="etcd") == []
+    assert not former.file("/var/lib/etcd/test").exists
+
+
+def test_the_bootstrap_and_all_13_changes_were_verified():
+    """tasks/verify.yml appends one line each time."""
+    verified = testinfra.get_host("ansible://etcd1").file("/root/moves-verified")
+    assert len(verified.content_string.splitlines()) == 14

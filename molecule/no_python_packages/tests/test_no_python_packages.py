@@ -1,15 +1,34 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One member has grown to three, on hosts without a single Python package."""
+"""One member has grown to three, on hosts without Python packages.
+
+A test that takes `host` runs on etcd1, etcd2 and etcd3.
+"""
 
 from __future__ import annotations
 
-from etcd_testbed.verification.node import Node
-from etcd_testbed.verification.platforms import test_it_ran_on_every_platform_of_the_cluster
+import json
 
-__all__ = ["test_it_ran_on_every_platform_of_the_cluster"]
+import pytest
 
 
-def test_pip_is_not_installed(node: Node) -> None:
-    assert node.host.run("python3 -m pip --version").failed
+def test_all_three_members_vote(host):
+    members = json.loads(host.check_output("etcdctl member list -w json"))["members"]
+    assert sorted(member["name"] for member in members) == ["etcd1", "etcd2", "etcd3"]
+    assert not any(member.get("isLearner") for member in members)
+
+
+def test_etcd_runs_and_listens(host):
+    assert len(host.process.filter(comm="etcd")) == 1
+    assert host.socket("tcp://0.0.0.0:2379").is_listening
+    assert host.socket("tcp://0.0.0.0:2380").is_listening
+
+
+def test_the_data_of_the_first_member_is_replicated(host):
+    assert host.check_output("etcdctl get before/0 --print-value-only") == "written before the scenario, 0"
+
+
+@pytest.mark.parametrize("package", ["etcd3", "grpc", "pip"])
+def test_no_package_was_installed(host, package):
+    assert "ModuleNotFoundError" in host.run("python3 -c %s", f"import {package}").stderr

@@ -1,26 +1,41 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Two of three members remain, and the removed member exited."""
+"""The follower etcd2 was removed without a failed write.
+
+A test that takes `host` runs on etcd1 and etcd3.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Callable
+import json
 
-from etcd_testbed.verification.node import Node
-from etcd_testbed.verification.platforms import test_it_ran_on_every_platform_of_the_cluster
-from etcd_testbed.verification.writes import (
-    test_no_write_failed,
-    test_write_gaps_are_reported,
-)
+import testinfra
 
-__all__ = [
-    "test_it_ran_on_every_platform_of_the_cluster",
-    "test_no_write_failed",
-    "test_write_gaps_are_reported",
-]
+from etcd_testbed.verification.writes import test_no_write_failed, test_write_gaps_are_reported
+
+# Shared checks of the client that wrote during the scenario (`writer: true`).
+__all__ = ["test_no_write_failed", "test_write_gaps_are_reported"]
 
 
-def test_removed_member_exits(inventory_nodes: Callable[..., list[Node]]) -> None:
-    (former,) = inventory_nodes("ansible://former")
-    assert former.ends()
+def test_the_other_two_members_vote(host):
+    members = json.loads(host.check_output("etcdctl member list -w json"))["members"]
+    assert sorted(member["name"] for member in members) == ["etcd1", "etcd3"]
+    assert not any(member.get("isLearner") for member in members)
+
+
+def test_etcd_runs_and_listens(host):
+    assert len(host.process.filter(comm="etcd")) == 1
+    assert host.socket("tcp://0.0.0.0:2379").is_listening
+    assert host.socket("tcp://0.0.0.0:2380").is_listening
+
+
+def test_the_data_survived_the_removal(host):
+    assert host.check_output("etcdctl get before/0 --print-value-only") == "written before the scenario, 0"
+
+
+def test_the_removed_member_exits():
+    removed = testinfra.get_host("ansible://etcd2")
+    removed.run("timeout 30 pidwait --exact etcd")
+    assert removed.process.filter(comm="etcd") == []
+    assert not removed.socket("tcp://0.0.0.0:2379").is_listening
