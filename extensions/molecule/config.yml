@@ -14,7 +14,7 @@ provisioner:
   name: ansible
   playbooks:
     create: ../shared/create.yml
-    destroy: ../shared/destroy.yml
+    destroy: ../../tests/testbed/etcd_testbed/molecule_driver/playbooks/destroy.yml
   config_options:
     defaults:
       collections_path: ${MOLECULE_PROJECT_DIRECTORY}/.cache/collections

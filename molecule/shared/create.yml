@@ -1,22 +1,15 @@
 ---
-- name: Create the hosts and the initial cluster
+# `make environment` does this too, but Molecule may run without make, or in a checkout that has moved.
+- name: Make the checkout available as a collection
   hosts: localhost
   connection: local
   gather_facts: false
   tasks:
-    # `make environment` also links the collection into the collections path, but Molecule may run without make, or in a
-    # checkout that has moved.
-    - name: Start all members at once
-      ansible.builtin.shell:
-        cmd: |
-          {{ ansible_playbook_python }} tools/environment.py link &&
-          {{ ansible_playbook_python }} -m etcd_testbed.docker create
+    - name: Link it into the collections path
+      ansible.builtin.command:
+        cmd: "{{ ansible_playbook_python }} tools/environment.py link"
         chdir: "{{ lookup('ansible.builtin.env', 'MOLECULE_PROJECT_DIRECTORY') }}"
-      register: lab
-      changed_when: true
-      failed_when: false
+      changed_when: false
 
-    - name: Report the error
-      ansible.builtin.fail:
-        msg: "{{ lab.stderr | default(lab.msg, true) }}"
-      when: lab.rc != 0
+- name: Create the hosts and the initial cluster
+  ansible.builtin.import_playbook: ../../tests/testbed/etcd_testbed/molecule_driver/playbooks/create.yml

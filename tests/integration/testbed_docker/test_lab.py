@@ -234,7 +234,6 @@ def test_a_lab_that_cannot_be_made_leaves_nothing(engine, scenario):
             "driver.options.clutser is unknown; use one of: capabilities, cluster, has_etcd, kind, releases",
         ),
         (1, {"cluster": {"sise": 1}}, "driver.options.cluster.sise is unknown; use one of: auth, dead"),
-        (1, {"kind": "systemd", "cluster": {"size": 1}}, "remove driver.options.cluster"),
         (1, {"has_etcd": False, "cluster": {"size": 1}}, "remove driver.options.cluster"),
     ],
 )

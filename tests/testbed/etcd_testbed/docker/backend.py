@@ -99,11 +99,6 @@ class DockerBackend(Backend):
         )
 
     @property
-    def publishes_ports(self) -> bool:
-        """Whether the hosts are reached through published ports, because their addresses are unreachable."""
-        return self._setting.engine.publishes_ports
-
-    @property
     def other_machine(self) -> str | None:
         """The remote Docker host, if any: ``ssh://user@machine``."""
         tunnel = self._setting.engine.tunnel

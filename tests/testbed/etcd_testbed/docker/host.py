@@ -54,12 +54,14 @@ TimeoutStartSec=infinity
 WantedBy=multi-user.target
 """
 """The start has no timeout, because etcd signals readiness only once there is a quorum."""
-AS_UNIT = f"""\
-env | grep ^ETCD_ > /etc/default/etcd
+INSTALL_UNIT = f"""\
 cat > /etc/systemd/system/etcd.service << END
 {UNIT}END
 systemctl daemon-reload
-exec systemctl start --wait etcd
+"""
+AS_UNIT = f"""\
+env | grep ^ETCD_ > /etc/default/etcd
+{INSTALL_UNIT}exec systemctl start --wait etcd
 """
 """Runs etcd as a unit, and exits when etcd exits."""
 SIGNAL_EXIT = 128
@@ -208,6 +210,12 @@ class ContainerHost(Host):
         result = self.run(["sh", "-c", f"export -p | grep '^export ETCD_' > {HOST_ENVIRONMENT}"], environment)
         if result.exit_code:
             raise EngineFailed(f"cannot save the environment of {self.name}: {result.errors}")
+
+    def install_unit(self) -> None:
+        """Installs the unit etcd without starting it. It reads its settings from /etc/default/etcd."""
+        result = self.run(["sh", "-ec", INSTALL_UNIT])
+        if result.exit_code:
+            raise EngineFailed(f"cannot install the unit etcd on {self.name}: {result.errors}")
 
     def wait_up(self) -> None:
         """Waits until the host accepts commands and, with systemd, has finished booting."""

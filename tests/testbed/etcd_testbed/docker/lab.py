@@ -9,7 +9,7 @@ the arguments of :class:`etcd_testbed.Cluster`:
     driver:
       options:
         cluster: {size: 3, dead: 1, tls: true}  # additional platforms are idle, unregistered hosts
-        kind: systemd                           # hosts with systemd and SSH; no cluster is created
+        kind: systemd                           # hosts with systemd and SSH; with `cluster`, each has the unit etcd
         capabilities: [SYS_ADMIN]               # additional Linux capabilities
         version: "3.4"                          # etcd version; default: ETCD_LAB_VERSION, or the newest installed
         releases: [3.4.23, 3.5.16]              # etcd versions that the scenario installs
@@ -44,7 +44,7 @@ from . import ssh
 from .backend import NAME, DockerBackend, Place
 from .host import PYTHON, ContainerHost
 from .ownership import LAB, lab_labels, project_folder, remove_labelled
-from .preflight import engine_for_labs
+from .preflight import engine_with, require_connection_plugin
 
 STATE_OPTIONS = frozenset(field.name for field in dataclasses.fields(State)) | {"flags"}
 OPTIONS = frozenset({"capabilities", "cluster", "has_etcd", "kind", "releases", "since", "stock", "version", "writer"})
@@ -108,11 +108,6 @@ class Scenario:
             raise WrongScenario(
                 f"driver.options.cluster.{unknown} is unknown; use one of: {', '.join(sorted(STATE_OPTIONS))}"
             )
-        if self.kind == "systemd" and self.cluster:
-            raise WrongScenario(
-                "driver.options.kind is systemd, so the scenario's role creates the cluster; remove "
-                "driver.options.cluster"
-            )
         if self.cluster and not self.has_etcd:
             raise WrongScenario("driver.options.has_etcd is false; remove driver.options.cluster")
         if self.cluster and self.hosts != tuple(f"etcd{number}" for number in range(1, len(self.hosts) + 1)):
@@ -150,7 +145,10 @@ def _inventory_in(directory: Path) -> Path:
 
 def create(scenario: Scenario) -> None:
     """Removes leftovers of an earlier run, creates the hosts and the cluster, and writes the inventory."""
-    engine = engine_for_labs([recipe.image_name(scenario.kind, scenario.suite)])
+    engine = engine_with([recipe.image_name(scenario.kind, scenario.suite)])
+    uses_ssh = scenario.kind == "systemd" and ssh.is_here() and not engine.publishes_ports
+    if not uses_ssh:
+        require_connection_plugin()
     if engine.tunnel and scenario.has_writer:
         raise WrongScenario(
             f"driver.options.writer needs direct access to the members on {engine.tunnel.destination}; run the "
@@ -191,7 +189,7 @@ def create(scenario: Scenario) -> None:
             described = make_plain_hosts(scenario, backends[0])
         if scenario.stock:
             _remove_module_cache(backends[0])
-        if scenario.kind == "systemd":
+        if uses_ssh:
             reach_over_ssh(scenario, backends[0], described)
     except BaseException:
         ssh.close(scenario.files)
@@ -221,7 +219,7 @@ def remove(directory: Path, project: str | None = None) -> None:
     """Removes the resources of the scenarios that use this ephemeral directory."""
     writing.end(_files_in(directory))
     ssh.close(_files_in(directory))
-    remove_labelled(engine_for_labs([]).client, LAB, _lab_of(directory, project or project_folder()))
+    remove_labelled(engine_with([]).client, LAB, _lab_of(directory, project or project_folder()))
     shutil.rmtree(_files_in(directory), ignore_errors=True)
     _inventory_in(directory).unlink(missing_ok=True)
 
@@ -240,6 +238,9 @@ def finish(scenario: Scenario, cluster: Cluster, backend: DockerBackend) -> dict
             pool.submit(backend.hosts[member.name].note_environment, cluster.environment_of(backend.hosts[member.name]))
             for member in cluster.members
         ]
+        if scenario.kind == "systemd":
+            unstarted = [backend.hosts[member.name] for member in cluster.members if not member.was_started]
+            list(pool.map(ContainerHost.install_unit, unstarted))
     for each in noted:
         each.result()
     client_urls = {name: host.advertised_client.url(cluster.scheme) for name, host in backend.hosts.items()}
@@ -292,9 +293,7 @@ def make_plain_hosts(scenario: Scenario, backend: DockerBackend) -> dict[str, An
 
 
 def reach_over_ssh(scenario: Scenario, backend: DockerBackend, described: Mapping[str, Any]) -> None:
-    """Switches the inventory to SSH, if the hosts are reachable that way."""
-    if not ssh.is_here() or backend.publishes_ports:
-        return
+    """Switches the inventory to SSH."""
     # Use host variables, to override those that Molecule sets.
     over_ssh = ssh.open_to(backend.hosts.values(), scenario.files, backend.other_machine)
     for name, host in backend.hosts.items():

@@ -44,12 +44,17 @@ class Engine:
 
 def engine_for_clusters(image: str) -> Engine:
     """Returns an engine that can run the image. Raises BackendUnavailable."""
-    return _checked_engine(os.getpid(), os.environ.get("DOCKER_HOST", ""), (image,))
+    return engine_with([image])
 
 
 def engine_for_labs(images: Sequence[str]) -> Engine:
     """Like engine_for_clusters, but also requires the Ansible connection plugin that Molecule uses."""
     require_connection_plugin()
+    return engine_with(images)
+
+
+def engine_with(images: Sequence[str]) -> Engine:
+    """Returns an engine that has the images. Raises BackendUnavailable."""
     return _checked_engine(os.getpid(), os.environ.get("DOCKER_HOST", ""), tuple(images))
 
 
@@ -129,7 +134,10 @@ def require_connection_plugin() -> None:
     ]
     plugin = "ansible_collections/community/docker/plugins/connection/docker.py"
     if not any(root and Path(root).expanduser().joinpath(plugin).is_file() for root in roots):
-        raise BackendAbsent("the collection community.docker is missing; run `make environment`")
+        raise BackendAbsent(
+            "the collection community.docker is missing; run `ansible-galaxy collection install community.docker`, "
+            "or `make environment` in a checkout of quorum.etcd"
+        )
     if not shutil.which("docker"):
         raise BackendAbsent(
             "the docker command is not on PATH, and Ansible's connection to containers needs it; install the "

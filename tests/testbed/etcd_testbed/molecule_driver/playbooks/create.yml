@@ -1,0 +1,18 @@
+---
+- name: Create the hosts and the initial cluster
+  hosts: localhost
+  connection: local
+  gather_facts: false
+  tasks:
+    - name: Start all members at once
+      ansible.builtin.command:
+        cmd: "{{ ansible_playbook_python }} -m etcd_testbed.docker create"
+        chdir: "{{ lookup('ansible.builtin.env', 'MOLECULE_PROJECT_DIRECTORY') }}"
+      register: lab
+      changed_when: true
+      failed_when: false
+
+    - name: Report the error
+      ansible.builtin.fail:
+        msg: "{{ lab.stderr | default(lab.msg, true) }}"
+      when: lab.rc != 0
