@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Extracts commands and example files from the README and the members guide."""
+"""Extracts commands and example files from the README and the guides."""
 
 from __future__ import annotations
 
@@ -13,7 +13,9 @@ README = Path(__file__).resolve().parents[3] / "README.md"
 MEMBERS_GUIDE = README.parent / "docs/guides/etcd-member.md"
 INLINE_COMMAND = re.compile(r"`((?:make|ansible-[a-z]+|molecule|python3?) [^`]+)`")
 DEPLOY = "ansible-playbook -i hosts.yml quorum.etcd.deploy"
+SCENARIO = ("make releases images RELEASES=latest", ". .venv/bin/activate", "molecule test -s dead_member")
 ELSEWHERE = {
+    **dict.fromkeys(SCENARIO, "docs/test_molecule.py"),
     "make demo": "`make bare`, which is a part of `make test-all`",
     "make test": "CI: .ci/run",
     "ansible-playbook -i inventory quorum.etcd.status": "existing/layouts/test_kubespray.py",
@@ -25,8 +27,8 @@ ELSEWHERE = {
 
 @functools.cache
 def files(page: Path = README) -> dict[str, str]:
-    """The YAML blocks, by the name in their first line, such as `# join.yml`."""
-    return dict(re.findall(r"^```yaml\n# (\S+)\n(.*?)^```$", page.read_text(), re.MULTILINE | re.DOTALL))
+    """The YAML and Python blocks, by the name in their first line, such as `# join.yml`."""
+    return dict(re.findall(r"^```(?:yaml|python)\n# (\S+)\n(.*?)^```$", page.read_text(), re.MULTILINE | re.DOTALL))
 
 
 @functools.cache
@@ -37,7 +39,7 @@ def commands(page: Path = README) -> tuple[str, ...]:
     for line in page.read_text().splitlines():
         if line.startswith("```"):
             fence = line.removeprefix("```").strip() if fence is None else None
-        elif line.startswith("    ") if fence is None else fence not in ("yaml", "text"):
+        elif line.startswith("    ") if fence is None else fence not in ("yaml", "python", "text"):
             found.append(line.strip())
         elif fence is None:
             found += INLINE_COMMAND.findall(line)

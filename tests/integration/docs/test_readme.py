@@ -27,7 +27,6 @@ from etcd_testbed.gateway import Gateway
 from etcd_testbed.session import current
 from tests.integration.docs.readme import ELSEWHERE, MEMBERS_GUIDE, commands, files
 from tests.support.ansible_playbook import TaskEnded, run
-from tools.bare_machine import checkout
 from tools.demo.starter import Starter
 
 NETWORK = "10.0.0"
@@ -172,15 +171,6 @@ def shell(command: str, clone: Path, collections: Path) -> str:
     )
     assert done.returncode == 0, f"{command}\n{done.stdout}{done.stderr}"
     return done.stdout
-
-
-@pytest.fixture
-def clone(tmp_path: Path) -> Path:
-    """A clean clone of the working tree."""
-    repository, clone = tmp_path / "origin.git", tmp_path / "clone"
-    checkout.store(repository)
-    subprocess.run(["git", "clone", "--quiet", str(repository), str(clone)], check=True)
-    return clone
 
 
 def test_readme_installation(clone, tmp_path):

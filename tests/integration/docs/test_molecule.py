@@ -1,0 +1,139 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Follows the README's Molecule commands in a fresh clone, and the guide to testing playbooks in another project.
+
+Both install their own Python packages, so they need a package index.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+import yaml
+
+from etcd_testbed import waiting
+from etcd_testbed.backend import BackendAbsent
+from etcd_testbed.docker import lab, ssh
+from etcd_testbed.docker.ownership import FOLDER
+from tests.integration.docs.readme import README, SCENARIO, commands, files
+from tests.support.commands import printed_by
+
+GUIDE = README.parent / "docs/guides/test-playbooks.md"
+SECONDS = 1500
+
+pytestmark = pytest.mark.timeout(2 * SECONDS)
+
+
+def shell(lines, directory, **variables):
+    """Runs the lines in one shell that knows nothing of this test run. Returns its exit code and output."""
+    environment = {
+        name: value
+        for name, value in os.environ.items()
+        if not name.startswith(("ANSIBLE_", "MAKE", "MOLECULE_", "PYTEST", "PYTHON", "VIRTUAL_ENV"))
+    }
+    path = [entry for entry in os.get_exec_path() if not Path(entry).is_relative_to(README.parent)]
+    environment |= {
+        "PATH": os.pathsep.join([f"{sys.base_prefix}/bin", *path]),
+        "ANSIBLE_HOME": str(directory.parent / "ansible"),
+        # Plain output, without wrapped lines.
+        "MOLECULE_COMMAND_BORDERS": "false",
+        "NO_COLOR": "1",
+        **variables,
+    }
+    done = subprocess.run(
+        ["sh", "-ec", "\n".join(lines)],
+        cwd=directory,
+        env=environment,
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        timeout=SECONDS,
+        check=False,
+    )
+    return done.returncode, done.stdout
+
+
+def containers_of(engine, project):
+    return engine.containers.list(all=True, filters={"label": f"{FOLDER}={project.resolve()}"})
+
+
+def test_readme_scenario(engine, clone):
+    assert "".join(f"    {line}\n" for line in SCENARIO) in README.read_text()
+    exit_code, output = shell(SCENARIO, clone)
+    assert exit_code == 0, output
+    assert re.search(r"test_dead_member\.py \.+ ", output), output
+    assert containers_of(engine, clone) == []
+
+
+def test_guide_in_another_project(engine, clone, tmp_path):
+    if not ssh.is_here():
+        raise BackendAbsent("ssh and ssh-keygen are not on PATH; install openssh-client")
+    project = tmp_path / "project"
+    for name, content in files(GUIDE).items():
+        (project / name).parent.mkdir(parents=True, exist_ok=True)
+        (project / name).write_text(content)
+
+    exit_code, output = shell(commands(GUIDE), project, CHECKOUT=str(clone))
+    assert exit_code == 0, output
+    assert re.search(r"= 6 passed", output), output
+    assert containers_of(engine, project) == []
+
+    # The guide's tests detect a playbook that leaves the new member a learner.
+    (play,) = yaml.safe_load((project / "replace.yml").read_text())
+    play["tasks"][-1] = {"ansible.builtin.wait_for": {"port": 2379}}
+    (project / "replace.yml").write_text(yaml.safe_dump([play]))
+    exit_code, output = shell([". .venv/bin/activate", commands(GUIDE)[-1]], project)
+    assert exit_code != 0, output
+    assert re.search(r"^FAILED \S+test_etcd4_votes_in_place_of_etcd3", output, re.MULTILINE), output
+    assert containers_of(engine, project) == []
+
+
+# The hosts on which etcd runs, those on which it serves a linearizable read, and the numbers of voters and learners.
+STATES = {
+    "{size: 3}": ("123", "123", 3, 0),
+    "{size: 3, dead: 1}": ("12", "12", 3, 0),
+    "{size: 3, dead: 2}": ("1", "", None, None),
+    "{size: 3, learners: 1}": ("1234", "123", 3, 1),
+    "{size: 3, unstarted: 1}": ("123", "123", 4, 0),
+    "{size: 3, partitioned: [[etcd3]]}": ("123", "12", 3, 0),
+    "{size: 3, tls: true, auth: true}": ("123", "123", 3, 0),
+}
+
+
+@pytest.mark.parametrize("state", re.findall(r"^\| `(\{.*\})` \|", GUIDE.read_text(), re.MULTILINE))
+def test_guide_states(engine, tmp_path, state):
+    running, serving, voters, learners = STATES[state]
+    names = ("etcd1", "etcd2", "etcd3", "etcd4")
+    scenario = lab.Scenario("guide", tmp_path, names, yaml.safe_load(state), "systemd", None, project=str(tmp_path))
+    try:
+        lab.create(scenario)
+        inventory = yaml.safe_load(scenario.inventory.read_text())["all"]
+        containers = {each.attrs["Config"]["Hostname"]: each for each in containers_of(engine, tmp_path)}
+
+        def run(name, command):
+            endpoint = {"ETCDCTL_ENDPOINTS": inventory["hosts"][name]["etcd_client_url"]}
+            return printed_by(containers[name], command, **inventory["vars"]["etcdctl_environment"] | endpoint)
+
+        def succeeds_on(command):
+            return "".join(name[-1] for name in names if run(name, f"{command} >/dev/null 2>&1; echo $?") == "0\n")
+
+        assert succeeds_on("systemctl cat etcd") == "1234"
+        assert succeeds_on("pgrep -x etcd") == running
+        waiting.until(
+            f"only the hosts {serving} to serve reads",
+            lambda: None if (seen := succeeds_on("etcdctl --command-timeout=2s get health")) == serving else seen,
+        )
+        if serving:
+            members = json.loads(run("etcd1", "etcdctl member list -w json"))["members"]
+            is_learner = [member.get("isLearner", False) for member in members]
+            assert (is_learner.count(False), is_learner.count(True)) == (voters, learners)
+    finally:
+        lab.destroy(scenario)
