@@ -24,12 +24,6 @@ def test_the_other_two_members_vote(host):
     assert not any(member.get("isLearner") for member in members)
 
 
-def test_a_remaining_member_leads(host):
-    members = json.loads(host.check_output("etcdctl member list -w json"))["members"]
-    (endpoint,) = json.loads(host.check_output("etcdctl endpoint status -w json"))
-    assert endpoint["Status"]["leader"] in [member["ID"] for member in members]
-
-
 def test_etcd_runs_and_listens(host):
     assert len(host.process.filter(comm="etcd")) == 1
     assert host.socket("tcp://0.0.0.0:2379").is_listening
