@@ -502,8 +502,14 @@ releases:
   0.3.0:
     changes:
       breaking_changes:
+      - A learner is promoted only if the voting members can connect to it, which
+        can take 5 to 10 s to verify. Action or override - Correct its peer URL, or
+        accept ``peer_url_unreachable``.
       - A maintenance timer defragments only its own member, so every host needs one.
         Action or override - Run ``maintain``.
+      - A peer port in ``endpoints`` that cannot be used fails with ``not_etcd``,
+        instead of ``transport_unavailable`` or ``tls_error``. Action or override
+        - Use the client port.
       - A repeated ``restore`` fails with ``auth_failed`` while a change of the root
         password is pending, if the hosts have timers. Action or override - Run ``deploy``
         first.
@@ -516,6 +522,10 @@ releases:
         or ``etcd_cluster_data_dir``.
       - If a playbook needs a host that is unreachable, it fails with ``host_unreachable``
         and exit code 2, not 4.
+      - On etcd 3.6, ``etcd_member`` refuses to update the peer URLs of a learner,
+        which would lose its vote at a restart. Action or override - Remove it and
+        add it again. Also replace a member that was updated as a learner on 3.5 or
+        3.6.
       - Playbooks refuse a masked unit, and ``deploy`` overwrites manual edits of
         a job's units. Action or override - ``systemctl unmask``; use drop-ins.
       - Playbooks refuse hosts of a cluster with another ``etcd_cluster_name``, and
@@ -560,6 +570,12 @@ releases:
       - '``etcd_cluster_check_hashes`` - By default, ``check`` hashes only a small
         database. Action or override - Set it to ``true`` to hash at any size, which
         pauses writes.'
+      - '``etcd_member`` also checks ``release`` for a learner that is already registered.
+        Action or override - Correct the version.'
+      - '``fault_tolerance`` is lower, and ``healthy`` is false, if members cannot
+        reach each other. A removal, restart, leadership transfer or defragmentation
+        that depends on them is refused. Action or override - Run ``status`` or ``etcd_cluster_info``
+        on each cluster that was grown with learners.'
       - '``reboot`` awaits the other etcd units of a host, and refuses to cost their
         cluster its quorum. Action or override - ``etcd_cluster_accept``.'
       - '``remove`` and ``replace`` delete the role''s keys, certificates and timers
@@ -679,6 +695,11 @@ releases:
         outside the group as available.
       - etcd_member - ``state=promoted`` no longer creates a Raft entry to test the
         learner in check mode.
+      - etcd_member - the next step for a peer URL depends on what responds there,
+        such as another cluster, a client port, or the same port without TLS.
+      - etcd_member, etcd_cluster role - a learner to which the voting members cannot
+        connect is no longer promoted. Two such members could not reach each other,
+        so the cluster tolerated fewer failures than reported.
       - etcd_member, etcd_gate, etcd_restart, etcd_cluster role - a member that catches
         up by snapshot becomes ready although no client writes. In your own join playbook,
         start etcd with ``no_block``.
@@ -691,6 +712,10 @@ releases:
       - etcd_snapshot, etcd_backup - warn that v2 keys are left out.
       - modules - if members advertise only wildcard or loopback client URLs, refusals
         say to list all endpoints or to correct the URLs.
+      - modules - the error for a peer port in ``endpoints`` says that it is one.
+      - modules, etcd_cluster role - the fault tolerance, removals and restarts take
+        into account members that cannot reach each other. ``etcd_cluster_info``,
+        ``status`` and ``check`` report the finding ``peer_url_unreachable``.
       - release_archive - download in a module process, because a network call can
         crash Ansible's worker on macOS.
       deprecated_features:
@@ -703,6 +728,8 @@ releases:
       - Recovery - replace lost CAs, reset the root password, and replay the WAL after
         a power cut.
       minor_changes:
+      - etcd 3.5.37, 3.6.18 and 3.7.5 are the tested and recommended versions. The
+        list of known issues includes their fixes.
       - etcd_alarm, etcd_defrag - add ``disks``, with which a defragmentation without
         room is refused.
       - etcd_cluster role - ``adopt`` renews another tool's expired certificates if
@@ -734,11 +761,16 @@ releases:
         its quorum.
       - etcd_cluster role - the CA directory is needed only for signing, and ``rotate_certificates``
         replaces lost CAs.
+      - etcd_cluster role - the diagnosis recognizes the message with which etcd 3.7.4
+        and newer exit on a v2 request in the WAL.
       - etcd_cluster role - the plan names the host, directory, cluster ID, revision
         and size of the data that a run discards.
       - etcd_cluster_info - add ``count_keys``.
       - etcd_cluster_info - return ``findings``, compare the members' revisions, and
         report slow disks, slow peers and frequent leader changes.
+      - etcd_cluster_plan, etcd_cluster role - an upgrade to an earlier patch release
+        than 3.5.37, 3.6.18 or 3.7.5 warns that a power loss after a defragmentation
+        may bring back the old database. It is not refused.
       - etcd_data_dir_info - return ``directory.replay``.
       - etcd_data_dir_info - return ``v2_keys``.
       - etcd_host_info - ``certificates[].key_type`` makes a certificate with another
@@ -752,6 +784,12 @@ releases:
       - member_discovery_info - add ``uninstalled_file``.
       - modules - add the connection option ``previous_password``, with which ``etcd_authentication``
         changes the password.
+      - test bed - a scenario can combine ``cluster`` with systemd hosts. Idle hosts
+        then have the unit ``etcd`` too, and hosts that are reached over SSH do not
+        require ``community.docker``.
+      - test bed - add the Molecule driver ``molecule-etcd``, which starts a cluster
+        in a given state for the scenarios of another project. See the guide "Testing
+        your playbooks".
       release_summary: Protects a cluster with a past, names the cause of a failure,
         and recovers from lost CAs, passwords and disks. If you used an earlier version,
         read ``docs/reference/upgrade-notes.md`` before you install it.
@@ -763,6 +801,7 @@ releases:
     fragments:
     - 0.3.0-porting.yml
     - 0.3.0.yml
+    - current-etcd.yml
     - diagnosis.yml
     - disaster-recovery.yml
     - discarded-data.yml
@@ -770,6 +809,8 @@ releases:
     - idle-joins.yml
     - instance-selection.yml
     - life-cycles.yml
+    - molecule-scenarios.yml
+    - peer-connections.yml
     - side-effects.yml
     - step-scopes.yml
     modules:
@@ -792,4 +833,4 @@ releases:
     - description: 'Internal: Reset the root password with a certificate'
       name: root_password_reset
       namespace: ''
-    release_date: '2026-12-29'
+    release_date: '2026-12-30'

@@ -13,6 +13,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state import ver
 from .sections import DOCS
 
 SOURCES = (
+    "README.md",
     "docs/**/*.md",
     "extensions/awx/surveys/*.yml",
     "plugins/filter/*.py",

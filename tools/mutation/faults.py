@@ -71,12 +71,18 @@ ARITHMETIC = (
     ),
     in_quorum(
         "leadership moves to the voter that is furthest behind",
-        "key=lambda voter: (-applied_index(cluster, voter), voter.member_id)",
-        "key=lambda voter: (applied_index(cluster, voter), voter.member_id)",
+        "-applied_index(cluster, voter), voter.member_id",
+        "applied_index(cluster, voter), voter.member_id",
     ),
+    in_quorum("members that cannot reach each other are a quorum", "if not cluster.disconnected_pairs:", "if True:"),
 )
 
 PLANNER = (
+    in_plans(
+        "a learner that the voters cannot connect to is promoted",
+        "            lambda: reachability.voters_can_connect(cluster, target),\n",
+        "",
+    ),
     in_plans(
         "a dead learner is promoted",
         "            lambda: checks.learner_live(cluster, target),\n",
@@ -206,7 +212,7 @@ PLANNER = (
     in_joiner_release("a member of an older release may join", "if oldest <= joiner <=", "if joiner <="),
     in_gate(
         "a member is stopped while another one is down",
-        "    after = Quorum(before.voters, before.healthy - (1 if is_healthy(cluster, member) else 0))\n",
+        "    after = quorum_of(cluster, stopped_id=member.member_id)\n",
         "    after = before\n",
     ),
     in_versions(

@@ -14,8 +14,18 @@ import json
 import time
 import typing as t
 
-from ..._core.state import model
-from ..._core.state.model import Member, Probe, hex_id
+from ..._core.state.model import (
+    BAD_CERTIFICATE,
+    CLIENT_PORT,
+    OTHER_CLUSTER,
+    OTHER_SCHEME,
+    OTHER_SERVER,
+    PEER_PORT,
+    UNIDENTIFIED,
+    Member,
+    Probe,
+    hex_id,
+)
 from ..gateway.http1 import HttpConnection, NotHttp, Response
 from .addresses import Address, InvalidEndpoint, parse_endpoint
 from .tcp import TIMED_OUT, describe_connect_error, error_text, open_tcp, remaining
@@ -63,8 +73,8 @@ def probe_peer_url(
     except _Unreachable as error:
         return Probe(url, False, str(error), error.listener)
     except _Unverified as note:
-        return Probe(url, True, str(note), model.UNIDENTIFIED)
-    return Probe(url, True, listener=model.PEER_PORT)
+        return Probe(url, True, str(note), UNIDENTIFIED)
+    return Probe(url, True, listener=PEER_PORT)
 
 
 def members_at_peer_url(url: str, connection: Connection, cluster_id: int, timeout: float) -> tuple[Member, ...] | None:
@@ -110,7 +120,7 @@ def _wrap_tls(sock: socket.socket, address: Address, connection: Connection, dea
     except tls.TlsSettingsError as error:
         raise _Unverified(f"the TLS options cannot be used, so its certificate was not checked: {error}") from error
     except TIMED_OUT as error:
-        raise _Unreachable("connected, but the TLS handshake timed out", model.UNIDENTIFIED) from error
+        raise _Unreachable("connected, but the TLS handshake timed out", UNIDENTIFIED) from error
     except OSError as error:
         if tls.is_unknown_ca(error):
             raise _Unverified(
@@ -119,9 +129,9 @@ def _wrap_tls(sock: socket.socket, address: Address, connection: Connection, dea
             ) from error
         if tls.is_alert(error):
             raise _Unverified(f"it uses TLS and requires a peer certificate: {error_text(error)}") from error
-        listener = model.BAD_CERTIFICATE if tls.is_bad_certificate(error) else model.UNIDENTIFIED
+        listener = BAD_CERTIFICATE if tls.is_bad_certificate(error) else UNIDENTIFIED
         raise _Unreachable(
-            tls.explain(error, connection)[0], model.OTHER_SCHEME if tls.is_plaintext(error) else listener
+            tls.explain(error, connection)[0], OTHER_SCHEME if tls.is_plaintext(error) else listener
         ) from error
 
 
@@ -130,18 +140,18 @@ def _check_cluster(sock: socket.socket, address: Address, expected: int | None, 
     try:
         response = http.exchange("GET", "/members", {"Accept": "application/json"})
     except NotHttp as error:
-        raise _Unreachable(f"it does not respond as an etcd peer: {error}", model.OTHER_SERVER) from error
+        raise _Unreachable(f"it does not respond as an etcd peer: {error}", OTHER_SERVER) from error
     except OSError as error:
         raise _no_response_error(address, error) from error
     found = response.headers.get(_CLUSTER_ID)
     if found is None:
         reason = f"it responds with HTTP {response.status} {response.reason:.100}, not as an etcd peer"
         if _serves_etcd_version(http, response):
-            raise _Unreachable(f"{reason}: it is a client port", model.CLIENT_PORT)
-        raise _Unreachable(reason, model.OTHER_SERVER)
+            raise _Unreachable(f"{reason}: it is a client port", CLIENT_PORT)
+        raise _Unreachable(reason, OTHER_SERVER)
     if expected is not None and found.lower() != hex_id(expected):
         reason = f"it belongs to a member of another cluster: cluster ID {found:.16}, not {hex_id(expected)}"
-        raise _Unreachable(reason, model.OTHER_CLUSTER)
+        raise _Unreachable(reason, OTHER_CLUSTER)
     return response
 
 
@@ -157,5 +167,5 @@ def _no_response_error(address: Address, error: OSError) -> Exception:
     from . import tls  # pylint: disable=import-outside-toplevel
 
     if not address.is_tls and tls.is_tls_port(address):
-        return _Unreachable("this port uses TLS, but the URL scheme is http", model.OTHER_SCHEME)
+        return _Unreachable("this port uses TLS, but the URL scheme is http", OTHER_SCHEME)
     return _Unverified(f"it accepts connections, but did not report its cluster ID ({error_text(error)})")

@@ -97,10 +97,10 @@ UPDATE_TURNS_LEARNER_INTO_VOTER = VersionRule(
     {(3, 4): None, (3, 5): 31, (3, 6): 12},
 )
 
-# 3.6.18 server/etcdserver/api/membership/cluster.go UpdateRaftAttributes: a replayed update copies the member, which the
-# database already lists as a voter, to the v2 store. The replayed promotion is then rejected. 3.5's entries count too.
+# 3.6.18 server/etcdserver/api/membership/cluster.go UpdateRaftAttributes: a replayed update copies the member to the
+# v2 store from the database, where it is a voter. The replayed promotion is then rejected. 3.5's entries count too.
 UPDATE_REPLAY_UNDOES_PROMOTION = VersionRule(
-    "a learner that is updated and then promoted loses its vote at the next restart, but stays listed as a voting member",
+    "a learner that is updated and then promoted loses its vote at a restart, but stays listed as a voting member",
     {(3, 6): None},
     since=(3, 6, 0),
 )
