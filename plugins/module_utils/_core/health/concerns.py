@@ -161,8 +161,16 @@ def _members(cluster: Cluster) -> t.Iterator[Finding]:
 
 
 def _links(cluster: Cluster) -> t.Iterator[Finding]:
+    broken = [one for one in cluster.links if one.state == BROKEN]
+    closed = {(one.source_id, one.target_id) for one in broken if not one.loses_messages}
+    # etcd also marks a peer as inactive when that peer's own connection ends, while the other direction may work.
+    certain = [
+        one
+        for one in broken
+        if not (one.loses_messages and one.has_connected and (one.target_id, one.source_id) in closed)
+    ]
     for member in sorted(cluster.members, key=lambda one: one.name):
-        sources = [one.source_id for one in cluster.links if one.target_id == member.member_id and one.state == BROKEN]
+        sources = [one.source_id for one in certain if one.target_id == member.member_id]
         if sources:
             yield Finding(
                 "peer_url_unreachable",

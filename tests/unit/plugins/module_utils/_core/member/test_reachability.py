@@ -224,6 +224,14 @@ def test_each_unreachable_member_is_a_finding():
     assert "name: m2" in wording(found[0].next_step, MODULE)
 
 
+@pytest.mark.parametrize(("reverse_is_written", "members"), [(False, ["m3"]), (True, ["m2", "m3"])])
+def test_a_closed_port_is_not_also_blamed_on_the_member_that_lost_its_caller(reverse_is_written, members):
+    inactive = Link(id_of("m3"), id_of("m2"), BROKEN, has_connected=True, loses_messages=True)
+    reverse = Link(id_of("m2"), id_of("m3"), BROKEN, has_connected=True, loses_messages=reverse_is_written)
+    found = concerns(cluster(*voters(3), links=(inactive, reverse)))
+    assert [one.member for one in found] == members
+
+
 # Next steps
 
 
