@@ -71,8 +71,7 @@ class Network:
 
         async def refuse() -> None:
             self.pids.pop(name, None)
-            for server in self._servers.pop(name, ()):
-                server.close()
+            await self._close(self._servers.pop(name, []))
 
         self._run(refuse())
 
@@ -136,9 +135,17 @@ class Network:
             lambda: _End(self, _Caller(port.caller), name, port.listening), port.advertised.host, port.advertised.port
         )
 
-    async def _hang_up(self) -> None:
-        for server in [server for servers in self._servers.values() for server in servers]:
+    async def _close(self, servers: list[asyncio.Server]) -> None:
+        """asyncio leaks a connection that it has accepted but not yet attached when its server closes."""
+        for server in servers:
+            for listener in server.sockets:
+                self.loop.remove_reader(listener.fileno())
+        await asyncio.sleep(0)
+        for server in servers:
             server.close()
+
+    async def _hang_up(self) -> None:
+        await self._close([server for servers in self._servers.values() for server in servers])
         self._links = {}
         for end in list(self._ends):
             end.abort()
