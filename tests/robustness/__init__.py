@@ -8,6 +8,8 @@ model       what the cluster should be, by all that was done to it
 actions     what a step can be: membership changes, upkeep, faults
 operator    who carries changes out: the collection, or etcd's plain interface, as other tools use it
 properties  what must always hold, and what must happen at least sometimes, with counts
+refusals    which refusals of the collection are not justified
+tolerance   stops as many voters as the collection says may fail, and writes
 run         carries a plan out on a cluster, writes the record and checks the properties
 shrink      makes a plan that found something short
 """

@@ -46,7 +46,7 @@ def run(asked: argparse.Namespace) -> int:
     chosen = [releases.find(version).version for version in asked.release or releases.TESTED_MINORS]
     print(f"seed {asked.seed}, etcd {', '.join(chosen)}, through {asked.through}, {asked.minutes:g} min", flush=True)
     rules = releases.find(asked.rules).version if asked.rules else ""
-    drawn = orders(asked.seed, chosen, asked.through, asked.strict, rules, tuple(asked.ignore))
+    drawn = orders(asked.seed, chosen, asked.through, asked.strict, rules, tuple(asked.ignore), asked.break_links)
     todo = itertools.islice(drawn, asked.runs)
     shutil.rmtree(records_of(asked.seed), ignore_errors=True)
     total = search(todo, 60 * asked.minutes, asked.workers)
@@ -145,6 +145,9 @@ def main() -> int:
     )
     running.add_argument(
         "--shrink", metavar="SECONDS", type=float, default=60, help="look so long for shorter histories of findings"
+    )
+    running.add_argument(
+        "--break-links", action="store_true", help="wrong peer URLs and blocked peer ports in every history"
     )
     running.set_defaults(act=run)
     comparing = commands.add_parser("compare", help="random plans on two releases: what they answer differently")

@@ -79,16 +79,16 @@ def _up_voters(model: Model) -> list[Node]:
 # -- membership --------------------------------------------------------------------------------------------------------
 
 
-def _has_room(model: Model) -> bool:
+def has_room(model: Model) -> bool:
     return model.has_quorum and len(model.members()) < MOST_MEMBERS
 
 
-@about_the_cluster("add learner", 3, _has_room)
+@about_the_cluster("add learner", 3, has_room)
 def add_learner(run: Run, _number: int) -> None:
     run.add(learner=True)
 
 
-@about_the_cluster("add voter", 2, _has_room)
+@about_the_cluster("add voter", 2, has_room)
 def add_voter(run: Run, _number: int) -> None:
     run.add(learner=False)
 

@@ -16,7 +16,16 @@ from etcd_testbed import Cluster, waiting
 from etcd_testbed.gateway import GatewayError
 from etcd_testbed.member import MemberExited
 
-from . import careless, disturbances, hanging, inspections, lagging, races, recovery  # noqa: F401  they register steps
+from . import (  # noqa: F401  they register steps
+    broken_links,
+    careless,
+    disturbances,
+    hanging,
+    inspections,
+    lagging,
+    races,
+    recovery,
+)
 from .actions import ACTIONS, NotNow
 from .model import Model
 from .plan import Plan, Setting, Step
@@ -106,6 +115,7 @@ def _take(run: Run, step: Step) -> None:
     run.checks.after_a_step()
     if had_quorum and run.model.has_quorum:
         run.clients.count_seconds(time.monotonic() - began)
+    run.verify_tolerance()
 
 
 def steps_of(plan: Plan) -> Source:

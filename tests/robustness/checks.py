@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import Any
 
 from etcd_testbed import Cluster, waiting
@@ -16,6 +17,8 @@ from .properties import Properties
 REQUEST_SECONDS = 3.0
 SETTLE_SECONDS = 15.0
 """The longest that elections, a restart and catching up together take on a busy machine."""
+SYNC_SECONDS = 4.0
+"""A member that takes longer to catch up is only not relied on."""
 
 
 class Checks:
@@ -30,6 +33,7 @@ class Checks:
 
     def after_a_step(self) -> None:
         self._nobody_ended()
+        self.observe_replication()
         if not self._model.has_quorum:
             self._lost_quorum = True
             return
@@ -39,6 +43,31 @@ class Checks:
             self._properties.sometimes("S6")
         self._list_is_the_model(records)
         self._statuses_agree()
+
+    def observe_replication(self) -> None:
+        """Notes which members are in sync. With broken links, that depends on who leads and who needs a snapshot."""
+        model = self._model
+        for node in model.nodes:
+            if not (node.is_up and model.has_broken_links):
+                node.is_in_sync = None
+        if not model.has_broken_links or len(model.largest_groups(Node.is_linked_with)[0]) < model.majority:
+            return
+        try:
+            leader, index = waiting.for_answer("a leader", self._leader_and_index, SETTLE_SECONDS)
+        except waiting.NotInTime:
+            return
+        for node in model.members(lambda node: node.is_up):
+            node.is_in_sync = _catches_up(node, index) if node.is_linked_with(leader) else None
+
+    def _leader_and_index(self) -> tuple[Node, int]:
+        """The leader that a majority confirms, and how much of the log it has applied."""
+        for node in self._model.healthy_voters:
+            with suppress(OSError, GatewayError):
+                status = node.member.status()
+                if status["leader"] == node.member_id:
+                    node.member.gateway.range("\0", timeout=REQUEST_SECONDS)
+                    return node, status["applied"]
+        raise ConnectionError("no voter leads a majority")
 
     def _nobody_ended(self) -> None:
         for node in self._model.nodes:
@@ -85,7 +114,7 @@ class Checks:
 
     def _statuses_agree(self) -> None:
         """A member learns of its own promotion when it applies it."""
-        for node in self._model.members(lambda node: node.is_up):
+        for node in self._model.serving:
 
             def look(node: Node = node) -> str | None:
                 try:
@@ -106,3 +135,20 @@ class Checks:
             "/maintenance/alarm", {"action": "GET"}, REQUEST_SECONDS
         )
         self._properties.always("P28", not alarms.get("alarms"), f"alarms: {alarms.get('alarms')}")
+
+
+def _catches_up(node: Node, index: int) -> bool:
+    """Does not wait again for a member that has already failed to catch up."""
+
+    def look() -> str | None:
+        try:
+            status = node.member.status()
+        except (OSError, GatewayError) as problem:
+            return str(problem)
+        return None if status["leader"] and status["applied"] >= index else str(status)
+
+    try:
+        waiting.until(f"{node.name} to catch up", look, 0 if node.is_in_sync is False else SYNC_SECONDS)
+    except waiting.NotInTime:
+        return False
+    return True

@@ -91,7 +91,8 @@ class Clients:
         self._properties.always("P1", found == wanted, f"{asked.name} has {found} under {key}, not {wanted}")
 
     def any_voter(self) -> Member:
-        return self._rng.choice(self._model.healthy_voters).member
+        serving = [node for node in self._model.serving if node.is_voter]
+        return self._rng.choice(serving or self._model.healthy_voters).member
 
     def begin(self) -> None:
         if self._drivers:

@@ -22,7 +22,7 @@ from tests.integration.modules.driver import arguments_of
 from tests.integration.modules.module_process import ModuleProcess
 from tests.integration.modules.recorded import Recording
 
-from .actions import MOST_MEMBERS, NotNow, about_a_member, about_the_cluster
+from .actions import NotNow, about_a_member, about_the_cluster, has_room
 from .model import Model, Node
 
 if TYPE_CHECKING:
@@ -32,7 +32,6 @@ DAY = 86400
 SECONDS = 15.0
 """For an election and a restart on a busy machine."""
 WRITES_AT_WRONG_ADDRESSES = 3
-NOWHERE = "http://127.0.0.1:1"
 FIRST_WITH_LONG_LOGS = (3, 6)
 """Since then a member keeps 5000 entries beside its snapshot, whatever its settings."""
 MOST_REQUESTS = 20
@@ -51,7 +50,7 @@ def _up(model: Model) -> list[Node]:
 
 
 def _up_with_quorum(model: Model) -> list[Node]:
-    return _up(model) if model.has_quorum else []
+    return model.serving if model.has_quorum else []
 
 
 def _up_on_such_links(model: Model) -> list[Node]:
@@ -59,7 +58,7 @@ def _up_on_such_links(model: Model) -> list[Node]:
 
 
 def _voters_to_spare(model: Model) -> list[Node]:
-    return model.healthy_voters if model.spare > 0 else []
+    return [node for node in model.healthy_voters if model.survives([node])]
 
 
 def _voters_that_can_be_replaced(model: Model) -> list[Node]:
@@ -69,15 +68,11 @@ def _voters_that_can_be_replaced(model: Model) -> list[Node]:
 
 
 def _unstarted(model: Model) -> list[Node]:
-    return model.members(lambda node: not node.is_started) if model.has_quorum else []
+    return model.members(lambda node: not node.is_started) if model.has_quorum and not model.has_broken_links else []
 
 
 def _has_voter_to_spare(model: Model) -> bool:
-    return model.spare > 0
-
-
-def _has_room(model: Model) -> bool:
-    return model.has_quorum and len(model.members()) < MOST_MEMBERS
+    return model.spare > 0 and not model.has_broken_links
 
 
 # -- the network -------------------------------------------------------------------------------------------------------
@@ -195,7 +190,7 @@ def crash_while_joining(run: Run, node: Node) -> None:
 # -- runs of the module ------------------------------------------------------------------------------------------------
 
 
-@about_the_cluster("add after a killed run", 0.5, _has_room, most=MOST_REQUESTS)
+@about_the_cluster("add after a killed run", 0.5, has_room, most=MOST_REQUESTS)
 def add_after_a_killed_run(run: Run, number: int) -> None:
     """A run that adds a learner is killed at one of its requests, and the next one finishes what it began."""
     _needs_the_collection(run)
@@ -219,7 +214,7 @@ def add_after_a_killed_run(run: Run, number: int) -> None:
     run.add(learner=True)
 
 
-@about_the_cluster("add by two runs", 0.5, _has_room)
+@about_the_cluster("add by two runs", 0.5, has_room)
 def add_by_two_runs(run: Run, _number: int) -> None:
     """Two controllers add the same learner at once."""
     _needs_the_collection(run)
@@ -247,4 +242,4 @@ def _next_host(run: Run) -> Node:
 def mistype_peer_url(run: Run, node: Node) -> None:
     """Nobody listens there. Etcd would take it, and fail at the next fault."""
     _needs_the_collection(run)
-    run.outcome = run.operator.update(node, [NOWHERE]).words
+    run.outcome = run.operator.update(node, [run.closed_url()]).words

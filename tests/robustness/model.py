@@ -5,8 +5,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from dataclasses import dataclass, field
+from itertools import combinations
 
 from etcd_testbed import Conditions, Member
 from tests.small_scope import etcd
@@ -18,9 +19,12 @@ LINKS: dict[str, Conditions] = {
     "lossy": Conditions(loss=0.02),
 }
 """How the links among the members can be. What is lost arrives after 0.2 s, which is less than an election."""
+EVERYBODY = "all"
+"""Stands for all present and future members among the callers that a peer port rejects."""
+CLIENT_PORT, CLOSED_PORT = "client port", "closed port"
 
 
-@dataclass
+@dataclass(eq=False)
 class Node:
     """A host, and what is known of the member that it runs, if it is one."""
 
@@ -31,7 +35,7 @@ class Node:
     is_started: bool = False
     """Whether it ever ran since it was registered."""
     is_up: bool = False
-    """Its process runs, is not paused and reaches the others."""
+    """Its process runs, and is neither paused nor cut off."""
     is_paused: bool = False
     is_cut_off: bool = False
     peer_urls: list[str] = field(default_factory=list)
@@ -39,6 +43,12 @@ class Node:
     """Its disk is empty, or holds the data of the member that it is now."""
     pid_with_clock_ahead: int | None = None
     """The process whose clock was set; the next one has the right time again."""
+    wrong_url: str = ""
+    """What its peer URL points to instead of its peer port: CLIENT_PORT or CLOSED_PORT."""
+    blocked_callers: set[str] = field(default_factory=set)
+    """The names of the hosts that cannot connect to its peer port, or EVERYBODY."""
+    is_in_sync: bool | None = None
+    """Whether it had the leader's log after the last step. Observed only while links are broken; None if unknown."""
 
     @property
     def name(self) -> str:
@@ -53,6 +63,29 @@ class Node:
     @property
     def is_clock_ahead(self) -> bool:
         return self.pid_with_clock_ahead is not None and self.member.pid == self.pid_with_clock_ahead
+
+    @property
+    def peer_fault(self) -> str:
+        """Why other members cannot connect to it; empty if all can."""
+        blocked = f"blocked for {' '.join(sorted(self.blocked_callers))}" if self.blocked_callers else ""
+        return ", ".join(filter(None, (self.wrong_url, blocked)))
+
+    def can_connect_to(self, other: Node) -> bool:
+        return self is other or not (other.wrong_url or other.blocked_callers & {self.name, EVERYBODY})
+
+    def is_linked_with(self, other: Node) -> bool:
+        """Whether the two can exchange Raft messages. One direction suffices: a member receives a stream over the
+        connection that it opens, and sends over the same peer URL if the other has opened none (etcd's rafthttp).
+        """
+        return self.can_connect_to(other) or other.can_connect_to(self)
+
+    def replicates_with(self, other: Node) -> bool:
+        """Whether either is certain to follow the other. One direction suffices only for members that are in sync: a
+        snapshot needs a connection from the leader, and nobody connects to a member that it has not heard of.
+        """
+        if self.is_in_sync and other.is_in_sync:
+            return self.is_linked_with(other)
+        return self.can_connect_to(other) and other.can_connect_to(self)
 
     @property
     def role(self) -> str:
@@ -81,6 +114,7 @@ class Model:
     """The release by whose rules changes are judged; `release` where empty."""
     links: str = "steady"
     """One of LINKS."""
+    can_break_links: bool = False
     nodes: list[Node] = field(default_factory=list)
 
     def members(self, fits: Callable[[Node], bool] = lambda node: True) -> list[Node]:
@@ -105,15 +139,56 @@ class Model:
         return self.members(lambda node: node.is_paused or node.is_cut_off)
 
     @property
+    def has_broken_links(self) -> bool:
+        return any(node.peer_fault for node in self.members())
+
+    @property
+    def serving(self) -> list[Node]:
+        """The members that are certain to follow the leader, if there is one."""
+        return self.members(
+            lambda node: node.is_up and (bool(node.is_in_sync) or all(map(node.replicates_with, self.healthy_voters)))
+        )
+
+    def largest_groups(
+        self, are_connected: Callable[[Node, Node], bool] = Node.replicates_with, without: Collection[Node] = ()
+    ) -> list[tuple[Node, ...]]:
+        """The largest sets of running voters that are all connected with each other.
+
+        A majority of this kind always elects a leader. One that is connected only through a single member does so only
+        if that member has the longest log.
+        """
+        voters = [node for node in self.healthy_voters if node not in without]
+        for size in range(len(voters), 0, -1):
+            groups = combinations(voters, size)
+            if found := [group for group in groups if all(are_connected(*pair) for pair in combinations(group, 2))]:
+                return found
+        return [()]
+
+    @property
+    def majority(self) -> int:
+        return etcd.majority(len(self.voters))
+
+    def survives(self, stopped: Collection[Node]) -> bool:
+        """Whether the other voters are certain to have a quorum."""
+        return len(self.largest_groups(without=stopped)[0]) >= self.majority
+
+    @property
     def spare(self) -> int:
-        """How many more voters may fail until nothing can be written; below 0 it is so now."""
-        return len(self.healthy_voters) - etcd.majority(len(self.voters))
+        """By how many the largest group exceeds a majority. Below 0, writes are not certain to succeed."""
+        return len(self.largest_groups()[0]) - self.majority
 
     @property
     def has_quorum(self) -> bool:
         return self.spare >= 0
 
-    def as_etcd_has_it(self) -> etcd.Cluster:
-        """For etcd's own rules; the leader is one of those that can lead, since no rule asks which."""
-        members = tuple(etcd.Member(node.member_id, node.state, node.is_voter) for node in self.nodes if node.member_id)
+    def as_etcd_has_it(self, group: Collection[Node] = ()) -> etcd.Cluster:
+        """For etcd's own rules; the leader is one of those that can lead, since no rule asks which.
+
+        A member that does not replicate with all of `group` counts as down.
+        """
+
+        def state_of(node: Node) -> State:
+            return State.DOWN if node.is_up and not all(map(node.replicates_with, group)) else node.state
+
+        members = tuple(etcd.Member(node.member_id, state_of(node), node.is_voter) for node in self.members()[::-1])
         return etcd.led(etcd.Cluster(members, 0, etcd.release_of(self.rules or self.release), self.is_strict))

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, Protocol
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import TIMEOUT
@@ -37,13 +37,15 @@ TOO_YOUNG = "unhealthy cluster"
 @dataclass(frozen=True)
 class Answer:
     """How a change ended. `is_known` is False where nobody answered, and it may have been made or not. `is_quick`
-    is False where a member that was only slow may have been counted as dead.
+    is False where a member that was only slow may have been counted as dead. `fault_tolerance` is what the
+    collection reported for an accepted change.
     """
 
     is_done: bool
     words: str = ""
     is_known: bool = True
     is_quick: bool = True
+    fault_tolerance: int | None = None
 
 
 DONE = Answer(True, "done")
@@ -52,7 +54,7 @@ DONE = Answer(True, "done")
 class Operator(Protocol):
     """The changes of membership. None of them raises for what the cluster or the network does."""
 
-    def add(self, node: Node, learner: bool) -> Answer: ...
+    def add(self, node: Node, peer_url: str, learner: bool) -> Answer: ...
 
     def promote(self, node: Node) -> Answer: ...
 
@@ -72,8 +74,8 @@ class Collection:
         self._properties = properties
         self._seconds_to_settle = HEALTH_INTERVAL + 1.0 if is_strict else 0.0
 
-    def add(self, node: Node, learner: bool) -> Answer:
-        return self._change(node.member, learner=learner)
+    def add(self, node: Node, peer_url: str, learner: bool) -> Answer:
+        return self._change(node.member, peer_urls=[peer_url], learner=learner)
 
     def promote(self, node: Node) -> Answer:
         # Only a learner that runs is worth waiting for: nobody else starts one meanwhile.
@@ -104,7 +106,7 @@ class Collection:
         self._properties.always(
             "P32", _passes(again) or (again.ok and not again.changed), f"{options}: {run}, and then {again}"
         )
-        return DONE
+        return replace(DONE, fault_tolerance=run["quorum"]["fault_tolerance"])
 
     def _ensure(self, host: Member | None, **options: Any) -> Run:
         """Asks again while connections are too young, as the module itself would wait for that, and for more."""
@@ -135,12 +137,12 @@ class PlainEtcd:
         self._cluster = cluster
         self._patience = HEALTH_INTERVAL + 1.0 if is_strict else 0.0
 
-    def add(self, node: Node, learner: bool) -> Answer:
-        answer = self._ask("member_add", [node.member.peer_url], learner)
+    def add(self, node: Node, peer_url: str, learner: bool) -> Answer:
+        answer = self._ask("member_add", [peer_url], learner)
         if not any(words in answer.words for words in ID_IS_TAKEN):
             return answer
         time.sleep(SECONDS_OF_AN_ID)
-        return self._ask("member_add", [node.member.peer_url], learner)
+        return self._ask("member_add", [peer_url], learner)
 
     def promote(self, node: Node) -> Answer:
         answer = self._ask("member_promote", node.member_id)
@@ -180,6 +182,7 @@ def _identity(node: Node, model: Model) -> dict[str, str]:
     entries = [f"{member.name}={url}" for member in model.members() for url in member.peer_urls]
     return {
         "ETCD_NAME": node.name,
+        "ETCD_INITIAL_ADVERTISE_PEER_URLS": ",".join(node.peer_urls),
         "ETCD_INITIAL_CLUSTER": ",".join(entries),
         "ETCD_INITIAL_CLUSTER_STATE": "existing",
     }

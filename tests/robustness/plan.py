@@ -35,6 +35,10 @@ class Setting:
     """The codes of properties whose violations are counted, and do not end the run."""
     timing: Timing = "fast"
     """The members' heartbeat and election time-out: a third of etcd's own, or ``default``."""
+    breaks_links: bool = False
+    """Whether members get wrong peer URLs and blocked peer ports. Requires `partitionable`."""
+    checks_tolerance: bool = False
+    """Whether voters are stopped after each accepted change, to verify the reported fault tolerance."""
 
     @property
     def minor(self) -> tuple[int, ...]:
@@ -88,10 +92,18 @@ class Plan:
 
 
 def random_setting(
-    rng: Random, release: str, through: str, strict: bool | None = None, upgrades_to: tuple[str, ...] = ()
+    rng: Random,
+    release: str,
+    through: str,
+    strict: bool | None = None,
+    upgrades_to: tuple[str, ...] = (),
+    breaks_links: bool = False,
 ) -> Setting:
-    """Short logs, so that members catch up by snapshots, are as likely as etcd's own."""
-    return Setting(
+    """Short logs, so that members catch up by snapshots, are as likely as etcd's own.
+
+    Some histories do not check the fault tolerance, because its restarts would hide faults that need a long uptime.
+    """
+    setting = Setting(
         release,
         size=rng.choice((1, 2, 3, 3, 3, 4, 5)),
         through=through,
@@ -104,3 +116,12 @@ def random_setting(
         upgrades_to=upgrades_to,
         timing=rng.choice(("fast", "fast", "default")),
     )
+    if through == "etcd":
+        return setting
+    if rng.random() < 0.4 or breaks_links:
+        # With a short log, a joiner that nobody can connect to never gets its snapshot.
+        snapshot_count = rng.choice((None, setting.snapshot_count))
+        return replace(
+            setting, breaks_links=True, partitionable=True, checks_tolerance=True, snapshot_count=snapshot_count
+        )
+    return replace(setting, checks_tolerance=rng.random() < 0.5)

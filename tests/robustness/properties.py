@@ -34,6 +34,8 @@ ALWAYS: dict[str, str] = {
     "P34": "clients can write while there is a quorum",
     "P37": "nothing harmless is refused for the quorum's sake",
     STEP_ENDS: "a step comes to its end, and is answered",
+    "P40": "the reported number of voters can be stopped",
+    "P41": "no reachable member is refused as unreachable",
 }
 AFTER_SPECIAL_STEPS: dict[str, str] = {
     "P12": "a new voter stops writes no longer than an election",
@@ -52,8 +54,9 @@ SOMETIMES: dict[str, str] = {
     "S4": "a member is replaced",
     "S5": "a change succeeds while a voter is down",
     "S6": "writes go on after a quorum was lost",
+    "S7": "a change succeeds while a link is broken",
 }
-ONLY_THROUGH: dict[str, str] = {"P9": "etcd", "P31": "collection", "P32": "collection", "P37": "collection"}
+ONLY_THROUGH: dict[str, str] = {"P9": "etcd", **dict.fromkeys(("P31", "P32", "P37", "P40", "P41", "S7"), "collection")}
 """What is checked only where the changes are carried out so."""
 
 

@@ -42,8 +42,8 @@ def _operate(run: Run, module: str, **options: Any) -> dict[str, Any]:
 
 
 def _all_are_up(model: Model) -> bool:
-    """Etcd changes the cluster's version only once every member has told its own."""
-    return all(node.is_up for node in model.members())
+    """Etcd changes the cluster's version only once every member has told its own to the leader."""
+    return all(node.is_up for node in model.members()) and not model.has_broken_links
 
 
 # -- releases ----------------------------------------------------------------------------------------------------------

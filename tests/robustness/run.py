@@ -10,21 +10,18 @@ from contextlib import suppress
 from random import Random
 from typing import Any
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.member.identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import ABSENT, PRESENT, PROMOTED, Goal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import ABSENT, PRESENT, PROMOTED
 
 from etcd_testbed import Cluster, Member, waiting
 from etcd_testbed.gateway import GatewayError
 from tests.small_scope import etcd
 from tests.small_scope.etcd import TurnedDown
-from tests.small_scope.promises import FOR_THE_QUORUM, is_harmless
-from tests.small_scope.situations import Situation
 
-from . import inspections
+from . import inspections, refusals, tolerance
 from .actions import NotNow
 from .checks import REQUEST_SECONDS, SETTLE_SECONDS, Checks
 from .clients import Clients
-from .model import LINKS, Model, Node
+from .model import CLIENT_PORT, EVERYBODY, LINKS, Model, Node
 from .operator import Answer, operator_of
 from .plan import Setting
 from .properties import Properties
@@ -45,7 +42,9 @@ class Run:
         self.cluster = cluster
         self.setting = setting
         self.properties = Properties(frozenset(setting.ignored))
-        self.model = Model(setting.release, setting.strict, setting.partitionable, setting.rules)
+        self.model = Model(
+            setting.release, setting.strict, setting.partitionable, setting.rules, can_break_links=setting.breaks_links
+        )
         self.operator = operator_of(setting.through, cluster, setting.strict, self.properties)
         self._rng = rng
         self.clients = Clients(cluster, self.model, setting.drivers, self.properties, rng)
@@ -53,6 +52,8 @@ class Run:
         self.removed: set[int] = set()
         """Ids that members of this cluster had; the lists of others may still have them."""
         self.outcome = ""
+        self._reported_tolerance: int | None = None
+        """The fault tolerance after the last change that the collection accepted."""
         records = {url: record for record in cluster.member_list() for url in record["peerURLs"]}
         # In the order of their names, as etcd's own is by ids, and so another one each time.
         for member in cluster.members:
@@ -82,25 +83,35 @@ class Run:
 
     # -- membership --------------------------------------------------------------------------------------------------
 
-    def add(self, learner: bool) -> Node | None:
-        """A host that is no member joins, one that was a member before others; None where that is refused."""
+    def add(self, learner: bool, wrong_url: str = "") -> Node | None:
+        """A host that is no member joins, one that was a member before others; None where that is refused.
+
+        See `Node.wrong_url`.
+        """
         node = next((node for node in self.model.nodes if not node.member_id), None) or self._new_host()
         if not node.is_clean:
             node.member.wipe()
             node.is_clean = True
         url = node.member.peer_url
+        if wrong_url:
+            url = node.member.client_url if wrong_url == CLIENT_PORT else self.closed_url()
         # An earlier step may have added it already.
         others = self.removed | {record["ID"] for record in self.checks.member_list() if url not in record["peerURLs"]}
 
         def is_made(cluster: etcd.Cluster) -> etcd.Cluster:
             return etcd.add(cluster, learner, NEW_MEMBER)
 
-        if not self._change(node, PRESENT, is_made, lambda: self.operator.add(node, learner)):
+        if not self._change(node, PRESENT, is_made, lambda: self.operator.add(node, url, learner)):
             return None
         record = self._registered(node, others)
         node.member_id, node.peer_urls = record["ID"], record["peerURLs"]
         node.is_voter, node.is_started, node.is_up = not learner, False, False
+        node.wrong_url = wrong_url
         return node
+
+    def closed_url(self) -> str:
+        """A new peer URL on which nothing listens: that of a host that never starts."""
+        return self.cluster.spare().peer_url
 
     def _registered(self, node: Node, others: set[int]) -> dict[str, Any]:
         """Its new record in any member's own list: with a voter that has to start there may be no quorum now."""
@@ -161,20 +172,22 @@ class Run:
         node.member.kill()
         if node.is_cut_off:
             self.cluster.heal(node.member)
+        self.unblock(node)
+        node.wrong_url = ""
         node.member_id, node.is_voter, node.is_up, node.is_paused, node.is_cut_off = 0, False, False, False, False
         node.is_clean = not node.is_started
         node.is_started = False
 
     def update(self, node: Node) -> None:
-        """The member gets another URL, by which it is reached as well."""
+        """The member gets another URL, by which it is reached as well. This corrects a wrong one."""
         (url,) = node.peer_urls
-        other = url.replace("127.0.0.1", "localhost") if "127.0.0.1" in url else node.member.peer_url
+        other = url.replace("127.0.0.1", "localhost") if url == node.member.peer_url else node.member.peer_url
 
         def is_made(cluster: etcd.Cluster) -> etcd.Cluster:
             return etcd.update(cluster, node.member_id, is_reachable=True)
 
         if self._change(node, PRESENT, is_made, lambda: self.operator.update(node, [other])):
-            node.peer_urls = [other]
+            node.peer_urls, node.wrong_url = [other], ""
 
     def replace(self, node: Node) -> None:
         """A dead voter is removed, and another host takes its place."""
@@ -202,12 +215,15 @@ class Run:
         that is certain.
         """
         if self.setting.through == "collection" and is_certain:
-            ask = self._with_justified_refusals(node, state, ask)
+            ask = refusals.justified(self, node, state, ask)
         before = self.cluster.member_list()
         refusal, ends_writing = _verdict(rule, self.model.as_etcd_has_it())
         spare, has_dead_voter = self.model.spare, len(self.model.healthy_voters) < len(self.model.voters)
         answer = ask()
         self.outcome = answer.words
+        if answer.fault_tolerance is not None:
+            self._reported_tolerance = answer.fault_tolerance
+            self.properties.sometimes("S7", self.model.has_broken_links)
         if not answer.is_known:
             # It was made, or it was not: the list tells, if anybody can lead after it.
             answer = Answer(ends_writing or self.checks.member_list() != before, answer.words)
@@ -223,25 +239,11 @@ class Run:
             self.properties.sometimes("S5")
         return answer.is_done
 
-    def _with_justified_refusals(self, node: Node, state: str, ask: Callable[[], Answer]) -> Callable[[], Answer]:
-        """Where the change would do no harm, it may not be refused for the quorum's sake: not for long, at least, since
-        whoever has just come back counts as dead for a moment. Whoever is slow to answer may count as dead, too.
-        """
-        if not is_harmless(Situation(self.model.as_etcd_has_it(), Goal(state, Identity()), node.member_id)):
-            return ask
-        answers: list[Answer] = []
-
-        def look() -> str | None:
-            answers.append(ask())
-            is_refused = answers[-1].words in FOR_THE_QUORUM and answers[-1].is_quick
-            return answers[-1].words if is_refused else None
-
-        def ask_until_justified() -> Answer:
-            what = f"{node.name} to be {state}, which does no harm"
-            inspections.has_to_come(self, "P37", what, look, SETTLE_SECONDS)
-            return answers[-1]
-
-        return ask_until_justified
+    def verify_tolerance(self) -> None:
+        """Verifies what the collection has reported since the last call, if anything."""
+        reported, self._reported_tolerance = self._reported_tolerance, None
+        if reported is not None and self.setting.checks_tolerance:
+            tolerance.verify(self, reported, self._rng)
 
     # -- hosts -------------------------------------------------------------------------------------------------------
 
@@ -251,16 +253,33 @@ class Run:
             raise NotNow("another one hangs")
         if (not self.model.has_quorum and not node.is_voter) or not self.model.healthy_voters:
             raise NotNow("nobody leads who could tell it the members")
-        node.member.start(self.operator.environment(node, self.model), timeout=FIRST_START_SECONDS)
-        node.is_started = node.is_up = True
-        node.is_clean = False
+        asked = self.model.members(lambda other: other.is_up and node.can_connect_to(other))
+        if not asked or not set(asked) <= set(self.model.serving):
+            raise NotNow("it would get no member list, or an outdated one")
+        environment = self.operator.environment(node, self.model)
+        node.member.start(environment, wait=not self.model.has_broken_links, timeout=FIRST_START_SECONDS)
+        node.is_started, node.is_clean = True, False
+        self._is_starting(node)
 
     def start_again(self, node: Node) -> None:
         """A learner is ready once it follows a leader; nobody waits for that where there can be none."""
         if self.setting.checks_corruption and self.model.hanging:
             raise NotNow("before it serves, it asks all others for their hashes, and one hangs")
-        node.member.restart(wait=node.is_voter or self.model.has_quorum)
-        node.is_up = True
+        node.member.restart(wait=not self.model.has_broken_links and (node.is_voter or self.model.has_quorum))
+        self._is_starting(node)
+
+    def _is_starting(self, node: Node) -> None:
+        """With broken links it may never be ready. It has loaded or created its data once its peer port responds."""
+        node.is_up, node.is_in_sync = True, None
+        if self.model.has_broken_links:
+            peer_port = self.cluster.gateway_of(node.member.peer_url)
+
+            def ask() -> None:
+                self.checks.require_running(node, "at its start")
+                peer_port.get("/version", REQUEST_SECONDS)
+
+            waiting.for_answer(f"{node.name} to respond on its peer port", ask, FIRST_START_SECONDS)
+            self.checks.observe_replication()
 
     def stop(self, node: Node) -> None:
         """As a service manager does it: killed if it does not end by itself."""
@@ -298,6 +317,16 @@ class Run:
         self.degrade_links(self.model.links)
         node.is_up, node.is_cut_off = True, False
 
+    def block(self, node: Node, caller: Node | None = None) -> None:
+        """The caller, or every member, cannot connect to its peer port. Its own connections work."""
+        node.member.block_peer_port(caller.member if caller else None)
+        node.blocked_callers.add(caller.name if caller else EVERYBODY)
+
+    def unblock(self, node: Node) -> None:
+        if node.blocked_callers:
+            node.member.unblock_peer_port()
+            node.blocked_callers.clear()
+
     def degrade_links(self, how: str) -> None:
         """Of all members; who is cut off stays so."""
         if self.model.is_partitionable:
@@ -322,6 +351,8 @@ class Run:
         Voters that never started may be all that is missing for a quorum.
         """
         self.degrade_links("steady")
+        for node in self.model.members():
+            self.unblock(node)
         for node in self.model.members(lambda node: node.is_paused):
             self.resume(node)
         for node in self.model.members(lambda node: node.is_cut_off):
@@ -329,6 +360,8 @@ class Run:
         for node in self.model.members(lambda node: node.is_started and not node.is_up):
             node.member.restart(wait=False)
             node.is_up = True
+        for node in self.model.members(lambda node: bool(node.wrong_url)):
+            self._undo_wrong_url(node)
         while not self.model.has_quorum:
             self.start(self.model.members(lambda node: node.is_voter and not node.is_started)[0])
         self.checks.after_a_step()
@@ -340,13 +373,32 @@ class Run:
             inspections.compare_all_that_is_stored(self)
         self.clients.judge()
 
+    def _undo_wrong_url(self, node: Node) -> None:
+        """Through etcd's API. A learner is removed, because an update makes it a voter on older releases."""
+
+        def request() -> None:
+            if node.member_id not in {record["ID"] for record in self.cluster.member_list()}:
+                return
+            gateway = self.cluster.leader.gateway
+            if node.is_voter:
+                gateway.member_update(node.member_id, [node.member.peer_url], REQUEST_SECONDS)
+            else:
+                gateway.member_remove(node.member_id, REQUEST_SECONDS)
+
+        waiting.for_answer(f"the peer URL of {node.name} to be corrected", request)
+        if node.is_voter:
+            node.peer_urls, node.wrong_url = [node.member.peer_url], ""
+        else:
+            self.forget(node)
+
     # -- for the record ----------------------------------------------------------------------------------------------
 
     def members(self) -> Iterator[tuple[str, dict[str, Any]]]:
         """Each host with its role and state."""
         for node in self.model.nodes:
             clock = {"clock": "ahead"} if node.is_clock_ahead else {}
-            yield node.name, {"role": node.role, "state": node.condition, **clock}
+            peer = {"peer": node.peer_fault} if node.peer_fault else {}
+            yield node.name, {"role": node.role, "state": node.condition, **clock, **peer}
 
     @property
     def leader_name(self) -> str | None:

@@ -53,6 +53,8 @@ class Order:
     ignored: tuple[str, ...] = ()
     """See :class:`.plan.Setting`."""
     most_steps: int = MOST_STEPS
+    breaks_links: bool = False
+    """Drawn for each history unless set."""
 
     @property
     def name(self) -> str:
@@ -89,7 +91,9 @@ class Total:
 def one(order: Order) -> Report:
     """Draws the plan and carries it out."""
     rng = Random(order.name)
-    setting = random_setting(rng, order.release, order.through, order.is_strict, _next_release(order.release))
+    setting = random_setting(
+        rng, order.release, order.through, order.is_strict, _next_release(order.release), order.breaks_links
+    )
     setting = replace(setting, rules=order.rules, ignored=order.ignored)
     order.record.parent.mkdir(parents=True, exist_ok=True)
     return carry_out(setting, random_steps(rng, order.most_steps), order.name, order.record)
@@ -109,10 +113,11 @@ def orders(
     is_strict: bool | None,
     rules: str = "",
     ignored: tuple[str, ...] = (),
+    breaks_links: bool = False,
 ) -> Iterator[Order]:
     """Without an end, each release in turn."""
     for number, release in enumerate(itertools.cycle(chosen)):
-        yield Order(seed, number, release, through, is_strict, rules, ignored)
+        yield Order(seed, number, release, through, is_strict, rules, ignored, breaks_links=breaks_links)
 
 
 def _begin() -> None:

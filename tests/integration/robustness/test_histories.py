@@ -17,8 +17,8 @@ from pathlib import Path
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum import Quorum
 
-from etcd_testbed import waiting
-from tests.robustness import clients, operator, run
+from etcd_testbed import releases, waiting
+from tests.robustness import clients, operator, refusals
 from tests.robustness.again import recorded, shorten
 from tests.robustness.carry_out import carry_out, steps_of
 from tests.robustness.compare import compare
@@ -83,7 +83,7 @@ def test_what_is_harmless_may_not_be_refused(monkeypatch):
     """By this planted mistake the collection wants every voter to agree, and so lets nobody join."""
     monkeypatch.setattr(Quorum, "size", property(lambda quorum: quorum.voters))
     monkeypatch.setattr(operator, "SECONDS_TO_ANSWER", 60)
-    monkeypatch.setattr(run, "SETTLE_SECONDS", 1)
+    monkeypatch.setattr(refusals, "SETTLE_SECONDS", 1)
     growing = plan(newest_here(), "add learner", through="collection")
     violation = carry_out(growing.setting, steps_of(growing), "1").violation
     assert violation
@@ -131,7 +131,7 @@ def test_clients_that_hardly_write_prove_nothing(monkeypatch):
 def test_releases_differ_where_the_collections_own_table_says_so():
     """With one of four not started, 3.5.16 lets nobody join. No step is about a follower: who that is, is chance."""
     old = plan("3.5.16", "add voter", "add learner", strict=True)
-    new = old.on("3.6.16")
+    new = old.on(releases.find("3.6").version)
     difference = compare(*(carry_out(each.setting, steps_of(each), "1") for each in (old, new))).difference
     assert difference
     assert difference.rule

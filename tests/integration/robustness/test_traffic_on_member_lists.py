@@ -23,7 +23,7 @@ def judged(version, requests, learners=0, halfway=bool):
 
 
 def test_lists_fit_one_order_of_the_changes_also_when_a_learner_gets_its_vote_and_the_leader_dies(capsys):
-    kinds, violations = judged("3.5.34", 100, learners=1, halfway=lambda cluster: cluster.leader.kill())
+    kinds, violations = judged("3.5", 100, learners=1, halfway=lambda cluster: cluster.leader.kill())
     measured(capsys, f"concurrent membership requests that etcd accepted: {', '.join(sorted(kinds))}")
     assert "list" in kinds
     assert violations == []

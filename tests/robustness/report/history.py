@@ -44,6 +44,7 @@ class Host:
     state: str = "unstarted"
     leads: bool = False
     is_clock_ahead: bool = False
+    peer_fault: str = ""
 
     @property
     def label(self) -> str:
@@ -53,7 +54,8 @@ class Host:
         return "not started" if self.state == "unstarted" else self.state
 
     def __str__(self) -> str:
-        return self.label if self.label in ("", "leader", self.role) else f"{self.role} {self.label}"
+        words = self.label if self.label in ("", "leader", self.role) else f"{self.role} {self.label}"
+        return f"{words}, {self.peer_fault}" if self.peer_fault else words
 
 
 @dataclass(frozen=True, order=True)
@@ -227,7 +229,9 @@ def _all_up(hosts: Mapping[str, Host]) -> dict[str, Host]:
 def _hosts(entry: dict[str, Any]) -> dict[str, Host]:
     leader = entry.get("leader")
     return {
-        name: Host(host["role"], host["state"], name == leader and host["state"] == "up", "clock" in host)
+        name: Host(
+            host["role"], host["state"], name == leader and host["state"] == "up", "clock" in host, host.get("peer", "")
+        )
         for name, host in entry["members"].items()
     }
 

@@ -31,7 +31,7 @@ DESK, MOST_STRETCHED = 1270.0, 2.2
 LETTER = 7.2
 """The width of an average letter of a step's name."""
 LANE = 30.0
-MEMBERSHIP = ("add", "promote", "remove", "replace", "update")
+MEMBERSHIP = ("add", "correct", "join", "promote", "remove", "replace", "update")
 
 
 @dataclass(frozen=True)

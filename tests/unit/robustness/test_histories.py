@@ -7,10 +7,12 @@ from __future__ import annotations
 
 from dataclasses import replace
 from random import Random
+from types import SimpleNamespace
 
 import pytest
 
 from tests.robustness.__main__ import tell, tell_unmet
+from tests.robustness.again import recorded
 from tests.robustness.carry_out import Report, random_steps
 from tests.robustness.compare import Comparison, compare
 from tests.robustness.model import Model, Node
@@ -37,9 +39,9 @@ def test_what_is_no_step_is_turned_down_in_words(words):
 
 def drawn(seed: str) -> list[Step]:
     """The first steps for a healthy cluster that no step changes."""
-    model = Model("3.6.16", is_strict=False)
+    model = Model("3.6.12", is_strict=False)
     for number in (1, 2, 3):
-        model.nodes.append(Node(f"etcd{number}", number, True, True, True))  # type: ignore[arg-type]
+        model.nodes.append(Node(SimpleNamespace(name=f"etcd{number}"), number, True, True, True))  # type: ignore[arg-type]
     source = random_steps(Random(seed), most=20)
     return [step for step in (source(model) for _ in range(20)) if step is not None]
 
@@ -47,12 +49,34 @@ def drawn(seed: str) -> list[Step]:
 def test_the_same_seed_draws_the_same_history_and_another_seed_another():
     assert drawn("7/1") == drawn("7/1")
     assert drawn("7/1") != drawn("7/2")
-    assert random_setting(Random("7/1"), "3.6.16", "etcd") == random_setting(Random("7/1"), "3.6.16", "etcd")
+    assert random_setting(Random("7/1"), "3.6.12", "etcd") == random_setting(Random("7/1"), "3.6.12", "etcd")
 
 
 def test_runs_differ_in_the_time_that_an_election_takes():
-    drawn = [random_setting(Random(seed), "3.6.16", "etcd") for seed in range(20)]
+    drawn = [random_setting(Random(seed), "3.6.12", "etcd") for seed in range(20)]
     assert {setting.timing for setting in drawn} == {"fast", "default"}
+
+
+def test_links_break_only_where_the_collection_reports_a_tolerance_that_is_checked():
+    drawn = [random_setting(Random(seed), "3.6.0", way) for seed in range(40) for way in ("etcd", "collection")]
+    assert {(setting.through, setting.breaks_links, setting.checks_tolerance) for setting in drawn} == {
+        ("etcd", False, False),
+        ("collection", False, False),
+        ("collection", False, True),
+        ("collection", True, True),
+    }
+    assert all(setting.partitionable for setting in drawn if setting.breaks_links)
+
+
+def test_a_record_without_the_settings_for_links_is_replayed_without_them(tmp_path):
+    record = tmp_path / "0.jsonl"
+    record.write_text('{"at": 0, "setting": {"release": "3.6.0"}, "seed": "7/0"}\n{"at": 1, "step": "add learner"}\n')
+    plan = recorded(record)[0].plan
+    assert (plan.steps, plan.setting.breaks_links, plan.setting.checks_tolerance) == (
+        steps("add learner"),
+        False,
+        False,
+    )
 
 
 def test_only_the_steps_that_matter_are_left_of_a_plan():
@@ -81,7 +105,7 @@ def test_a_known_fault_is_counted_and_does_not_end_the_run():
 
 def test_an_old_release_can_be_judged_by_the_rules_of_a_new_one():
     """The newest allows an addition while a voter is down, and 3.5.16 does not (etcd issue 21640)."""
-    model = Model("3.5.16", is_strict=True, rules="3.7.3")
+    model = Model("3.5.16", is_strict=True, rules="3.7.0")
     assert model.as_etcd_has_it().release.adds_while_a_voter_is_down
     assert not replace(model, rules="").as_etcd_has_it().release.adds_while_a_voter_is_down
 
@@ -120,14 +144,14 @@ def report(release: str, outcomes: list[str], violation: Violation | None = None
 
 def test_a_difference_between_releases_is_explained_by_the_rule_that_changed():
     refused = report("3.5.16", ["done", "etcdserver: unhealthy cluster", "done"])
-    assert str(compare(refused, report("3.6.16", ["done", "done", "done"]))) == (
-        "2 of 3 steps compared, add learner: etcd 3.5.16: etcdserver: unhealthy cluster; etcd 3.6.16: done "
+    assert str(compare(refused, report("3.6.12", ["done", "done", "done"]))) == (
+        "2 of 3 steps compared, add learner: etcd 3.5.16: etcdserver: unhealthy cluster; etcd 3.6.12: done "
         "(no member can be added while any voting member is down)"
     )
 
 
 def test_a_difference_that_no_rule_explains_is_told_as_such():
-    ended = report("3.6.16", ["done", "done"], Violation("P25", "etcd1 ended"))
+    ended = report("3.6.12", ["done", "done"], Violation("P25", "etcd1 ended"))
     difference = compare(report("3.5.30", ["done", "done", "done"]), ended).difference
     assert difference is not None
     assert difference.rule is None
@@ -142,7 +166,7 @@ def test_a_difference_that_no_rule_explains_is_told_as_such():
     ],
 )
 def test_what_one_was_not_asked_and_the_number_of_an_error_are_no_differences(old, new):
-    assert compare(report("3.5.34", old), report("3.6.16", new)).difference is None
+    assert compare(report("3.5.31", old), report("3.6.12", new)).difference is None
 
 
 UP, DOWN, LEFT = ({"role": role, "state": state} for role, state in (("voter", "up"), ("voter", "down"), ("", "down")))
@@ -158,7 +182,7 @@ UP, DOWN, LEFT = ({"role": role, "state": state} for role, state in (("voter", "
     ids=["another one is down", "a host that is no member", "one more is down"],
 )
 def test_the_histories_are_the_same_until_other_kinds_of_members_are_left(old, new, compared):
-    one, other = report("3.5.34", ["done"] * 3), report("3.6.16", ["done"] * 3)
+    one, other = report("3.5.31", ["done"] * 3), report("3.6.12", ["done"] * 3)
     one.members.append(old)
     other.members.append(new)
     assert compare(one, other) == Comparison(compared, steps=3)

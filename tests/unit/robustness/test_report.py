@@ -196,6 +196,13 @@ def test_faults_that_outlast_their_step_are_drawn_until_they_end(tmp_path):
     assert ">slow</text>" in page.write(tmp_path / "0.jsonl")[0].read_text()
 
 
+def test_a_member_that_others_cannot_connect_to_is_labeled_with_the_cause(tmp_path):
+    ended = {"at": 2.0, "outcome": "done", "members": {"a": {**UP, "peer": "client port"}, "b": UP}}
+    layout = Layout(history(tmp_path, {"at": 1.0, "step": "join at client port"}, ended, HELD))
+    assert str(layout.lanes[0].spans[0].what).endswith(", client port")
+    assert layout.columns[0].changes_membership
+
+
 def test_of_a_very_long_history_the_end_is_drawn(tmp_path):
     layout = Layout(history(tmp_path, *(ADD * MOST_COLUMNS), *KILL, HELD))
     assert (len(layout.columns), layout.left_out, layout.columns[-1].number) == (MOST_COLUMNS, 2, MOST_COLUMNS + 2)

@@ -20,7 +20,7 @@ REFUSALS = (Path(track_record_page.PAGE).parent / "refusals.md").read_text(encod
 
 @pytest.mark.parametrize("bug", bugs().values(), ids=lambda bug: bug.name)
 def test_references_exist(bug: Bug):
-    plan = bug.plan("3.6.16")
+    plan = bug.plan("3.6.12")
     assert {step.action for step in plan.steps} <= ACTIONS.keys()
     assert all(map(sentence, bug.violates))
     for name in re.findall(r"\(`(\w+)`\)", bug.advice):

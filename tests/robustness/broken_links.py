@@ -1,0 +1,85 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Steps after which members cannot connect to a member, while its own connections work, and their repairs."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+from itertools import permutations
+from typing import TYPE_CHECKING
+
+from .actions import MOST_MEMBERS, about_a_member, about_the_cluster, has_room
+from .model import CLIENT_PORT, CLOSED_PORT, EVERYBODY, Model, Node
+
+if TYPE_CHECKING:
+    from .run import Run
+
+MOST_PAIRS = MOST_MEMBERS * (MOST_MEMBERS - 1)
+
+
+def _can_add(model: Model) -> bool:
+    return model.can_break_links and has_room(model)
+
+
+def _can_join(model: Model) -> bool:
+    """One learner at a time, and a new member waits for those that hang."""
+    return _can_add(model) and not model.learners and not model.hanging
+
+
+def _members(fits: Callable[[Node], object]) -> Callable[[Model], list[Node]]:
+    return lambda model: model.members(lambda node: bool(fits(node))) if model.can_break_links else []
+
+
+# -- wrong peer URLs ---------------------------------------------------------------------------------------------------
+
+
+def join(run: Run, _number: int, wrong_url: str = "", is_blocked: bool = False) -> None:
+    """The three steps of a join. The learner catches up over its own connections."""
+    if node := run.add(learner=True, wrong_url=wrong_url):
+        if is_blocked:
+            run.block(node)
+        run.start(node)
+        run.promote(node)
+
+
+def join_as_voter(run: Run, _number: int, wrong_url: str) -> None:
+    """There is no promotion that could be refused."""
+    if node := run.add(learner=False, wrong_url=wrong_url):
+        run.start(node)
+
+
+for _port in (CLIENT_PORT, CLOSED_PORT):
+    about_the_cluster(f"join at {_port}", 3, _can_join)(partial(join, wrong_url=_port))
+    about_the_cluster(f"join as voter at {_port}", 1, _can_add)(partial(join_as_voter, wrong_url=_port))
+about_the_cluster("join at blocked port", 3, _can_join)(partial(join, is_blocked=True))
+
+
+def _with_wrong_urls(model: Model) -> list[Node]:
+    return model.members(lambda node: bool(node.wrong_url)) if model.has_quorum else []
+
+
+@about_a_member("correct peer url", 2, _with_wrong_urls)
+def correct_peer_url(run: Run, node: Node) -> None:
+    run.update(node)
+
+
+# -- blocked peer ports ------------------------------------------------------------------------------------------------
+
+
+@about_a_member("block peer port", 3, _members(lambda node: EVERYBODY not in node.blocked_callers))
+def block_peer_port(run: Run, node: Node) -> None:
+    run.block(node)
+
+
+@about_the_cluster("block one caller", 3, lambda model: model.can_break_links and len(model.members()) > 1, MOST_PAIRS)
+def block_one_caller(run: Run, number: int) -> None:
+    """The number counts through the pairs of a blocked member and its caller, the newest members first."""
+    pairs = list(permutations(run.model.members(), 2))
+    run.block(*pairs[(number - 1) % len(pairs)])
+
+
+@about_a_member("unblock peer port", 2, _members(lambda node: node.blocked_callers))
+def unblock_peer_port(run: Run, node: Node) -> None:
+    run.unblock(node)

@@ -1,0 +1,74 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which refusals of the collection the model does not justify."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+from typing import TYPE_CHECKING
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import PRESENT, PROMOTED, Goal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import PEER_URL_UNREACHABLE
+
+from tests.small_scope import promises
+from tests.small_scope.situations import Situation
+
+from .checks import SETTLE_SECONDS
+from .inspections import has_to_come
+from .model import Model, Node
+from .operator import Answer
+
+if TYPE_CHECKING:
+    from .run import Run
+
+
+def is_harmless(model: Model, node: Node, state: str) -> bool:
+    """Whether giving the member this state is harmless for one of the largest groups of connected voters."""
+    return any(
+        promises.is_harmless(Situation(model.as_etcd_has_it(group), Goal(state, Identity()), node.member_id))
+        for group in model.largest_groups()
+    )
+
+
+def is_reachable(model: Model, node: Node, state: str) -> bool:
+    """Whether this is a promotion or an update after which every member can connect to the member."""
+    if not node.is_up or node.blocked_callers or model.hanging:
+        return False
+    return state == PRESENT or (state == PROMOTED and not node.wrong_url)
+
+
+def justified(run: Run, node: Node, state: str, ask: Callable[[], Answer]) -> Callable[[], Answer]:
+    """Wraps the request for a change, so that an unjustified refusal is a violation if it lasts.
+
+    A member that has just come back counts as dead or unreachable for a moment.
+    """
+    if is_reachable(run.model, node, state):
+        ask = partial(_until_not, run, "P41", f"{node.name} to be {state}, which is reachable", _as_unreachable, ask)
+    if is_harmless(run.model, node, state):
+        ask = partial(_until_not, run, "P37", f"{node.name} to be {state}, which does no harm", _for_the_quorum, ask)
+    return ask
+
+
+def _as_unreachable(answer: Answer) -> bool:
+    return answer.words == PEER_URL_UNREACHABLE
+
+
+def _for_the_quorum(answer: Answer) -> bool:
+    """A member that is slow to answer may count as dead."""
+    return answer.words in promises.FOR_THE_QUORUM and answer.is_quick
+
+
+def _until_not(
+    run: Run, code: str, what: str, is_refused: Callable[[Answer], bool], ask: Callable[[], Answer]
+) -> Answer:
+    answers: list[Answer] = []
+
+    def look() -> str | None:
+        answers.append(ask())
+        return answers[-1].words if is_refused(answers[-1]) else None
+
+    has_to_come(run, code, what, look, SETTLE_SECONDS)
+    return answers[-1]
