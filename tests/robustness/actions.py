@@ -68,7 +68,7 @@ def special(name: str) -> Callable:
     return about_the_cluster(name, 0, lambda _model: True)
 
 
-def _with_quorum(fits: Callable[[Node], bool]) -> Callable[[Model], list[Node]]:
+def with_quorum(fits: Callable[[Node], bool]) -> Callable[[Model], list[Node]]:
     return lambda model: model.members(fits) if model.has_quorum else []
 
 
@@ -98,7 +98,7 @@ def start(run: Run, node: Node) -> None:
     run.start(node)
 
 
-@about_a_member("promote", 5, _with_quorum(lambda node: not node.is_voter))
+@about_a_member("promote", 5, with_quorum(lambda node: not node.is_voter))
 def promote(run: Run, node: Node) -> None:
     run.promote(node)
 
@@ -113,27 +113,27 @@ def remove_follower(run: Run, node: Node) -> None:
     run.remove(run.follower(node))
 
 
-@about_a_member("remove learner", 1, _with_quorum(lambda node: not node.is_voter))
+@about_a_member("remove learner", 1, with_quorum(lambda node: not node.is_voter))
 def remove_learner(run: Run, node: Node) -> None:
     run.remove(node)
 
 
-@about_a_member("remove dead", 3, _with_quorum(lambda node: node.is_started and not node.is_up))
+@about_a_member("remove dead", 3, with_quorum(lambda node: node.is_started and not node.is_up))
 def remove_dead(run: Run, node: Node) -> None:
     run.remove(node)
 
 
-@about_a_member("remove unstarted", 1, _with_quorum(lambda node: not node.is_started))
+@about_a_member("remove unstarted", 1, with_quorum(lambda node: not node.is_started))
 def remove_unstarted(run: Run, node: Node) -> None:
     run.remove(node)
 
 
-@about_a_member("update", 1, _with_quorum(lambda node: node.is_up))
+@about_a_member("update", 1, with_quorum(lambda node: node.is_up))
 def update(run: Run, node: Node) -> None:
     run.update(node)
 
 
-@about_a_member("replace dead", 2, _with_quorum(lambda node: node.is_started and not node.is_up and node.is_voter))
+@about_a_member("replace dead", 2, with_quorum(lambda node: node.is_started and not node.is_up and node.is_voter))
 def replace_dead(run: Run, node: Node) -> None:
     run.replace(node)
 

@@ -5,12 +5,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from functools import partial
 from itertools import permutations
 from typing import TYPE_CHECKING
 
-from .actions import MOST_MEMBERS, about_a_member, about_the_cluster, has_room
+from .actions import MOST_MEMBERS, about_a_member, about_the_cluster, has_room, with_quorum
 from .model import CLIENT_PORT, CLOSED_PORT, EVERYBODY, Model, Node
 
 if TYPE_CHECKING:
@@ -28,8 +27,12 @@ def _can_join(model: Model) -> bool:
     return _can_add(model) and not model.learners and not model.hanging
 
 
-def _members(fits: Callable[[Node], object]) -> Callable[[Model], list[Node]]:
-    return lambda model: model.members(lambda node: bool(fits(node))) if model.can_break_links else []
+def _can_block(model: Model) -> bool:
+    return model.can_break_links and model.has_quorum and len(model.members()) > 1
+
+
+def _unblocked(model: Model) -> list[Node]:
+    return model.members(lambda node: EVERYBODY not in node.blocked_callers) if _can_block(model) else []
 
 
 # -- wrong peer URLs ---------------------------------------------------------------------------------------------------
@@ -56,30 +59,32 @@ for _port in (CLIENT_PORT, CLOSED_PORT):
 about_the_cluster("join at blocked port", 3, _can_join)(partial(join, is_blocked=True))
 
 
-def _with_wrong_urls(model: Model) -> list[Node]:
-    return model.members(lambda node: bool(node.wrong_url)) if model.has_quorum else []
-
-
-@about_a_member("correct peer url", 2, _with_wrong_urls)
+@about_a_member("correct peer url", 2, with_quorum(lambda node: bool(node.wrong_url)))
 def correct_peer_url(run: Run, node: Node) -> None:
     run.update(node)
+
+
+@about_a_member("remove unreachable learner", 12, with_quorum(lambda node: bool(node.peer_fault) and not node.is_voter))
+def remove_unreachable_learner(run: Run, node: Node) -> None:
+    """Frequent, because most other changes are refused while a learner waits for its promotion."""
+    run.remove(node)
 
 
 # -- blocked peer ports ------------------------------------------------------------------------------------------------
 
 
-@about_a_member("block peer port", 3, _members(lambda node: EVERYBODY not in node.blocked_callers))
+@about_a_member("block peer port", 3, _unblocked)
 def block_peer_port(run: Run, node: Node) -> None:
     run.block(node)
 
 
-@about_the_cluster("block one caller", 3, lambda model: model.can_break_links and len(model.members()) > 1, MOST_PAIRS)
+@about_the_cluster("block one caller", 3, _can_block, MOST_PAIRS)
 def block_one_caller(run: Run, number: int) -> None:
     """The number counts through the pairs of a blocked member and its caller, the newest members first."""
     pairs = list(permutations(run.model.members(), 2))
     run.block(*pairs[(number - 1) % len(pairs)])
 
 
-@about_a_member("unblock peer port", 2, _members(lambda node: node.blocked_callers))
+@about_a_member("unblock peer port", 2, lambda model: model.members(lambda node: bool(node.blocked_callers)))
 def unblock_peer_port(run: Run, node: Node) -> None:
     run.unblock(node)

@@ -19,6 +19,8 @@ SETTLE_SECONDS = 15.0
 """The longest that elections, a restart and catching up together take on a busy machine."""
 SYNC_SECONDS = 4.0
 """A member that takes longer to catch up is only not relied on."""
+STATUS_SECONDS = 0.5
+"""A member that waits for its first snapshot accepts connections and does not respond."""
 
 
 class Checks:
@@ -142,7 +144,7 @@ def _catches_up(node: Node, index: int) -> bool:
 
     def look() -> str | None:
         try:
-            status = node.member.status()
+            status = node.member.gateway.status(timeout=STATUS_SECONDS)
         except (OSError, GatewayError) as problem:
             return str(problem)
         return None if status["leader"] and status["applied"] >= index else str(status)

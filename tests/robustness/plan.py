@@ -120,7 +120,7 @@ def random_setting(
         return setting
     if rng.random() < 0.4 or breaks_links:
         # With a short log, a joiner that nobody can connect to never gets its snapshot.
-        snapshot_count = rng.choice((None, setting.snapshot_count))
+        snapshot_count = rng.choice((None, None, setting.snapshot_count))
         return replace(
             setting, breaks_links=True, partitionable=True, checks_tolerance=True, snapshot_count=snapshot_count
         )
