@@ -187,7 +187,17 @@ class Run:
             return etcd.update(cluster, node.member_id, is_reachable=True)
 
         if self._change(node, PRESENT, is_made, lambda: self.operator.update(node, [other])):
-            node.peer_urls, node.wrong_url = [other], ""
+            self._has_moved(node, other)
+
+    def _has_moved(self, node: Node, url: str) -> None:
+        """A member that has not caught up may accept connections on its client port and never respond. The requests of
+        its peers to that port have no timeout, and block further ones until it restarts.
+        """
+        holds_requests = node.wrong_url == CLIENT_PORT and node.is_up and not node.is_in_sync
+        node.peer_urls, node.wrong_url = [url], ""
+        if holds_requests:
+            self.kill(node)
+            self.start_again(node)
 
     def replace(self, node: Node) -> None:
         """A dead voter is removed, and another host takes its place."""
@@ -387,7 +397,7 @@ class Run:
 
         waiting.for_answer(f"the peer URL of {node.name} to be corrected", request)
         if node.is_voter:
-            node.peer_urls, node.wrong_url = [node.member.peer_url], ""
+            self._has_moved(node, node.member.peer_url)
         else:
             self.forget(node)
 
