@@ -75,11 +75,17 @@ def carry_out(setting: Setting, source: Source, seed: str, record_at: Path | Non
             while (step := source(run.model)) is not None:
                 taken.append(step)
                 record.write(step=str(step))
-                run.outcome = "done"
+                run.outcome, run.fault_tolerance = "done", None
                 _take(run, step)
                 outcomes.append(run.outcome)
                 members.append(dict(run.members()))
-                record.write(outcome=run.outcome, members=members[-1], leader=run.leader_name, links=run.model.links)
+                record.write(
+                    outcome=run.outcome,
+                    members=members[-1],
+                    leader=run.leader_name,
+                    links=run.model.links,
+                    fault_tolerance=run.fault_tolerance,
+                )
                 run.properties.always(STEP_ENDS, True)
             run.finish()
         except Violated as found:

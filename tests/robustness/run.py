@@ -52,8 +52,8 @@ class Run:
         self.removed: set[int] = set()
         """Ids that members of this cluster had; the lists of others may still have them."""
         self.outcome = ""
-        self._reported_tolerance: int | None = None
-        """The fault tolerance after the last change that the collection accepted."""
+        self.fault_tolerance: int | None = None
+        """What the collection reported for the last change that it accepted in this step."""
         records = {url: record for record in cluster.member_list() for url in record["peerURLs"]}
         # In the order of their names, as etcd's own is by ids, and so another one each time.
         for member in cluster.members:
@@ -232,7 +232,7 @@ class Run:
         answer = ask()
         self.outcome = answer.words
         if answer.fault_tolerance is not None:
-            self._reported_tolerance = answer.fault_tolerance
+            self.fault_tolerance = answer.fault_tolerance
             self.properties.sometimes("S7", self.model.has_broken_links)
         if not answer.is_known:
             # It was made, or it was not: the list tells, if anybody can lead after it.
@@ -250,10 +250,9 @@ class Run:
         return answer.is_done
 
     def verify_tolerance(self) -> None:
-        """Verifies what the collection has reported since the last call, if anything."""
-        reported, self._reported_tolerance = self._reported_tolerance, None
-        if reported is not None and self.setting.checks_tolerance:
-            tolerance.verify(self, reported, self._rng)
+        """Verifies what the collection has reported in this step, if anything."""
+        if self.fault_tolerance is not None and self.setting.checks_tolerance:
+            tolerance.verify(self, self.fault_tolerance, self._rng)
 
     # -- hosts -------------------------------------------------------------------------------------------------------
 
