@@ -37,8 +37,8 @@ TOO_YOUNG = "unhealthy cluster"
 @dataclass(frozen=True)
 class Answer:
     """How a change ended. `is_known` is False where nobody answered, and it may have been made or not. `is_quick`
-    is False where a member that was only slow may have been counted as dead. `fault_tolerance` is what the
-    collection reported for an accepted change.
+    is False where a member that was only slow may have been counted as dead. The collection reports
+    `fault_tolerance` for an accepted change, and `healthy_ids` for a refused one.
     """
 
     is_done: bool
@@ -46,6 +46,7 @@ class Answer:
     is_known: bool = True
     is_quick: bool = True
     fault_tolerance: int | None = None
+    healthy_ids: frozenset[int] = frozenset()
 
 
 DONE = Answer(True, "done")
@@ -99,7 +100,8 @@ class Collection:
         run = self._ensure(host, **options)
         if not run.ok:
             words = run.refusal or f"{run.error}: {run.message}"
-            return Answer(False, words, run.refusal is not None, run.seconds <= SECONDS_TO_ANSWER)
+            healthy = frozenset(int(member["id"], 16) for member in run.json.get("members", ()) if member["healthy"])
+            return Answer(False, words, run.refusal is not None, run.seconds <= SECONDS_TO_ANSWER, healthy_ids=healthy)
         details = f"{options}: check mode said {foretold}, then it was {run}"
         self._properties.always("P31", _passes(foretold) or (foretold.ok and foretold.changed == run.changed), details)
         again = self._ensure(host, **options)

@@ -48,7 +48,8 @@ def justified(run: Run, node: Node, state: str, ask: Callable[[], Answer]) -> Ca
     if is_reachable(run.model, node, state):
         ask = partial(_until_not, run, "P41", f"{node.name} to be {state}, which is reachable", _as_unreachable, ask)
     if is_harmless(run.model, node, state):
-        ask = partial(_until_not, run, "P37", f"{node.name} to be {state}, which does no harm", _for_the_quorum, ask)
+        is_refused = partial(is_for_the_quorum, run.model)
+        ask = partial(_until_not, run, "P37", f"{node.name} to be {state}, which does no harm", is_refused, ask)
     return ask
 
 
@@ -56,9 +57,10 @@ def _as_unreachable(answer: Answer) -> bool:
     return answer.words == PEER_URL_UNREACHABLE
 
 
-def _for_the_quorum(answer: Answer) -> bool:
-    """A member that is slow to answer may count as dead."""
-    return answer.words in promises.FOR_THE_QUORUM and answer.is_quick
+def is_for_the_quorum(model: Model, answer: Answer) -> bool:
+    """Excuses a slow run in which a serving member counted as unhealthy, because that may have been a timeout."""
+    has_seen_all = {node.member_id for node in model.serving} <= answer.healthy_ids
+    return answer.words in promises.FOR_THE_QUORUM and (answer.is_quick or has_seen_all)
 
 
 def _until_not(

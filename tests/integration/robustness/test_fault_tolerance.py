@@ -13,6 +13,8 @@ from tests.robustness.carry_out import Report, carry_out, steps_of
 from tests.robustness.plan import Plan, Setting, Step
 from tests.support.differences import newest_here
 
+JOIN = ("add learner", "start", "promote")
+
 
 def replay(size: int, *words: str) -> Report:
     setting = Setting(
@@ -31,10 +33,14 @@ def test_two_joins_of_unreachable_members_promise_no_tolerance_that_is_missing(p
 
 def test_peer_ports_that_are_blocked_after_the_join_lower_the_reported_tolerance():
     """The first member leads, so both blocked members still follow it when it is updated."""
-    join = ("add learner", "start", "promote")
-    report = replay(1, *join, *join, "block peer port", "block peer port", "update 3")
+    report = replay(1, *JOIN, *JOIN, "block peer port", "block peer port", "update 3")
     assert (report.violation, report.outcomes[-1]) == (None, "done")
     assert report.properties.counts["P40"].met
+
+
+def test_one_of_two_voters_that_cannot_reach_each_other_can_be_removed():
+    report = replay(1, *JOIN, *JOIN, "block peer port", "block peer port", "remove follower")
+    assert (report.violation, report.outcomes[-1]) == (None, "done")
 
 
 def test_a_wrong_peer_url_of_a_voter_can_be_corrected():

@@ -12,7 +12,8 @@ import pytest
 
 from tests.robustness.carry_out import random_steps
 from tests.robustness.model import CLIENT_PORT, CLOSED_PORT, EVERYBODY, Model, Node
-from tests.robustness.refusals import is_harmless, is_reachable
+from tests.robustness.operator import Answer
+from tests.robustness.refusals import is_for_the_quorum, is_harmless, is_reachable
 from tests.robustness.tolerance import MOST_TRIALS, trials
 
 WHOLE: dict[str, object] = {}
@@ -99,6 +100,13 @@ def test_a_promotion_is_harmless_only_if_the_learner_is_linked_with_the_voters(l
 def test_a_running_member_is_reachable_at_its_unblocked_peer_port(fields, state, expected):
     model = model_of(a=WHOLE, b={**LEARNER, **fields})
     assert is_reachable(model, model.learners[0], state) is expected
+
+
+@pytest.mark.parametrize(("healthy_ids", "expected"), [({1, 2, 3}, True), ({1, 2}, False)])
+def test_a_slow_refusal_is_excused_only_if_a_serving_member_counted_as_unhealthy(healthy_ids, expected):
+    """Reading the state of a broken link takes seconds."""
+    answer = Answer(False, "would_lose_quorum", is_quick=False, healthy_ids=frozenset(healthy_ids))
+    assert is_for_the_quorum(model_of(a=WHOLE, b=WRONG, c=WRONG), answer) is expected
 
 
 @pytest.mark.parametrize("seed", range(5))
