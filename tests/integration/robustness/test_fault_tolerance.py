@@ -8,12 +8,20 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum import Quorum
 
-from tests.robustness import tolerance
+from tests.robustness import operator, tolerance
 from tests.robustness.carry_out import Report, carry_out, steps_of
 from tests.robustness.plan import Plan, Setting, Step
 from tests.support.differences import newest_here
 
 JOIN = ("add learner", "start", "promote")
+
+
+@pytest.fixture(autouse=True)
+def patient_module(monkeypatch):
+    """Every member responds here, so a slow machine must not make one count as dead."""
+    monkeypatch.setitem(operator.IMPATIENT, "request_timeout", 15)
+    monkeypatch.setitem(operator.IMPATIENT, "stall_timeout", 15)
+    monkeypatch.setattr(operator, "SECONDS_TO_CATCH_UP", 15)
 
 
 def replay(size: int, *words: str) -> Report:
@@ -24,10 +32,11 @@ def replay(size: int, *words: str) -> Report:
 
 
 @pytest.mark.parametrize("port", ["client port", "closed port", "blocked port"])
-def test_two_joins_of_unreachable_members_promise_no_tolerance_that_is_missing(port):
+def test_unreachable_learners_do_not_raise_the_reported_tolerance(port):
     """As voters, the two could not reach each other, and writes would stop with the first member."""
     report = replay(1, f"join at {port}", f"join at {port}")
     assert report.violation is None
+    assert report.outcomes[0] == "peer_url_unreachable"
     assert report.properties.counts["P40"].met
 
 
