@@ -109,20 +109,25 @@ def test_a_learner_is_promoted_only_while_each_voter_can_connect(cluster: Cluste
 
 
 @pytest.mark.slow
-@pytest.mark.etcd(size=1, timing="default", flags={"snapshot_count": 10, "snapshot_catchup_entries": 1})
-def test_a_learner_that_cannot_receive_its_snapshot_is_not_told_to_start(cluster: Cluster):
-    if cluster.minor in ("3.3", "3.4", "3.5"):
-        pytest.skip("the number of entries kept for followers is configurable from etcd 3.6")
-    for number in range(150):
+@pytest.mark.parametrize("port", ["closed", "client"])
+@pytest.mark.etcd(size=1, timing="default", flags={"snapshot_count": 5})
+def test_a_learner_that_cannot_receive_its_snapshot_is_told_to_join_again(cluster: Cluster, port: str):
+    for number in range(12):
         cluster.put(f"key{number}", "value")
-    host, wrong = cluster.spare(), cluster.spare().peer_url
+    # After a restart, the leader has no entries from before its last snapshot.
+    cluster.leader.restart()
+    host = cluster.spare()
+    wrong = host.client_url if port == "client" else cluster.spare().peer_url
     register_and_start(cluster, wrong, host, wait=False)
 
     run = ensure(cluster, peer_urls=[wrong], state="promoted", request_timeout=2, stall_timeout=12)
 
     assert run.refusal == "peer_url_unreachable", run
     assert run["refusal"]["progress"]["raft_index"] is None
-    assert ensure(cluster, peer_urls=[wrong], state="absent").done == ["remove"]
+    assert ensure(cluster, **options_in(step_of(run.json), "state")).done == ["remove"]
+    host.kill()
+    host.wipe()
+    join(cluster, host)
 
 
 @pytest.mark.slow

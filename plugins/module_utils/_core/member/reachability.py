@@ -25,7 +25,19 @@ def snapshot_can_arrive(cluster: Cluster, learner: Member) -> Refusal | None:
     if cluster.status_of(learner.member_id):
         return None
     broken = [link for link in _links_to(cluster, learner, BROKEN) if not link.has_connected]
-    return _unreachable(cluster, learner, broken) if broken else None
+    if broken:
+        return _unreachable(cluster, learner, broken)
+    has_connected = any(link.has_connected for link in cluster.links if link.target_id == learner.member_id)
+    if has_connected or not has_client_url_as_peer_url(learner):
+        return None
+    return Refusal(
+        codes.PEER_URL_UNREACHABLE,
+        f"cannot promote {learner.label}: it does not respond, and its peer URL {learner.peer_urls[0]} is also its "
+        "client URL",
+        unreachable_remedy(cluster, learner),
+        before=quorum_of(cluster),
+        passing=True,
+    )
 
 
 def voters_can_connect(cluster: Cluster, learner: Member) -> Refusal | None:

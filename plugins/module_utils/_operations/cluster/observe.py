@@ -46,7 +46,7 @@ _TOKEN_ERRORS = (errors.INVALID_TOKEN, errors.AUTH_REQUIRED, errors.TIMEOUT, err
 MAX_OBSERVATIONS = 3
 
 
-def observe(pool: EndpointPool, all_links: bool = False) -> Cluster:
+def observe(pool: EndpointPool, all_links: bool = False, on_wait: t.Callable[[Cluster], None] | None = None) -> Cluster:
     """Returns the current state of the cluster.
 
     The known endpoints and the listed members are queried in parallel, within one request timeout. Raises EtcdError if
@@ -54,7 +54,7 @@ def observe(pool: EndpointPool, all_links: bool = False) -> Cluster:
     token, which takes up to one more request timeout.
 
     If two followers seem unable to reach each other, this is repeated for some seconds to confirm it. With `all_links`,
-    the same applies to a link in one direction.
+    the same applies to a link in one direction. `on_wait` is called before each repetition.
     """
     cluster = _observe_members(pool)
     member_ids = _linked_ids(cluster, all_links)
@@ -67,6 +67,8 @@ def observe(pool: EndpointPool, all_links: bool = False) -> Cluster:
     deadline = pool.clock.monotonic() + links.TIMEOUT_SECONDS
     while links.is_undecided(cluster, all_links) and pool.clock.monotonic() < deadline:
         pool.clock.sleep(links.POLL_SECONDS)
+        if on_wait is not None:
+            on_wait(cluster)
         cluster = _observe_members(pool)
         cluster = links.with_links(pool, cluster, _linked_ids(cluster, all_links))
     return cluster

@@ -167,7 +167,7 @@ class _Loop:
         """Observes the cluster. Allows time for an election if it stops responding or login is impossible."""
         while True:
             try:
-                return observe(self._pool)
+                return observe(self._pool, on_wait=self._executor.renew_lock if self._executor else None)
             except Refused as refused:
                 self._waiter.wait_out(refused.refusal, self._progress.latest or UNKNOWN_CLUSTER)
             except EtcdError as error:

@@ -137,6 +137,12 @@ def test_a_silent_learner_is_unreachable_only_if_the_leader_has_never_connected(
     assert "state: absent" in step(joining(BROKEN, joiner=joiner), goal)
 
 
+def test_a_silent_learner_at_its_client_url_is_unreachable_unless_a_voter_has_connected():
+    joiner = replace(learner("m4", peer_urls=[CLIENT_URL]), status=None)
+    assert verdict(joining(joiner=joiner), promoted("m4")) == "peer_url_unreachable"
+    assert verdict(joining(WORKING, joiner=joiner, has_connected=True), promoted("m4")) == "learner_not_live"
+
+
 def test_accepting_a_dead_learner_does_not_wait_for_its_links():
     observed = joining(SUSPECT, joiner=dead_learner("m4"))
     assert verdict(observed, promoted("m4", accept=("learner_not_live",))) == "promote m4"

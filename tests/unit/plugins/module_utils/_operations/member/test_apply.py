@@ -401,7 +401,7 @@ def test_login_failure_gets_time_for_an_election(times, end, monkeypatch):
     cluster, refused = ScriptedCluster(1), [login_unavailable((leaderless,))] * times
     observe = apply_module.observe
 
-    def look(pool):
+    def look(pool, on_wait):
         if refused:
             raise Refused(refused.pop())
         return observe(pool)
@@ -519,3 +519,18 @@ def test_followers_that_are_reconnecting_do_not_prevent_the_removal_of_the_leade
     cluster.up_at = dict.fromkeys([(2, 3), (3, 2)], cluster.clock.now + seconds)
 
     assert run(cluster, REMOVE_LEADER).end == end
+
+
+def test_the_lock_is_renewed_while_a_link_is_undecided():
+    cluster = ScriptedCluster(5)
+
+    def break_link():
+        cluster.up_at[4, 5] = cluster.clock.now + 1000
+
+    cluster.script("lock", break_link)
+    pool = cluster.pool()
+    pool.connection = replace(pool.connection, request_timeout=1.5)
+
+    outcome = apply_module.apply(pool, REMOVE, 60, 30, False, cluster.clock)
+
+    assert (steps(outcome.done), outcome.waits) == (("remove",), ())
