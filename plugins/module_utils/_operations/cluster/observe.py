@@ -15,30 +15,11 @@ from ..._client import errors
 from ..._client.errors import EtcdError
 from ..._client.net.addresses import InvalidEndpoint, parse_endpoint
 from ..._client.parallel import in_parallel
-from ..._core.refusals import terms
-from ..._core.refusals.advice import advise
-from ..._core.state.model import PEER_PORT, Cluster, Duplicate, Member, MemberList, Status, StatusError
+from ..._core.state.model import Cluster, Duplicate, Member, MemberList, Status, StatusError
 from ..._core.state.quorum import is_healthy
 from .endpoint_pool import SHORT_TIMEOUT_SECONDS, EndpointPool, StatusQuery
 from .exceptions import Refused
-
-# If all endpoints fail, the most informative error code is reported.
-_ERROR_PRIORITY = (
-    errors.AUTH_FAILED,
-    errors.AUTH_REQUIRED,
-    errors.PERMISSION_DENIED,
-    errors.TRANSPORT_UNAVAILABLE,
-    errors.TLS_ERROR,
-    errors.NOT_ETCD,
-    errors.SERVER_ERROR,
-    errors.TIMEOUT,
-    errors.CONNECTION_REFUSED,
-)
-
-# Client-side problems, which do not indicate whether the cluster has quorum.
-_CLIENT_ERRORS = (errors.AUTH_FAILED, errors.AUTH_REQUIRED, errors.PERMISSION_DENIED, errors.TRANSPORT_UNAVAILABLE)
-
-_PROTOCOL_ERRORS = (errors.TRANSPORT_UNAVAILABLE, errors.NOT_ETCD, errors.TLS_ERROR)
+from .query_errors import CLIENT_ERRORS, combined_error, only_learners_error, peer_port_errors
 
 _TOKEN_ERRORS = (errors.INVALID_TOKEN, errors.AUTH_REQUIRED, errors.TIMEOUT, errors.REQUEST_TIMED_OUT)
 
@@ -142,9 +123,9 @@ def _observe(pool: EndpointPool, query: StatusQuery) -> Cluster:
             reader.confirm()
             _query_listed_members(query, reader.confirmed)
     if not query.statuses:
-        raise _combined_error({**query.errors, **_peer_port_errors(pool, query.errors)})
+        raise combined_error({**query.errors, **peer_port_errors(pool, query.errors)})
     if reader.confirmed is None:
-        if reader.error is not None and reader.error.code in _CLIENT_ERRORS:
+        if reader.error is not None and reader.error.code in CLIENT_ERRORS:
             raise reader.error
         _query_unconfirmed_members(query, reader)
     return _build_cluster(pool, query, reader)
@@ -206,7 +187,7 @@ class _MemberListReader:
                 return self.local
             except EtcdError as error:
                 self.error = error
-        raise self.error or _only_learners_error(self._query.statuses)
+        raise self.error or only_learners_error(self._query.statuses)
 
 
 def _drain(query: StatusQuery) -> None:
@@ -244,7 +225,7 @@ def _client_urls(member: Member) -> t.Iterator[str]:
 def _build_cluster(pool: EndpointPool, query: StatusQuery, reader: _MemberListReader) -> Cluster:
     listed = reader.confirmed or reader.local
     if listed is None or reader.source is None:
-        raise _combined_error(query.errors)
+        raise combined_error(query.errors)
     members = listed.members
     pool.found = {
         url: status.member_id for url, status in query.statuses.items() if status.cluster_id == listed.cluster_id
@@ -413,43 +394,3 @@ def _rival_leaders(pool: EndpointPool, query: StatusQuery, cluster: Cluster) -> 
 
 def _ids(members: tuple[Member, ...]) -> set[int]:
     return {member.member_id for member in members}
-
-
-def _peer_port_errors(pool: EndpointPool, failures: dict[str, EtcdError]) -> dict[str, EtcdError]:
-    """A peer port looks like a client port without the gateway, or like one that rejects the client certificate."""
-    urls = [url for url, error in failures.items() if error.code in _PROTOCOL_ERRORS]
-    found = in_parallel(urls, lambda url: pool.probe_peer_url(url, None, SHORT_TIMEOUT_SECONDS), SHORT_TIMEOUT_SECONDS)
-    next_step = advise("Use the client port, by default 2379, in {}.", terms.option("endpoints"))
-    return {
-        url: EtcdError(errors.NOT_ETCD, f"{url} is a peer port, not a client port", url, next_step=next_step)
-        for url, probe in found.items()
-        if probe.listener == PEER_PORT
-    }
-
-
-def _combined_error(failures: dict[str, EtcdError]) -> EtcdError:
-    without_token = next((error for error in failures.values() if error.lacks_token), None)
-    if without_token is not None and not any(error.code in _CLIENT_ERRORS for error in failures.values()):
-        return without_token
-    learners = [url for url, error in failures.items() if error.code == errors.NOT_FOR_LEARNER]
-    if learners:
-        return _only_learners_error(learners)
-    ranked = sorted(
-        failures.values(), key=lambda error: _ERROR_PRIORITY.index(error.code) if error.code in _ERROR_PRIORITY else 0
-    )
-    if len(ranked) == 1:
-        return ranked[0]
-    details = "; ".join(error.message for error in ranked)
-    return EtcdError(
-        ranked[0].code,
-        f"none of the {len(ranked)} endpoints can be used: {details}",
-        ranked[0].endpoint,
-        ranked[0].server_message,
-        next_step=ranked[0].next_step,
-    )
-
-
-def _only_learners_error(endpoints: t.Iterable[str]) -> EtcdError:
-    urls = ", ".join(sorted(endpoints))
-    why = f"only learners respond at {urls}, and a learner cannot list the members"
-    return EtcdError(errors.SERVER_ERROR, why, urls, next_step="Add a voting member's client URL to the endpoints.")
