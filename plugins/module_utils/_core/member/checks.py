@@ -50,6 +50,7 @@ _FIRST_START = Advice(
     "Start it (quorum.etcd.deploy, with its host in the group)",
     "Start etcd on its host",
 )
+_IF_RUNNING = "If etcd already runs there with other data, first stop it and move its data directory away."
 
 
 # Any change
@@ -332,7 +333,7 @@ def voter_started(cluster: Cluster, target: Member) -> MaybeRefusal:
         codes.MEMBER_UNSTARTED,
         f"the {target.label} is a voting member but has not started yet",
         occupied_remedy(cluster, target, _FIRST_START)
-        or advise("{}, or remove it ({}).", _FIRST_START, terms.removal(target)),
+        or advise("{}, or remove it ({}). {}", _FIRST_START, terms.removal(target), _IF_RUNNING),
         before=quorum_of(cluster),
     )
 
@@ -343,9 +344,7 @@ def learner_started(cluster: Cluster, target: Member) -> MaybeRefusal:
     return Refusal(
         codes.LEARNER_NOT_STARTED,
         f"cannot promote the {target.label}: it has never started",
-        occupied_remedy(cluster, target, _FIRST_START)
-        or _FIRST_START
-        + ". If etcd already runs there with other data, first stop it and move its data directory away.",
+        occupied_remedy(cluster, target, _FIRST_START) or advise("{}. {}", _FIRST_START, _IF_RUNNING),
         before=quorum_of(cluster),
     )
 

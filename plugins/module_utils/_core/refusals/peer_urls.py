@@ -75,24 +75,18 @@ def occupied_remedy(cluster: Cluster, member: Member, start: Text) -> Text:
             start,
             correct,
         )
-    if probe.listener in (model.CLIENT_PORT, model.OTHER_MEMBER, model.OTHER_SERVER, model.OTHER_SCHEME):
-        return advise(
-            "{} If the URL is wrong, {}. Otherwise stop the process that has this port, and move the data directory "
-            "of any other etcd away. {}.",
-            _finding(probe),
-            correct,
-            start,
-        )
-    if probe.listener in (model.UNIDENTIFIED, model.BAD_CERTIFICATE, model.PEER_PORT):
-        return advise(
-            "A process already listens at {}, so read the log of etcd on that host. If it belongs to another "
-            "cluster, or uses the data of an earlier member, stop it and move its data directory away. {}. If the URL "
-            "is wrong, {}.",
-            probe.url,
-            start,
-            correct,
-        )
-    return ""
+    if probe.listener in (model.CLIENT_PORT, model.OTHER_MEMBER):
+        return advise("{} The member needs a peer port of its own: {}.", _finding(probe), correct)
+    if not probe.listener:
+        return ""
+    return advise(
+        "{} If the URL is wrong, {}. Otherwise check which process listens there, and read the log of etcd on that "
+        "host. If etcd runs there with the data of another cluster or of an earlier member, stop it and move its data "
+        "directory away. {}.",
+        f"A process already listens at {probe.url}." if probe.reachable else _finding(probe),
+        correct,
+        start,
+    )
 
 
 def replaced_remedy(cluster: Cluster, member: Member) -> Text:

@@ -269,6 +269,7 @@ def test_a_member_is_not_simply_told_to_start_on_an_address_that_is_taken(listen
     advice = step(observed, goal)
     assert advice.startswith("Start etcd") == (not listener)
     assert advice.startswith("Another cluster") == (listener == model.OTHER_CLUSTER)
+    assert ("move its data" in advice) == (listener not in (model.CLIENT_PORT, model.OTHER_MEMBER))
     assert peer_urls_to_explain(observed, goal, refusal(observed, goal)) == (url(4),)
 
 
