@@ -31,7 +31,7 @@ ARGUMENTS = {
 
 
 class ActionModule(Action):
-    """Fails with the first refusal, or else the messages, of a check in the core."""
+    """Fails with the refusals of a check in the core."""
 
     _requires_connection = False
 

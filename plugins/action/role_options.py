@@ -19,7 +19,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.options.variable
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report import refusal_result
 from ansible_collections.quorum.etcd.plugins.module_utils._core.records.discovery import Discovery
 from ansible_collections.quorum.etcd.plugins.module_utils._core.records.options import Options, Variables
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import (
+    Refusal,
+    combined,
+    invalid_variables,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role import addresses
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.adopted_variables import adopted_variables
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.certificates import given_certificate_checks
@@ -88,7 +92,8 @@ class ActionModule(Action):
         }
         self._variables = RoleVariables(raw, self._templar, self._loader)
         try:
-            return self._missing_group() or self._run(arguments)
+            self._require_group()
+            return self._run(arguments)
         except Refused as refused:
             return {"failed": True, **refusal_result(refused.refusal)}
         except AnsibleConnectionFailure as error:
@@ -100,16 +105,16 @@ class ActionModule(Action):
     def options(self, _task_vars: dict[str, t.Any]) -> t.Mapping[str, t.Any]:
         return self._parsed
 
-    def _missing_group(self) -> Result:
+    def _require_group(self) -> None:
         """A playbook runs on localhost if its group has no hosts."""
         host, groups = self._task_vars["inventory_hostname"], self._task_vars["groups"]
         if host != "localhost" or IN_PLAYBOOK not in self._task_vars:
-            return {}
+            return
         group = str(self._variables.evaluate("etcd_cluster_group", {}))
         if host in groups.get(group, ()):
-            return {}
+            return
         named = (self._task_vars["hostvars"][other].get("etcd_cluster_group") for other in groups["all"])
-        return {"failed": True, "msg": role_controller.missing_group(group, groups, named)}
+        raise Refused(role_controller.missing_group(group, groups, named))
 
     def _run(self, arguments: dict[str, t.Any]) -> dict[str, t.Any]:
         entry_point = arguments["entry_point"]
@@ -118,7 +123,7 @@ class ActionModule(Action):
         parsed = self._variables.parse(PLACEHOLDER)
         missing = entry_points.missing_variable(entry_point, parsed)
         if missing:
-            return {"failed": True, "msg": missing}
+            raise Refused(missing)
         scope = entry_points.scope_of(entry_point, parsed.values)
         needs_address = parsed.values.get("etcd_cluster_address") == PLACEHOLDER
         explicit = self._variables.explicit(self._task)
@@ -164,7 +169,7 @@ class ActionModule(Action):
             }
             return self._check(parsed, scope, arguments, facts, found)
         except parser.EvaluationError as error:
-            raise AnsibleActionFail("\n".join(parsed.errors.values()) or str(error)) from None
+            raise Refused(combined(invalid_variables([*parsed.errors.values()] or [str(error)]))) from None
 
     def _check(
         self,
@@ -188,7 +193,10 @@ class ActionModule(Action):
         used = {**parsed.values, deprecated_names.ENTRY_POINT: arguments["entry_point"]}
         for message in deprecated_names.deprecations(used):
             Display().deprecated(message, version="10.0.0", collection_name="quorum.etcd")
-        problems = entry_points.problems(scope, parsed, secrets, all_settings, controller)
+        problems = [
+            *(role_controller.absent_hosts(group, controller) if scope.needs_all_hosts else ()),
+            *invalid_variables(entry_points.problems(scope, parsed, secrets, all_settings, controller)),
+        ]
         # In an adoption, a refusal explains why a discovered value is invalid. Otherwise bad input comes first.
         is_parsed = parsed.errors.keys().isdisjoint(scope.read + scope.checked)
         has_password = bool(secrets["etcd_cluster_root_password"])
@@ -199,7 +207,7 @@ class ActionModule(Action):
         if isinstance(verdict, Refusal):
             raise Refused(verdict)
         if problems:
-            return {"failed": True, "msg": "\n".join(problems)}
+            raise Refused(combined(problems))
         for warning in (*entry_points.warnings(scope, parsed, secrets), *verdict, *addresses.address_warnings(options)):
             Display().warning(warning)
         if scope.needs_all_hosts and not addresses.is_tentative(options["addressing"]):

@@ -50,7 +50,7 @@ msg:
   description: The problems, one per line.
   type: str
   returned: failure
-  sample: No host in the group etcd is reachable. Check the network and Ansible's login.
+  sample: "Refused (host_unreachable): no host in the group etcd is reachable. Check the network and Ansible's login."
 """
 
 from ansible.module_utils.basic import AnsibleModule

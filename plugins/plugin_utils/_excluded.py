@@ -11,6 +11,8 @@ import typing as t
 
 from ansible.errors import AnsibleConnectionFailure
 
+from ..module_utils._core.output.report import refusal_result
+from ..module_utils._core.refusals.refusal import HOST_UNREACHABLE, Refusal
 from ..module_utils._core.role.state import EXCLUDED_HOST, PREFIX, Run
 
 Variables = t.Dict[str, t.Any]
@@ -31,10 +33,12 @@ def as_excluded_host(
     try:
         return execute(own)
     except AnsibleConnectionFailure as error:
-        message = (
-            f"{host} is outside the limit, but the safety checks cover the whole group, and it is unreachable: {error} "
-            "Bring it back, or remove it from the group if it has failed permanently."
+        refusal = Refusal(
+            HOST_UNREACHABLE,
+            f"{host} is outside the limit, but the safety checks cover the whole group, and it is unreachable: "
+            + str(error).rstrip(". \r\n"),
+            "Bring it back, or remove it from the group if it has failed permanently.",
         )
-        return {"failed": True, "msg": message}
+        return {"failed": True, **refusal_result(refusal)}
     finally:
         templar.available_variables = original

@@ -12,10 +12,13 @@ import typing as t
 
 from ansible.plugins.loader import lookup_loader
 
+from ..module_utils._client.errors import EtcdError
 from ..module_utils._core.output.report import refusal_result
-from ..module_utils._core.refusals.refusal import Refusal
+from ..module_utils._core.refusals.failure import Failure
+from ..module_utils._core.refusals.refusal import Refusal, combined
 from ..module_utils._core.role.group import connection
 from ..module_utils._core.role.state import Run
+from ..module_utils._module.results import failure as error_result
 from ._action import Action, Result, show
 from ._compat import as_data
 from ._progress import progress
@@ -73,21 +76,27 @@ class Step:
             raise End(dict(keep or {}))
         self._collected["because"].append(condition)
 
-    def require(self, problems: t.Iterable[str | Refusal]) -> None:
-        """Fails with the first refusal, or else with all messages."""
-        found = list(problems)
-        for refusal in (one for one in found if isinstance(one, Refusal)):
-            raise End({"failed": True, **refusal_result(refusal)})
+    def require(self, refusals: t.Iterable[Refusal]) -> None:
+        """Fails with all refusals, under the code of the first."""
+        found = list(refusals)
         if found:
-            self.fail("\n".join(map(str, found)))
+            self.refuse(combined(found))
+
+    def refuse(self, refusal: Refusal) -> t.NoReturn:
+        raise End({"failed": True, **refusal_result(refusal)})
+
+    def verify(self, failure: Failure | None) -> None:
+        if failure:
+            self.fail(failure)
 
     def discard_changes(self) -> None:
         """For a plan that is refused."""
         self.changed = False
         self._collected["diff"].clear()
 
-    def fail(self, message: str) -> t.NoReturn:
-        raise End({"failed": True, "msg": message})
+    def fail(self, failure: Failure) -> t.NoReturn:
+        error = EtcdError(failure.code, failure.message, next_step=failure.next_step)
+        raise End({"failed": True, **error_result(error)})
 
     def warn(self, message: str) -> None:
         self._collected["warnings"].append(message)

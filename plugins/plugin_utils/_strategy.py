@@ -11,13 +11,17 @@ import typing as t
 
 from ansible.plugins.loader import strategy_loader
 
+from ..module_utils._core.refusals.refusal import STRATEGY_UNSUPPORTED, Refusal
 
-def strategy_problems(task: t.Any) -> t.Iterator[str]:
+
+def strategy_problems(task: t.Any) -> t.Iterator[Refusal]:
     """`free` runs a `run_once` task on every host, and so do its subclasses, such as host_pinned and mitogen_free."""
     strategy = str(task.get_play().strategy)
     classes = strategy_loader.get(strategy, class_only=True).__mro__
     if task.run_once and any(one.__module__.endswith((".free", "_free")) for one in classes):
-        yield (
-            f"The play runs with strategy {strategy}, which ignores run_once, so every host would apply the plan for "
-            "the whole group. Set strategy: linear for this play, or in ansible.cfg."
+        yield Refusal(
+            STRATEGY_UNSUPPORTED,
+            f"the play runs with strategy {strategy}, which ignores run_once, so every host would apply the plan for "
+            "the whole group",
+            "Set strategy: linear for this play, or in ansible.cfg.",
         )

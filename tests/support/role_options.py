@@ -64,7 +64,10 @@ class Role:
         options = {name: {**self._options[name], "required": False} for name in variables if name in self._options}
         of_the_role = {name: variables[name] for name in options}
         of_ansible = ArgumentSpecValidator(options).validate(of_the_role).error_messages
-        return list(of_ansible or self._parse(variables).get("msg", "").splitlines())
+        if of_ansible:
+            return list(of_ansible)
+        result = self._parse(variables)
+        return f"{result['refusal']['message']}.".splitlines() if result.get("failed") else []
 
     def _parse(self, variables: Mapping[str, Any]) -> dict[str, Any]:
         """Runs the role's action for a host that has no member yet."""

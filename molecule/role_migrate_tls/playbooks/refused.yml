@@ -20,4 +20,4 @@
 
     - name: Verify the error message
       ansible.builtin.assert:
-        that: told is match('etcd_cluster_tls is false')
+        that: told is search('invalid_variable.*etcd_cluster_tls is false')

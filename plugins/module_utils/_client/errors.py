@@ -24,6 +24,9 @@ PREFLIGHT_FAILED = "preflight_failed"
 ROLLED_BACK = "rolled_back"
 ROLLBACK_FAILED = "rollback_failed"
 ROLLBACK_UNSAFE = "rollback_unsafe"
+VERIFICATION_FAILED = "verification_failed"
+CLIENT_FAILED = "client_failed"
+JOB_FAILED = "job_failed"
 
 PUBLIC_CODES = frozenset(
     (
@@ -41,6 +44,9 @@ PUBLIC_CODES = frozenset(
         ROLLED_BACK,
         ROLLBACK_FAILED,
         ROLLBACK_UNSAFE,
+        VERIFICATION_FAILED,
+        CLIENT_FAILED,
+        JOB_FAILED,
     )
 )
 

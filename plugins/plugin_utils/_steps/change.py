@@ -193,6 +193,6 @@ def _verify_members(step: Step) -> Result:
         if not status.get("failed"):
             break
         time.sleep(1)
-    step.require(healthy_voters(step.run, t.cast(Status, status)))
+    step.verify(healthy_voters(step.run, t.cast(Status, status)))
     identity.warn_of_concerns(step, status)
     return status

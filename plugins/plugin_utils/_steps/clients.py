@@ -89,19 +89,19 @@ def update(step: Step) -> Result:
 
 @reads(CONTROLLER)
 def require_inspected(step: Step) -> Result:
-    step.require(client_checks.inspected_clients(step.run))
+    step.verify(client_checks.inspected_clients(step.run))
     return {}
 
 
 @reads(CONTROLLER)
 def require_updated(step: Step) -> Result:
-    step.require(client_checks.updated_clients(step.run))
+    step.verify(client_checks.updated_clients(step.run))
     return {}
 
 
 @reads(CONTROLLER)
 def require_connected(step: Step) -> Result:
-    step.require(client_checks.inspected_clients(step.run))
+    step.verify(client_checks.inspected_clients(step.run))
     step.require(client_checks.connected_clients(step.run))
     return step.show(client_checks.client_notes(step.run))
 
@@ -110,7 +110,7 @@ def require_connected(step: Step) -> Result:
 def plan(step: Step) -> Result:
     """Stops before the cluster changes if the clients could not follow."""
     run = step.run
-    step.require(client_checks.inspected_clients(run))
+    step.verify(client_checks.inspected_clients(run))
     step.require(client_checks.client_preflight(run))
     if run.desired["read_only"] and run.desired["manages_authentication"] and run.plan["has_quorum"]:
         step.calls(*account_calls(step))
@@ -122,7 +122,7 @@ def find_work(step: Step) -> Result:
     """For a deployment that has no work on the members."""
     run = step.run
     step.when(clients.has_clients(run), "the role manages clients", keep={"has_work": False})
-    step.require(client_checks.inspected_clients(run))
+    step.verify(client_checks.inspected_clients(run))
     if not clients.clients_need_work(run):
         step.calls(*account_calls(step))
     has_work, step.changed = step.changed or clients.clients_need_work(run), False

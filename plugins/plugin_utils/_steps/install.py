@@ -11,7 +11,7 @@ import posixpath
 
 from ...module_utils._core.role import installation, pending
 from ...module_utils._core.role.group import lacks_binaries
-from ...module_utils._core.role.host_checks import download_failure, host_preflight
+from ...module_utils._core.role.host_checks import download_failure, host_preflight, missing_binary
 from .. import _leases
 from .._action import Result
 from .._scope import CONTROLLER, EACH_HOST, writes
@@ -68,10 +68,7 @@ def host(step: Step) -> Result:
         step.calls(*_account(step, work))
         return dict(run.observed)
     if source == "present":
-        step.fail(
-            f"There is no etcd at {run.desired['binary']}. Install it there, correct etcd_cluster_program_dir, or set "
-            "etcd_cluster_install_from so that the role installs it."
-        )
+        step.refuse(missing_binary(run))
     step.calls(*_account(step, work))
     if source == "package":
         packages.install(step)
@@ -108,10 +105,13 @@ def _download_packages(step: Step) -> list[str]:
     try:
         return packages.download(step)
     except End as end:
-        cause = str(end.result.get("stderr") or end.result.get("msg")).strip()
+        failed = end.result
     step.remove(step.run.desired["staging_dir"])
+    if "refusal" in failed:
+        raise End(failed)
+    cause = str(failed.get("stderr") or failed.get("msg")).strip()
     try:
         free = step.free_bytes(step.run.options["program_dir"])
     except End:
         free = None
-    return step.fail(download_failure(step.run, cause, free))
+    return step.refuse(download_failure(step.run, cause, free))

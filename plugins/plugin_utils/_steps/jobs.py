@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from ...module_utils._core.deploy.authentication import ROOT
 from ...module_utils._core.records.desired import Job
+from ...module_utils._core.refusals.failure import JOB_FAILED, Failure
 from ...module_utils._core.role import jobs
 from ...module_utils._core.role.deployment import has_unverified_login
 from ...module_utils._core.role.job_configs import textfile
@@ -96,7 +97,10 @@ def run_once(step: Step) -> Result:
     installed = run.scheduled["jobs"] if run.scheduled and not run.check_mode else []
     due = [job for job in run.desired["jobs"].values() if job["name"] in installed and not jobs.is_dormant(run, job)]
     step.when(due, "a job was installed on this host, and does not wait for a stopped member")
-    step.require(filter(None, [_failure(step, job) for job in due]))
+    failures = "\n".join(filter(None, [_failure(step, job) for job in due]))
+    if failures:
+        next_step = "Everything else is done. Fix the cause, and run the playbook again."
+        step.fail(Failure(JOB_FAILED, failures.rstrip(". \n"), next_step))
     return {}
 
 
@@ -106,10 +110,7 @@ def _failure(step: Step, job: Job) -> str:
         return ""
     last_line = ("--lines", "1", "--output", "cat", "--no-pager")
     log = step.query("journalctl", "--identifier", job["unit"], *last_line, required=False)
-    return (
-        f"The test of the {job['title']} failed on {step.host}. Everything else is done. Fix the cause and run the "
-        f"playbook again: {log.get('stdout') or result['stderr']}"
-    )
+    return f"The test of the {job['title']} failed on {step.host}: {log.get('stdout') or result['stderr']}"
 
 
 def removal_call(run: Run, job: Job) -> Call:

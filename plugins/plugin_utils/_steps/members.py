@@ -11,6 +11,7 @@ import time
 import typing as t
 from urllib.parse import urlsplit
 
+from ...module_utils._core.refusals.failure import VERIFICATION_FAILED, Failure
 from ...module_utils._core.role import pending
 from ...module_utils._core.role.files import first_start_file
 from ...module_utils._core.role.group import other_host, query_host
@@ -146,10 +147,14 @@ def restart(step: Step) -> Result:
         return _take_snapshot(step, waiting_call(step, "etcd_restart", **args))
     result = step.call(waiting_call(step, "etcd_restart", **args))
     if desired["version"] and not same_release(result["version"] or "", desired["version"]):
-        step.fail(
+        message = (
             f"{move['name']} runs etcd {result['version']} after its restart, although {desired['binary']} is etcd "
-            f"{desired['version']}. Check which binary the unit starts: systemctl cat {run.options['service']}."
+            f"{desired['version']}"
         )
+        next_step = (
+            f"Make the unit start that binary (systemctl cat {run.options['service']}), and run the playbook again."
+        )
+        step.fail(Failure(VERIFICATION_FAILED, message, next_step))
     if installs and is_staged:
         packages.install_downloaded(step)
     return result
@@ -167,11 +172,12 @@ def _take_snapshot(step: Step, restart_call: Call) -> Result:
             return result
         time.sleep(1)
         found = step.call(read)
-    return step.fail(
+    message = (
         f"{run.member_name} was restarted but took no snapshot that covers WAL entry {snapshot['entry']}, which etcd "
-        f"{run.desired['version']} cannot replay. No member was upgraded. Check journalctl --unit "
-        f"{run.options['service']}, and run the playbook again."
+        f"{run.desired['version']} cannot replay. No member was upgraded"
     )
+    next_step = f"Check journalctl --unit {run.options['service']}, and run the playbook again."
+    return step.fail(Failure(VERIFICATION_FAILED, message, next_step))
 
 
 @writes(MOVE_QUERY_HOST)

@@ -7,7 +7,9 @@
 
 from __future__ import annotations
 
-from ...module_utils._core.role.host_checks import binary_version, disk_space
+from ...module_utils._core.refusals.failure import VERIFICATION_FAILED, Failure
+from ...module_utils._core.refusals.refusal import Refusal
+from ...module_utils._core.role.host_checks import binary_version, disk_space, download_failure
 from ...module_utils._core.role.installation import hold_command
 from ...module_utils._core.role.neighbors import package_unit
 from ...module_utils._core.role.operations import DOWNGRADE
@@ -70,9 +72,13 @@ def install(step: Step) -> None:
     hold(step)
 
 
-def check_binary(step: Step, binary: str) -> None:
+def _version_problems(step: Step, binary: str) -> list[Refusal]:
     found = step.call(Call("etcd_host_info", {**change.member_data(step.run), "program": binary}))
-    step.require(binary_version(step.run, binary, found["version"]))
+    return list(binary_version(step.run, binary, found["version"]))
+
+
+def check_binary(step: Step, binary: str) -> None:
+    step.require(_version_problems(step, binary))
 
 
 def download(step: Step) -> list[str]:
@@ -111,7 +117,9 @@ def _unpack(step: Step) -> list[str]:
     step.require(disk_space(step.run, directory, needed, step.free_bytes(directory)))
     # find succeeds even if dpkg-deb fails, so it prints the packages that failed.
     failed = step.command(*each, "!", "-exec", "dpkg-deb", "--extract", "{}", target, ";", "-print")
-    step.require([failed["stderr"] or f"Cannot unpack {failed['stdout']}."] if failed["stdout"] else [])
+    if failed["stdout"]:
+        cause = failed["stderr"] or f"Cannot unpack {failed['stdout']}."
+        step.refuse(download_failure(step.run, cause, step.free_bytes(directory)))
     programs = ("-type", "f", "-executable", "!", "-path", f"{target}/etc/*")
     return list(step.query("find", target, *programs, "-printf", "%P\\n")["stdout_lines"])
 
@@ -122,5 +130,6 @@ def install_downloaded(step: Step) -> None:
     step.remove(desired["unpacked_dir"])
     with step.environment(APT_CONFIG=desired["apt_config"]):
         install(step)
-    check_binary(step, desired["binary"])
+    for problem in _version_problems(step, desired["binary"]):
+        step.fail(Failure(VERIFICATION_FAILED, problem.message, problem.next_step))
     step.remove(desired["staging_dir"])

@@ -16,7 +16,7 @@ from ...module_utils._core.refusals.refusal import WOULD_REPLACE_DATA, Refusal
 from ...module_utils._core.role import deployment, differences, disposal, former_hosts, restoration, revision
 from ...module_utils._core.role.certificates import host_file_checks
 from ...module_utils._core.role.clients import client_accounts, unreachable_clients
-from ...module_utils._core.role.cluster_checks import plan_scope
+from ...module_utils._core.role.cluster_checks import plan_scope, silent_members, unfinished_plan
 from ...module_utils._core.role.operations import DEPLOY, DOWNGRADE, PLAN
 from ...module_utils._core.role.pending import has_quorum
 from ...module_utils._core.role.requests import plan_request
@@ -139,6 +139,7 @@ def check(step: Step) -> Result:
 
 def _check(step: Step, run: Run) -> None:
     step.require([*former_hosts.check_former(run), *plan_scope(run)])
+    step.verify(silent_members(run))
     # Detects a lockout before any change. A cluster that does not respond is new, or is checked once it has started.
     if deployment.authenticates(run) and has_quorum(run.plan):
         result = step.call(clients.authentication(step))
@@ -195,7 +196,7 @@ def verify_version(step: Step) -> Result:
     run, plan = step.run, step.run.plan
     if plan["has_moves"]:
         plan = t.cast(Planned, _query(step))
-        step.require([plan["text"]] if plan["plan"] else [])
+        step.verify(unfinished_plan(f"\n{plan['text']}") if plan["plan"] else None)
     # Even if no member changed: an earlier run may have been interrupted here.
     if run.operation is DOWNGRADE and not run.check_mode:
         args = {"release": run.desired["version"], "wait_timeout": run.options["wait_timeout"]}

@@ -7,6 +7,7 @@
 
 from __future__ import annotations
 
+from ...module_utils._core.refusals.failure import RESTART_FAILED, Failure
 from ...module_utils._core.role.neighbors import running_units
 from ...module_utils._core.role.pending import has_dependents
 from .._action import Result
@@ -48,8 +49,10 @@ def after(step: Step) -> Result:
         # This joins the start at boot, and waits until the unit is ready.
         command = ("timeout", str(max(run.options["wait_timeout"], 1)), "systemctl", "start", unit)
         if step.command(*command, required=False)["rc"]:
-            step.fail(
+            message = (
                 f"{unit} ran on {run.host} before the reboot, and has not returned. Another reboot could cost its "
-                f"cluster the quorum. Check journalctl --unit {unit}, and run the playbook for the remaining members."
+                "cluster the quorum"
             )
+            next_step = f"Check journalctl --unit {unit}, and run the playbook for the remaining members."
+            step.fail(Failure(RESTART_FAILED, message, next_step))
     return {}

@@ -14,6 +14,7 @@ from pathlib import Path
 from ...module_utils._core.backup.recovery import START
 from ...module_utils._core.records.cluster import Membership
 from ...module_utils._core.records.snapshots import Restored
+from ...module_utils._core.refusals.refusal import INVALID_VARIABLE, QUORUM_ALIVE, Refusal
 from ...module_utils._core.role import deployment, disposal, host_checks, restoration, revision
 from ...module_utils._core.role.files import recovery_marker
 from ...module_utils._core.role.group import first_host
@@ -136,7 +137,7 @@ def verify_access(step: Step) -> Result:
     """Returns how the authentication differs from the inventory."""
     run = step.run
     step.when(run.maybe_plan and not run.check_mode, "the data is restored")
-    step.require(restoration.access_problems(run))
+    step.verify(restoration.access_failure(run))
     is_enabled = run.plan["restore"] and run.activated["authentication"]
     return drift.access(step) if run.root_password and not is_enabled else {}
 
@@ -177,7 +178,7 @@ def verify(step: Step) -> Result:
     if run.staged_data["was_in_place"]:
         step.remove(run.desired["snapshot_copy"])
     found = step.call(Call("etcd_data_dir_info", data_paths(run)))["directory"]
-    step.require(host_checks.restored_data(run, found, run.activated))
+    step.verify(host_checks.restored_data(run, found, run.activated))
     return {}
 
 
@@ -213,10 +214,8 @@ def plan_recovery(step: Step, after_stop: bool = False) -> Result:
     }
     result = step.call(step.etcd("etcd_recovery_plan", **args))
     if after_stop and result["action"] != "recover":
-        step.fail(
-            "Lost members have returned, and the cluster has quorum again. No data was replaced. Run the playbook "
-            "again to start the members that it stopped."
-        )
+        message = "lost members have returned, and the cluster has quorum again. No data was replaced"
+        step.refuse(Refusal(QUORUM_ALIVE, message, "Run the playbook again to start the members that it stopped."))
     # A real run names the data in the plan of the new cluster, but must get any consent before its trial.
     if result["action"] == "recover" and not after_stop:
         planned = discard.assess(step, list(run.reachable), responds=False)
@@ -255,10 +254,8 @@ def end_recovery(step: Step) -> Result:
 def save_survivor(step: Step, is_trial: bool = False) -> Result:
     run, survivor = step.run, step.run.of(step.host)
     if not run.options["backup_dir"]:
-        step.fail(
-            "etcd_cluster_backup_dir is empty. Set it to a directory on the controller in which to save the data of "
-            f"{survivor.member_name}."
-        )
+        next_step = f"Set it to a directory on the controller in which to save the data of {survivor.member_name}."
+        step.refuse(Refusal(INVALID_VARIABLE, "etcd_cluster_backup_dir is empty", next_step))
     # First, so that the final snapshot needs no more disk space than the trial.
     for suffix in ("", ".json") if step.may_write and not is_trial else ():
         Path(run.snapshot["snapshot"]["path"] + suffix).unlink(missing_ok=True)

@@ -53,7 +53,7 @@ def test_a_part_of_the_group_does_not_take_the_others_from_prometheus(tmp_path):
     (tmp_path / "hosts.yml").write_text(yaml.safe_dump({"etcd": {"hosts": {"n1": {}, "n2": {}}, "vars": shared}}))
     ended = run(["quorum.etcd.monitor", f"--inventory={tmp_path / 'hosts.yml'}", "--limit=n1"], tmp_path)
     (failure,) = [task.result["msg"] for task in ended if task.outcome == "failed"]
-    assert failure.startswith("This run excludes n2 ")
+    assert failure.startswith("Refused (needs_all_hosts): this run excludes n2 ")
 
 
 @contextmanager

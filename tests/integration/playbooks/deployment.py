@@ -141,8 +141,8 @@ def prefixed(**variables):
 
 
 def codes(failures):
-    """`input` stands for a failure without a code: a variable that the controller rejected."""
-    return {(one.get("error") or one.get("refusal") or {"code": "input"})["code"] for one in failures}
+    """None stands for a failure without a code, such as that of `check`."""
+    return {(one.get("error") or one.get("refusal") or {}).get("code") for one in failures}
 
 
 @contextmanager

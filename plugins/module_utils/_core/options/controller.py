@@ -11,6 +11,7 @@ import re
 import typing as t
 from dataclasses import dataclass
 
+from ..refusals.refusal import INVALID_VARIABLE, NEEDS_ALL_HOSTS, Refusal
 from .variables import Kind, of_kind
 
 _PATHS, _CERTIFICATES, _TASK_FILES = of_kind(Kind.PATH), of_kind(Kind.CERTIFICATE), of_kind(Kind.TASKS)
@@ -61,32 +62,34 @@ def problems(values: t.Mapping[str, t.Any], controller: Controller) -> list[str]
     return found
 
 
-def missing_group(group: str, groups: t.Mapping[str, t.Sequence[str]], named: t.Iterable[str]) -> str:
+def missing_group(group: str, groups: t.Mapping[str, t.Sequence[str]], named: t.Iterable[str]) -> Refusal:
     """Why a playbook has found no hosts. `named` has the values of etcd_cluster_group in the inventory."""
     other = next(iter(filter(None, named)), "")
     # If the group exists, an inventory variable has named it, which the playbook did not see.
-    problem = f"The inventory has no hosts in the group {'etcd' if groups.get(group) else group}, so nothing was done."
+    problem = f"the inventory has no hosts in the group {'etcd' if groups.get(group) else group}, so nothing was done"
     if other and (other != group or groups.get(group)):
-        return (
-            f"{problem} It sets etcd_cluster_group for some hosts, but a playbook cannot select hosts by a host "
-            f"variable. Run it with -e etcd_cluster_group={other}."
-        )
-    return f"{problem} Add the etcd hosts to it, or name their group: -e etcd_cluster_group=NAME."
+        cause = "It sets etcd_cluster_group for some hosts, but a playbook cannot select hosts by a host variable"
+        return Refusal(INVALID_VARIABLE, f"{problem}. {cause}", f"Run it with -e etcd_cluster_group={other}.")
+    step = "Add the etcd hosts to it, or name their group: -e etcd_cluster_group=NAME."
+    return Refusal(INVALID_VARIABLE, problem, step)
 
 
 def _group_problems(group: str, controller: Controller) -> t.Iterator[str]:
-    hosts = controller.groups.get(group, ())
-    if controller.host not in hosts:
+    if controller.host not in controller.groups.get(group, ()):
         yield (
             f"This host is not in the group {group}. Run the role on the hosts of that group, or set "
             "etcd_cluster_group."
         )
-    absent = [host for host in hosts if host not in controller.hosts_in_run]
+
+
+def absent_hosts(group: str, controller: Controller) -> t.Iterator[Refusal]:
+    absent = [host for host in controller.groups.get(group, ()) if host not in controller.hosts_in_run]
     if absent:
-        yield (
-            f"Hosts of the group {group} are unreachable or excluded from this run: {', '.join(absent)}. A safe plan "
-            "requires the whole group. Run without --limit and serial, and remove permanently failed hosts from the "
-            "group."
+        yield Refusal(
+            NEEDS_ALL_HOSTS,
+            f"hosts of the group {group} are unreachable or excluded from this run: {', '.join(absent)}. A safe plan "
+            "requires the whole group",
+            "Run without --limit and serial, and remove permanently failed hosts from the group.",
         )
 
 

@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 
 from ..config import settings
 from ..deploy.authentication import MAX_PASSWORD_BYTES
-from ..refusals.refusal import ROOT_PASSWORD_LOST
+from ..refusals.refusal import INVALID_VARIABLE, ROOT_PASSWORD_LOST, Refusal
 from . import clients, validation
 from . import controller as role_controller
 from .converters import QUOTE_IT
@@ -83,12 +83,12 @@ def scope_of(entry_point: str, values: t.Mapping[str, t.Any]) -> Scope:
     return Scope((), checked, needs_all_hosts=True, release=values.get(release, ""))
 
 
-def missing_variable(entry_point: str, parsed: Parsed) -> str:
-    """Empty if the entry point has its required variable, even with an invalid value."""
+def missing_variable(entry_point: str, parsed: Parsed) -> Refusal | None:
+    """None if the entry point has its required variable, even with an invalid value."""
     name, placeholder = _REQUIRED.get(entry_point, ("", ""))
     if not name or name in parsed.values or name in parsed.errors:
-        return ""
-    return f"{name} is not set, and {entry_point} needs it. Add -e {name}={placeholder}."
+        return None
+    return Refusal(INVALID_VARIABLE, f"{name} is not set, and {entry_point} needs it", f"Add -e {name}={placeholder}.")
 
 
 def problems(
@@ -98,7 +98,7 @@ def problems(
     all_settings: t.Mapping[t.Any, t.Any],
     controller: role_controller.Controller,
 ) -> list[str]:
-    """Every reason to stop before a host is changed. `all_settings` includes the settings of the preset."""
+    """Every invalid variable. `all_settings` includes the settings of the preset."""
     checked = {name: parsed.values[name] for name in sorted(scope.checked) if name in parsed.values}
     errors = {name: error for name, error in parsed.errors.items() if name in scope.read + scope.checked}
     found = list(clients.inventory_problems(parsed.values, controller.groups)) if clients.CLIENTS in checked else []

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ..refusals.refusal import sentence
 from .lines import labeled, wrap
 
 Result = t.Mapping[str, t.Any]
@@ -21,7 +22,7 @@ def failure_text(result: Result) -> str:
     """The cause, the quorum arithmetic and the next step."""
     reason, message = result.get("refusal") or result.get("error"), str(result.get("msg", ""))
     # A message may say more than its refusal, for example where a backup was saved.
-    if not reason or not message.endswith(f"{reason['message']}. {reason['next_step']}"):
+    if not reason or not message.endswith(f"{sentence(reason['message'])} {reason['next_step']}"):
         return _paragraphs(message)
     arithmetic = reason.get("arithmetic") or {}
     sections = {

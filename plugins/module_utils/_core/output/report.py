@@ -10,7 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from ..member.join import EXISTING, environment, initial_cluster, initial_cluster_names
-from ..refusals.refusal import Refusal
+from ..refusals.refusal import Refusal, sentence
 from ..state.model import Cluster, EndpointHealth, Member, Status, hex_id
 from ..state.quorum import Quorum, alarms_of, lag_of, progress_of, quorum_of, unhealthy_reason
 from ..state.steps import Step
@@ -128,7 +128,7 @@ def finding_data(finding: Finding) -> Data:
 def refusal_result(refusal: Refusal) -> dict[str, t.Any]:
     """The keys of a failed task."""
     return {
-        "msg": f"Refused ({refusal.code}): {refusal.message}. " + refusal.next_step,
+        "msg": f"Refused ({refusal.code}): {sentence(refusal.message)} " + refusal.next_step,
         "refusal": refusal_data(refusal),
     }
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .advice import Text
+from .advice import Text, joined
 
 if t.TYPE_CHECKING:
     from ..state.quorum import Progress, Quorum
@@ -101,6 +101,10 @@ DISK_FULL = "disk_full"
 DISK_READ_ONLY = "disk_read_only"
 UNIT_MASKED = "unit_masked"
 HOST_UNREACHABLE = "host_unreachable"
+INVALID_VARIABLE = "invalid_variable"
+INVENTORY_DIFFERS = "inventory_differs"
+BINARY_UNAVAILABLE = "binary_unavailable"
+STRATEGY_UNSUPPORTED = "strategy_unsupported"
 
 # Wait policies: how long to retry after a refusal.
 FINAL = "final"  # waiting does not help
@@ -204,6 +208,10 @@ CODES: t.Mapping[str, CodeRule] = {
     DISK_READ_ONLY: CodeRule(acceptable=True),
     UNIT_MASKED: CodeRule(acceptable=False),
     HOST_UNREACHABLE: CodeRule(acceptable=False),
+    INVALID_VARIABLE: CodeRule(acceptable=False),
+    INVENTORY_DIFFERS: CodeRule(acceptable=False),
+    BINARY_UNAVAILABLE: CodeRule(acceptable=False),
+    STRATEGY_UNSUPPORTED: CodeRule(acceptable=False),
 }
 
 ACCEPTABLE: tuple[str, ...] = tuple(sorted(code for code, rule in CODES.items() if rule.acceptable))
@@ -245,6 +253,30 @@ class Refusal(t.NamedTuple):
         if self.brief:
             return ELECTION
         return WAIT if self.passing else CODES[self.code].retry_policy
+
+
+def combined(refusals: t.Sequence[Refusal]) -> Refusal:
+    """The first refusal, with the messages and the next steps of all."""
+    first, *others = refusals
+    if not others:
+        return first
+    lines = [first.message, *(f"Also ({one.code}): {one.message}" for one in others)]
+    message = "\n".join([*map(sentence, lines[:-1]), lines[-1]])
+    return first._replace(message=message, next_step=joined(" ", dict.fromkeys(one.next_step for one in refusals)))
+
+
+def sentence(message: str) -> str:
+    return message if message.endswith("?") else f"{message}."
+
+
+def from_problems(code: str, problems: t.Sequence[str], next_step: Text) -> list[Refusal]:
+    """One refusal for problems that are whole sentences, or none."""
+    return [Refusal(code, "\n".join(problems).rstrip("."), next_step, binding=True)] if problems else []
+
+
+def invalid_variables(problems: t.Sequence[str]) -> list[Refusal]:
+    """Each problem names its variable and the remedy."""
+    return from_problems(INVALID_VARIABLE, problems, "Correct the variables, and run this again.")
 
 
 Check = t.Callable[[], t.Optional[Refusal]]

@@ -15,6 +15,7 @@ from ..records.clients import ClientState, Process, Target
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import PLAYBOOK, advise
+from ..refusals.failure import CLIENT_FAILED, Failure
 from ..refusals.refusal import Refusal
 from ..tls.ca_state import TAKING_OVER, TRUSTED
 from ..tls.certificate_plan import ROTATE_CA
@@ -49,15 +50,18 @@ def _lock_out(run: Run, message: str, next_step: str) -> t.Iterator[Refusal]:
         yield Refusal(codes.WOULD_LOCK_OUT_CLIENTS, message, advice)
 
 
-def inspected_clients(run: Run) -> t.Iterator[str]:
+def _client_failure(lines: t.Sequence[str]) -> Failure | None:
+    step = f"Fix the cause, and run the playbook again. {_WITHOUT_CLIENTS}"
+    return Failure(CLIENT_FAILED, "\n".join(lines).rstrip("."), step) if lines else None
+
+
+def inspected_clients(run: Run) -> Failure | None:
     """`check` reports these failures as findings."""
-    failed = [(target, state) for target, state in inspected(run) if _has_failed(state)]
-    if failed and run.operation is not CHECK:
-        yield from (f"Cannot update the client {target['label']}: {state['msg']}" for target, state in failed)
-        yield _WITHOUT_CLIENTS
+    failed = [(target, state) for target, state in inspected(run) if _has_failed(state) and run.operation is not CHECK]
+    return _client_failure([f"Cannot update the client {target['label']}: {state['msg']}" for target, state in failed])
 
 
-def client_preflight(run: Run) -> t.Iterator[str | Refusal]:
+def client_preflight(run: Run) -> t.Iterator[Refusal]:
     unsigned = ", ".join(f"{label} ({reason})" for label, reason in unsigned_clients(run).items())
     # A rotation signs them with its new CAs.
     if unsigned and run.desired["renew"] != ROTATE_CA:
@@ -166,13 +170,15 @@ def reachable_clients(run: Run) -> t.Iterator[Refusal]:
         )
 
 
-def updated_clients(run: Run) -> t.Iterator[str]:
+def updated_clients(run: Run) -> Failure | None:
     """A host that was lost during its update may have a client that is down."""
+    lines = []
     for target, result in zip(client_updates(run), run.client_results["results"] if run.client_results else ()):
         if result.get("unreachable"):
-            yield f"{target['host']} became unreachable while {target['name']} was updated. Run the playbook again."
+            lines.append(f"{target['host']} became unreachable while {target['name']} was updated.")
         elif _has_failed(result):
-            yield f"Cannot update the client {target['label']}: {result['msg']}"
+            lines.append(f"Cannot update the client {target['label']}: {result['msg']}")
+    return _client_failure(lines)
 
 
 def client_notes(run: Run) -> str:

@@ -14,6 +14,7 @@ from ..records.desired import Installation
 from ..records.discovery import Data
 from ..records.options import HostFacts, Options, Variables
 from ..records.steps import Download
+from ..refusals.refusal import BINARY_UNAVAILABLE, Refusal
 from ..state.versions import EXAMPLE_VERSION, same_release
 from .distributions import family_of, with_packages
 from .operations import OPERATIONS
@@ -76,20 +77,23 @@ def archive(run: Run) -> Download:
     return next(one for one in run.downloads["archives"] if one["release"] == _release(run.options))
 
 
-def check_source(run: Run) -> t.Iterator[str]:
+def check_source(run: Run) -> t.Iterator[Refusal]:
     """A host that lacks etcd, or that changes its version, needs a source that has one."""
     options, system = run.options, run.options["system"]
     if run.observed["version"] and not run.desired["version"]:
         return
     if run.desired["uses_mirror"] and system["architecture"] not in _ARCHITECTURES:
-        yield (
-            f"etcd publishes no archive for {system['architecture']}, the architecture of {run.host}. Set "
-            "etcd_cluster_archive to your own build."
+        yield Refusal(
+            BINARY_UNAVAILABLE,
+            f"etcd publishes no archive for {system['architecture']}, the architecture of {run.host}",
+            "Set etcd_cluster_archive to your own build.",
         )
     elif run.desired["packages"] and "packages" not in options["explicit"] and not family_of(system).packages:
-        yield (
-            f"{system['name']} on {run.host} has no package of etcd 3.4 or newer. Set etcd_cluster_version, for "
-            f"example to {EXAMPLE_VERSION}. If you have your own repository, set etcd_cluster_packages."
+        yield Refusal(
+            BINARY_UNAVAILABLE,
+            f"{system['name']} on {run.host} has no package of etcd 3.4 or newer",
+            f"Set etcd_cluster_version, for example to {EXAMPLE_VERSION}. If you have your own repository, set "
+            "etcd_cluster_packages.",
         )
 
 

@@ -9,19 +9,20 @@ from __future__ import annotations
 
 import typing as t
 
-from ..refusals.refusal import Refusal
+from ..refusals.refusal import INVALID_VARIABLE, Refusal
 from ..rollout.limit import needs_all_hosts
 from .endpoints import transition
 from .pending import has_unfinished_change
 from .state import Run
 
 
-def check_hosts(run: Run) -> t.Iterator[str | Refusal]:
+def check_hosts(run: Run) -> t.Iterator[Refusal]:
     for other in map(run.of, run.excluded):
         if has_unfinished_change(other):
             yield needs_all_hosts(f"a change was interrupted on {other.host}, and must be finished first")
         if run.operation.selects_members and other.member_name in run.options["members"]:
-            yield f"etcd_cluster_members names {other.member_name}, but --limit excludes its host. Use one of them."
+            message = f"etcd_cluster_members names {other.member_name}, but --limit excludes its host"
+            yield Refusal(INVALID_VARIABLE, message, "Use either etcd_cluster_members or --limit.")
     # The plan refuses a new host.
     members = [host["name"] for host in run.hosts if host["data_dir"]["state"] == "data"]
     due = [host["name"] for host in run.certificate_plan["hosts"] if host["due"] and host["name"] in members]

@@ -16,6 +16,7 @@ from ..records.disposal import Disposal
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import PLAYBOOK, advise, wording
+from ..refusals.failure import CLIENT_FAILED, Failure
 from ..refusals.refusal import Refusal
 from . import drift
 from .certificates import planned_certificates
@@ -125,12 +126,17 @@ def plan_without_moves(run: Run, found: Membership) -> Plan:
     }  # fmt: skip
 
 
-def access_problems(run: Run) -> t.Iterator[str]:
-    for target, state in (one for one in inspected(run) if one[1].get("access_problem")):
-        yield (
-            f"The data is restored, but the client {target['label']} cannot read it: {state['access_problem']}. Check "
-            f"its network, its files in {target['dest']}, and that its etcd user exists. Then run the playbook again."
-        )
+def access_failure(run: Run) -> Failure | None:
+    failed = [(target, state) for target, state in inspected(run) if state.get("access_problem")]
+    if not failed:
+        return None
+    lines = (
+        f"The data is restored, but the client {target['label']} cannot read it: {state['access_problem']}"
+        for target, state in failed
+    )
+    places = ", ".join(dict.fromkeys(target["dest"] for target, _state in failed))
+    step = f"Check its network, its files in {places}, and that its etcd user exists. Then run the playbook again."
+    return Failure(CLIENT_FAILED, ".\n".join(lines), step)
 
 
 def authentication_steps(run: Run) -> t.Iterator[str]:

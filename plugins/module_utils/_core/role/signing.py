@@ -13,7 +13,7 @@ from ..records.hosts import Observed
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import PLAYBOOK, Text, advise, wording
-from ..refusals.refusal import Refusal
+from ..refusals.refusal import Refusal, from_problems
 from ..tls.ca_state import CaState, private_cas
 from ..tls.certificate_plan import ALL, ROTATE_CA, Keyless
 from ..tls.lost_ca import how_to_locate
@@ -94,10 +94,15 @@ def signing_note(run: Run) -> str:
     return f"This run signs nothing and changes no CAs, because {_cause(run)}. {wording(_ways(run), PLAYBOOK)}"
 
 
-def check_signing(run: Run, found: Keyless) -> t.Iterator[str | Refusal]:
+def unusable_ca_dir(problems: t.Sequence[str]) -> list[Refusal]:
+    """Why no CAs can be created."""
+    return from_problems(codes.PATH_UNUSABLE, problems, "Correct that or etcd_cluster_ca_dir, and run this again.")
+
+
+def check_signing(run: Run, found: Keyless) -> t.Iterator[Refusal]:
     renew, accept = run.desired["renew"], run.options["accept"]
     if renew == ROTATE_CA and codes.CA_LOST in accept and not found.vacant:
-        yield from run.ca["creation_problems"]
+        yield from unusable_ca_dir(run.ca["creation_problems"])
         if found.cut_off and found.is_serving and codes.WOULD_STOP_WRITES not in accept:
             yield _outage(found)
     elif found.unsigned:

@@ -80,12 +80,14 @@ def _members(run: Run) -> t.Sequence[LoggedMember] | None:
     return known[-1]["members"] if known else None if found else []
 
 
-def check_cluster(run: Run) -> t.Iterator[str | Refusal]:
+def check_cluster(run: Run) -> t.Iterator[Refusal]:
     members = _members(run)
     if members is None:
-        yield (
-            "The cluster has no quorum and no data directory can be read, so it is unknown whether the group has all "
-            "members. Repair the cluster, or move the data directories away."
+        yield Refusal(
+            codes.DATA_DAMAGED,
+            "the cluster has no quorum and no data directory can be read, so it is unknown whether the group has all "
+            "members",
+            "Move the data directories away, and run this again.",
         )
     hosts = [one.observed["host"] for one in run.everywhere if is_concerned(one)]
     missing = [
@@ -103,9 +105,11 @@ def check_cluster(run: Run) -> t.Iterator[str | Refusal]:
         )
     if takes_backup(run) and not run.status.get("members"):
         cause = run.status.get("msg", "No member is running.")
-        yield (
-            f"The cluster cannot be backed up. {cause} Start it with quorum.etcd.deploy, or continue without a backup: "
-            "-e etcd_cluster_backup_before_change=false."
+        yield Refusal(
+            codes.NO_QUORUM,
+            f"etcd_cluster_backup_before_change is true, but the cluster cannot be backed up. {cause}".rstrip("."),
+            "Start it with quorum.etcd.deploy, or continue without a backup: "
+            "-e etcd_cluster_backup_before_change=false.",
         )
 
 

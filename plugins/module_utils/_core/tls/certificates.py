@@ -43,6 +43,7 @@ from .rotation_text import rotation_text
 from .trust import TRUST_MARK, TlsFiles, bundle_digest, check_mutual_trust, is_trusted
 
 _REPLACE_PRIVATE_CA = "Run quorum.etcd.rotate_certificates -e etcd_cluster_rotate_ca=true."
+ROTATE_FIRST = "Run quorum.etcd.rotate_certificates first."
 _NEEDS_KEYS = "Its renewal needs the CA keys."
 _PROVIDE_NEW = "Provide a new one."
 
@@ -180,7 +181,7 @@ def _plan_recovery(expired: tuple[str, ...], hosts: t.Sequence[HostCertificates]
     return CaRecovery(
         extend=() if intent.renew == DUE else expired,
         restart=tuple(host.name for host in hosts if host.name in restart),
-        problem=" ".join(expiry_lines(in_use, "Run quorum.etcd.rotate_certificates first.")),
+        problem=" ".join(expiry_lines(in_use, ROTATE_FIRST)),
     )
 
 

@@ -51,7 +51,7 @@ def test_adoption_keeps_the_certificates_and_the_name_restriction(cluster):
     assert day_two.environment(cluster)["ETCD_PEER_CERT_ALLOWED_CN"] == "app"
     assert not (cluster.inventory.parent / "etcd-ca").exists()
     day_two.succeeds(cluster, "check")
-    assert day_two.refusals(cluster, "rotate_certificates") == {"input"}
+    assert day_two.refusals(cluster, "rotate_certificates") == {"invalid_variable"}
 
 
 def test_a_renewal_outside_the_role_needs_no_restart(cluster):

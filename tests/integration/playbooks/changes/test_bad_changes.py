@@ -19,7 +19,7 @@ from tests.integration.playbooks.deployment import BUSY_PORT, codes, deployed
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
 
-INPUT, TLS, PREFLIGHT, ROLLED_BACK = "input", "unusable_certificate", "preflight_failed", "rolled_back"
+INPUT, TLS, PREFLIGHT, ROLLED_BACK = "invalid_variable", "unusable_certificate", "preflight_failed", "rolled_back"
 PANIC = "{ echo 'panic: a defect of this release' >&2; exit 2; }"
 
 

@@ -39,7 +39,7 @@ def test_check_mode_and_bad_input_reboot_nothing(deployment):
     before = boots(deployment)
     assert deployment.failures("reboot", "--check", **hooks(deployment, before="false")) == []
     for variables in ({"before_reboot_tasks": "/missing.yml"}, {"reboot_options": {"timeout": 1}}, {"members": "n9"}):
-        assert codes(deployment.failures("reboot", **variables)) == {"input"}
+        assert codes(deployment.failures("reboot", **variables)) == {"invalid_variable"}
     assert boots(deployment) == before
 
 

@@ -9,6 +9,7 @@ import pytest
 
 from etcd_testbed import waiting
 from tests.integration.playbooks.deployment import BUSY_PORT, codes, deployed
+from tests.support.next_steps import arguments_in, step_of
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
 
@@ -103,6 +104,16 @@ def test_a_binary_that_was_replaced_by_hand_is_restored(site):
     site.shell("install /root/release/etcd /opt/etcd/bin/etcd", ["n1"])
     assert codes(site.failures("restart", members=["n1"])) == {"rolled_back"}
     site.shell("cmp /root/release/etcd /opt/etcd/bin/etcd.rejected && rm /opt/etcd/bin/etcd.rejected", ["n1"])
+
+
+@pytest.mark.follows("inventory_differs", "invalid_variable")
+def test_a_restart_needs_known_members_and_their_unit_files(site):
+    site.shell("rm /etc/systemd/system/etcd.service && systemctl daemon-reload", ["n2"])
+    assert codes(site.failures("restart", members=["n9"])) == {"invalid_variable"}
+    (refused,) = site.failures("restart", members=["n2"])
+    assert refused["refusal"]["code"] == "inventory_differs"
+    assert site.failures("deploy", *arguments_in(step_of(refused), "deploy")) == []
+    assert site.failures("restart", members=["n2"]) == []
 
 
 def test_a_migration_to_tls_is_rolled_back(site):

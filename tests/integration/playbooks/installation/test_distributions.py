@@ -159,10 +159,12 @@ def test_the_package_of_debian_12_is_replaced_only_by_an_upgrade(hosts_of):
         assert hosts.shell("etcdctl.sh get before --print-value-only") == {"upgrade"}
 
 
+@pytest.mark.follows("binary_unavailable")
 def test_debian_11_has_no_usable_package_and_installs_from_a_directory(hosts_of):
     with hosts_of(11, "n1") as hosts:
         (failure,) = hosts.failures("deploy")
-        assert "Set etcd_cluster_version" in failure["msg"]
+        assert failure["refusal"]["code"] == "binary_unavailable"
+        assert "etcd_cluster_version" in failure["refusal"]["next_step"]
 
         directory = str(hosts.mirror.add(ETCD_3_6).parent)
         timers = {"backup_schedule": "daily", "maintain_schedule": "weekly", "textfile_dir": "/srv/textfiles"}

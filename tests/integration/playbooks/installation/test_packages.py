@@ -242,6 +242,19 @@ def test_two_clusters_on_one_package_change_their_versions_separately(deployed):
     assert NEW in host.root("etcdctl-events.sh endpoint status")
 
 
+@pytest.mark.follows("verification_failed")
+@pytest.mark.slow
+@pytest.mark.timeout(1800)
+def test_an_upgrade_fails_if_the_unit_still_runs_the_old_release(deployed):
+    upgrade = {"release": f"={NEW}-*", "etcd_cluster_upgrade_to": NEW}
+    deployed.root(DROP_IN, f"BindReadOnlyPaths={deployed.programs}/{OLD}/etcd:/usr/lib/etcd/etcd")
+    (failure,) = (task.result for task in deployed.play("upgrade", **upgrade) if task.outcome == "failed")
+    assert (failure["error"]["code"], "findings" in failure, deployed.version) == ("verification_failed", True, OLD)
+    deployed.root(DROP_IN, "")
+    deployed.plays("upgrade", **upgrade)
+    assert (deployed.version, deployed.root("etcdctl get before --print-value-only")) == (NEW, "upgrade")
+
+
 @pytest.mark.follows("rollback_unsafe")
 @pytest.mark.slow
 @pytest.mark.timeout(1800)
@@ -273,6 +286,8 @@ def refuses_packages(host: AptHost) -> None:
         for version in ("3.7.99", TOO_LARGE)
     )
     assert "Version '3.7.99*' for 'etcd-server' was not found" in unknown
+    assert unknown.startswith("Refused (binary_unavailable)")
+    assert too_large.startswith("Refused (too_little_room)")
     assert "/usr/bin on etcd1: 18.4 TB needed" in too_large
     host.root(PIN, NEW)
     pinned = host.stops("upgrade", release=f"={NEW}-*", etcd_cluster_upgrade_to=NEW)

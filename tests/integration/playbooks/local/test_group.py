@@ -56,6 +56,10 @@ def failures(ended: list[TaskEnded]) -> list[str]:
     return [task.result["msg"] for task in ended if task.outcome == "failed"]
 
 
+def codes(ended: list[TaskEnded]) -> set[str]:
+    return {task.result["refusal"]["code"] for task in ended if task.outcome == "failed"}
+
+
 def plans(ended: list[TaskEnded]) -> list[TaskEnded]:
     return [task for task in ended if task.name.endswith("Plan the cluster changes") and task.outcome == "ok"]
 
@@ -75,16 +79,18 @@ def test_the_playbook_makes_one_plan_whatever_ansible_cfg_says(tmp_path):
     assert [move["action"] for move in plan.result["plan"]] == ["bootstrap"] * 3
 
 
+@pytest.mark.follows("strategy_unsupported")
 @pytest.mark.parametrize("strategy", ["free", "derived"])
 def test_a_play_in_which_every_host_would_make_the_whole_plan_is_refused(tmp_path, strategy):
     (tmp_path / "strategy_plugins").mkdir()
     (tmp_path / "strategy_plugins/derived.py").write_text(
         "from ansible.plugins.strategy import free\nclass StrategyModule(free.StrategyModule): pass\n"
     )
-    ended = run([own_play(tmp_path, strategy=strategy), inventory(tmp_path), "--check"], tmp_path)
-    assert plans(ended) == []
-    assert failures(ended)
-    assert all(f"The play runs with strategy {strategy}" in message for message in failures(ended))
+    arguments = inventory(tmp_path), "--check"
+    ended = run([own_play(tmp_path, strategy=strategy), *arguments], tmp_path)
+    assert (plans(ended), codes(ended)) == ([], {"strategy_unsupported"})
+    ended = run([own_play(tmp_path, strategy="linear"), *arguments], tmp_path)
+    assert (len(plans(ended)), failures(ended)) == (1, [])
 
 
 @pytest.mark.parametrize(("keywords", "absent"), [({"serial": 1}, "n2, n3"), ({"hosts": "n1:n2"}, "n3")])
@@ -94,14 +100,14 @@ def test_a_part_of_the_group_gets_no_plan(tmp_path, keywords, absent):
     ended = run([own_play(tmp_path, **keywords), inventory(tmp_path, **variables), "--check"], tmp_path)
     assert plans(ended) == []
     assert f"group etcd are unreachable or excluded from this run: {absent}." in failures(ended)[0]
-    assert "without --limit and serial" in failures(ended)[0]
+    assert codes(ended) == {"needs_all_hosts"}
 
 
 @pytest.mark.parametrize("playbook", ["deploy", "status"])
 def test_a_group_that_only_its_hosts_know_is_no_success_that_did_nothing(tmp_path, playbook):
     ended = run([f"quorum.etcd.{playbook}", inventory(tmp_path, "store", etcd_cluster_group="store")], tmp_path)
     (message,) = failures(ended)
-    assert "no hosts in the group etcd, so nothing was done" in message
+    assert codes(ended) == {"invalid_variable"}
     assert "-e etcd_cluster_group=store" in message
 
 

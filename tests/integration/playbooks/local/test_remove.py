@@ -46,5 +46,6 @@ def test_a_member_that_the_cluster_knows_by_another_name_is_left_alone(
     playbook.write_text(yaml.safe_dump([play]))
     ended = run([str(playbook), inventory, "--extra-vars=etcd_cluster_member=n2", *arguments], tmp_path)
     (failure,) = {task.result["msg"] for task in ended if task.outcome == "failed"}
-    assert failure.startswith("The cluster has no member n2, but the host of that name belongs to the member etcd2")
+    assert failure.startswith("Refused (ambiguous_identity)")
+    assert "belongs to the member etcd2" in failure
     assert len(etcd_cluster.leader.gateway.member_list()) == 3

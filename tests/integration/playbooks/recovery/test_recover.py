@@ -24,7 +24,7 @@ FAULTS = {
         "n2",
         "printf '#!/bin/sh\\necho 1000' > /usr/local/bin/df && chmod +x /usr/local/bin/df",
         "rm /usr/local/bin/df",
-        "input",
+        "too_little_room",
     ),
 }
 

@@ -77,6 +77,7 @@ def test_killed_restore_of_production_ends_with_the_passwords_of_staging(site, s
     assert site.changes("restore", **snapshots["protected"]) == []
 
 
+@pytest.mark.follows("client_failed")
 def test_a_repeated_restore_fails_for_a_client_without_access(site, snapshots):
     rule = "OUTPUT --protocol tcp --dport 2379 --jump REJECT --reject-with tcp-reset"
     site.shell("c1", f"iptables --insert {rule}")
@@ -85,6 +86,9 @@ def test_a_repeated_restore_fails_for_a_client_without_access(site, snapshots):
     finally:
         site.shell("c1", f"iptables --delete {rule}")
     assert re.findall(r"\w+ on c\d", failure["msg"]) == ["orders on c1"]
+    assert failure["error"]["code"] == "client_failed"
+    site.run("restore", **snapshots["protected"])
+    assert_usable(site)
 
 
 def test_a_repeated_restore_gives_the_timers_no_future_password(site, snapshots):

@@ -69,10 +69,12 @@ def etcdctl(site, arguments):
     return on_n2(site, f"{ETCDCTL} --command-timeout 60s --user root:{GIVEN['root_password']} {arguments}")
 
 
+@pytest.mark.follows("job_failed")
 def test_only_the_failing_host_is_reported_and_authentication_is_on(site):
     site.shell(SERVER, ["n1", "n3"])
     (failed,) = (task for task in site.run("deploy", **GIVEN) if task.outcome not in ("ok", "skipped"))
-    assert (failed.host, "rclone" in failed.result["msg"]) == ("n2", True), failed
+    assert (failed.host, failed.result["error"]["code"]) == ("n2", "job_failed"), failed
+    assert "rclone" in failed.result["msg"]
     assert json.loads(etcdctl(site, "auth status -w json"))["enabled"]
     (report,) = site.failures("check", **GIVEN)
     assert (report["msg"].count("FAILURE"), "rclone" in report["msg"]) == (1, True), report["msg"]

@@ -58,7 +58,7 @@ def test_a_preview_and_each_refusal_change_nothing(site):
     for code, options, variables in (
         ("uninstall_unconfirmed", [], {"forget": "other"}),
         ("needs_all_hosts", [], {"group": "some"}),
-        ("input", ["--limit=n1"], {}),
+        ("needs_all_hosts", ["--limit=n1"], {}),
         ("data_dir_changed", [], {"data_dir": "/var/lib/other"}),
         ("data_dir_changed", [], {"service": "other"}),
     ):
@@ -69,7 +69,7 @@ def test_a_preview_and_each_refusal_change_nothing(site):
 def test_a_stopped_cluster_needs_all_hosts_and_a_backup(site):
     site.shell("systemctl stop etcd")
     assert codes(site.failures("uninstall", forget="etcd", group="some")) == {"needs_all_hosts"}
-    assert codes(site.failures("uninstall", forget="etcd")) == {"input"}
+    assert codes(site.failures("uninstall", forget="etcd")) == {"no_quorum"}
     assert site.failures("deploy", **TIMERS) == []
 
 

@@ -8,6 +8,11 @@ from __future__ import annotations
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.failures import needs_diagnosis
+from ansible_collections.quorum.etcd.plugins.module_utils._core.output.failure_text import failure_text
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import failure
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import PLAYBOOK, worded
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal, invalid_variables
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.certificates import NO_CA
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.sequence import moves
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _leases
@@ -99,6 +104,40 @@ def test_only_the_diff_of_a_plan_is_extended(has_moves):
     step.calls(Call("plan", {}), Call("authentication", {}))
     step.extend_plan("b")
     assert step.result({})["diff"] == ([{"prepared": "ab"}, other] if has_moves else other)
+
+
+def failed(act, *problems):
+    with pytest.raises(End) as end:
+        act(*problems)
+    return worded(end.value.result, PLAYBOOK)
+
+
+def test_every_refusal_is_shown_under_the_first_code():
+    refusals = [
+        *invalid_variables(["x is wrong. Did you mean y?"]),
+        Refusal("unit_masked", "n1 is masked", "Unmask."),
+        Refusal("unit_masked", "n2 is masked", "Unmask."),
+    ]
+    result = failed(Recorder(Run().context()).require, iter(refusals))
+    refusal, text = result["refusal"], failure_text(result)
+    assert (refusal["code"], refusal["next_step"]) == ("invalid_variable", f"{refusals[0].next_step} Unmask.")
+    assert all(one.message in text for one in refusals)
+    assert (text.count("(unit_masked)"), text.count("Next:"), text.count("?.")) == (2, 1, 0)
+
+
+@pytest.mark.parametrize(
+    ("code", "is_diagnosed"),
+    [
+        (failure.RESTART_FAILED, True),
+        (failure.VERIFICATION_FAILED, True),
+        (failure.CLIENT_FAILED, False),
+        (failure.JOB_FAILED, False),
+    ],
+)
+def test_a_failure_after_a_change_is_an_error(code, is_diagnosed):
+    result = failed(Recorder(Run().context()).verify, failure.Failure(code, "It failed", "Fix it."))
+    assert result["error"] == {"code": code, "message": "It failed", "next_step": "Fix it."}
+    assert needs_diagnosis(result, uses_members=False) is is_diagnosed
 
 
 def test_a_read_only_run_releases_no_other_runs_lease():

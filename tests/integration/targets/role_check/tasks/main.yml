@@ -21,6 +21,6 @@
     that:
       - outside is failed
       - checked.results[0] is succeeded
-      - checked.results[1] is failed
+      - checked.results[1].refusal.code == 'invalid_variable'
       - "'etcd_cluster_tls' in checked.results[1].msg"
       - checked is not changed

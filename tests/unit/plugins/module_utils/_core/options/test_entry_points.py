@@ -52,7 +52,6 @@ def inputs(entry_point, variables):
         ("upgrade", {"upgrade_to": 3.1}, "upgrade_to"),
         ("downgrade", {"downgrade_to": "", "downgrade_cancel": "y"}, ""),
         ("downgrade", {"downgrade_to": "", "downgrade_cancel": "n"}, "downgrade_to"),
-        ("main", {"group": "all"}, "n2"),
         ("main", {"group": "other"}, "etcd_cluster_group"),
         ("main", {**PRIVATE, "ca_host": "n9"}, "ca_host"),
         ("main", {**PRIVATE, "ca_dir": ""}, "ca_dir"),
@@ -103,11 +102,17 @@ def test_only_a_new_root_password_must_fit_bcrypt(change):
     assert len(entry_points.problems(*given, {}, CONTROLLER)) == len(change)
 
 
+@pytest.mark.parametrize(("group", "codes"), [("etcd", []), ("all", ["needs_all_hosts"])])
+def test_a_run_needs_the_whole_group(group, codes):
+    assert [one.code for one in role_controller.absent_hosts(group, CONTROLLER)] == codes
+
+
 def test_each_required_variable_of_the_argument_specs_is_asked_for():
     specs = yaml.safe_load((ROOT / "roles/etcd_cluster/meta/argument_specs.yml").read_text())["argument_specs"]
     for entry_point, spec in specs.items():
         required = [name for name, option in spec.get("options", {}).items() if option.get("required")]
-        assert entry_points.missing_variable(entry_point, parser.Parsed()).split()[:1] == required
+        refusal = entry_points.missing_variable(entry_point, parser.Parsed())
+        assert (refusal.message.split()[:1] if refusal else []) == required
         for value in ("n1", ["invalid"]):
             given = parser.parse(required, lambda _name, _values, value=value: value)
             assert not entry_points.missing_variable(entry_point, given)

@@ -58,4 +58,9 @@ def test_the_brief_result_keeps_the_code_and_the_warnings():
     ids=["no group", "named by a host", "named for all hosts", "misspelled with -e"],
 )
 def test_a_missing_group_is_named_with_the_way_to_select_one(group, named, words):
-    assert all(word in missing_group(group, {"store": ["n1"]}, named) for word in words)
+    refusal = missing_group(group, {"store": ["n1"]}, named)
+    assert (refusal.code, words[0] in refusal.message, words[1] in refusal.next_step) == (
+        "invalid_variable",
+        True,
+        True,
+    )

@@ -80,6 +80,10 @@ PRODUCED = {
 }
 # Codes that depend on timing, arguments, host data, users or etcd's response, or that come from other planners.
 FROM_ELSEWHERE = {
+    "invalid_variable",
+    "inventory_differs",
+    "binary_unavailable",
+    "strategy_unsupported",
     "needs_all_hosts",
     "uninstall_unconfirmed",
     "managed_elsewhere",

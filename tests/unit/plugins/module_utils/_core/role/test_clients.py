@@ -196,17 +196,16 @@ def test_an_unreachable_client_stops_a_rotation(stage, state, refused):
 
 @pytest.mark.parametrize(("entry_point", "stops"), [("main", True), ("check", False)])
 def test_a_failed_inspection_stops_a_change(entry_point, stops):
-    problems = " ".join(
-        client_checks.inspected_clients(with_clients(entry_point, UNREACHABLE, {"msg": "no"}).context())
-    )
-    assert ("cp1" in problems, "cp2" in problems) == (False, stops)
+    failure = client_checks.inspected_clients(with_clients(entry_point, UNREACHABLE, {"msg": "no"}).context())
+    found = failure and (failure.code, "cp1" in failure.message, "cp2" in failure.message)
+    assert found == (("client_failed", False, True) if stops else None)
 
 
 @pytest.mark.parametrize("result", [UNREACHABLE, {"msg": "reload failed"}])
 def test_a_host_that_is_lost_or_fails_during_its_update_stops_the_run(result):
     context = with_clients("main", DUE, DUE, DUE).context(client_results={"results": [CURRENT, result]})
-    (problem,) = client_checks.updated_clients(context)
-    assert "cp2" in problem
+    failure = client_checks.updated_clients(context)
+    assert (failure.code, "cp2" in failure.message) == ("client_failed", True)
 
 
 @pytest.mark.parametrize(("state", "begins"), [(OLD_BUNDLE, False), ({**OLD_BUNDLE, "installed": False}, True)])

@@ -40,9 +40,8 @@ def test_each_family_has_its_packages_or_asks_for_a_version(ids, version, packag
     run = Run(system=system(ids, version), **installation.host_defaults(options, options, "main"))
     assert list(installation.check_source(run.context())) == []
     run.make_new()
-    assert ["etcd_cluster_version" in one for one in installation.check_source(run.context())] == [True] * (
-        not packages
-    )
+    found = [(one.code, "etcd_cluster_version" in one.next_step) for one in installation.check_source(run.context())]
+    assert found == ([] if packages else [("binary_unavailable", True)])
     assert not packages or run.context().desired["packages"] == packages
     assert next(iter(installation.hold_command(run.context())), None) == hold
 
@@ -72,7 +71,7 @@ def test_an_architecture_without_a_release_needs_an_archive():
     run = Run(**RELEASE, system={**DEBIAN, "architecture": "riscv64"})
     run.make_new()
     assert installation.releases(run.context()) == []
-    assert ["riscv64" in one for one in installation.check_source(run.context())] == [True]
+    assert [one.code for one in installation.check_source(run.context())] == ["binary_unavailable"]
 
 
 def test_only_the_unit_of_the_role_gives_the_current_directory():

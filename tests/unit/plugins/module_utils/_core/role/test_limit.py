@@ -20,7 +20,7 @@ def plan(*steps, **fields):
 
 
 def codes(problems):
-    return [getattr(one, "code", "input") for one in problems]
+    return [one.code for one in problems]
 
 
 def test_the_restarts_and_upgrades_of_other_members_are_deferred():
@@ -62,4 +62,4 @@ def test_an_interrupted_change_new_certificates_and_new_client_urls_need_all_hos
 
 
 def test_a_named_member_must_be_within_the_limit():
-    assert codes(limit.check_hosts(Run("restart", members=["n1", "n2"]).limit("h1").context())) == ["input"]
+    assert codes(limit.check_hosts(Run("restart", members=["n1", "n2"]).limit("h1").context())) == ["invalid_variable"]

@@ -95,7 +95,8 @@ def test_the_member_needs_its_own_host(name):
 def test_a_group_that_another_tool_manages_in_part(is_adopted, playbook):
     run = foreign(hosts=("h1", "h2"))
     run.of["h3"]["options"]["is_deployed"] = is_adopted
-    assert playbook in list(cluster_preflight(run.context()))[-1]
+    (refusal,) = cluster_preflight(run.context())
+    assert (refusal.code, playbook in refusal.next_step) == ("managed_elsewhere", True)
 
 
 def test_no_cluster_is_created_and_no_member_is_moved():

@@ -77,9 +77,10 @@ def test_only_a_restore_verifies_the_access_of_clients():
     run = restoring(clients=[CLIENT])
     assert clients.access_request(Run().context(client=CLIENT)) is None
     assert clients.access_request(run.context(client=CLIENT))["prefixes"] == ["/app/"]
-    for problem, count in (("", 0), ("permission denied", 1)):
+    for problem, code in (("", None), ("permission denied", "client_failed")):
         context = run.context(client_states={"results": [{"access_problem": problem}]})
-        assert len(list(restoration.access_problems(context))) == count
+        failure = restoration.access_failure(context)
+        assert (failure and failure.code) == code
 
 
 def test_disabled_authentication_gets_the_consents_that_deploy_needs():

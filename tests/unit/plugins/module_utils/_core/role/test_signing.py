@@ -66,17 +66,17 @@ def test_the_advice_has_the_problem_and_both_ways():
 
 
 def test_the_place_of_the_directory_matters_only_for_new_cas():
-    for run, problems in ((Run(), []), (Run(ROTATE, **REPLACE_CAS), ["read-only"])):
+    for run, problems in ((Run(), []), (Run(ROTATE, **REPLACE_CAS), [("path_unusable", "read-only")])):
         lost(run).ca.update(unreadable_cas("read-only"))
-        assert list(cluster_preflight(run.context())) == problems
+        assert [one[:2] for one in cluster_preflight(run.context())] == problems
 
 
 @pytest.mark.parametrize("exists", [False, True])
 def test_hosts_without_certificates_need_a_directory_that_works(exists):
     run = Run()
     run.ca.update(exists=exists, usable=[], problems=["problem"])
-    assert next(cluster_preflight(run.context())) == "problem"
-    assert len(list(cluster_preflight(run.context()))) == 1 + exists
+    (refusal,) = cluster_preflight(run.context())
+    assert refusal[:2] == ("ca_lost" if exists else "path_unusable", "problem")
 
 
 @pytest.mark.parametrize("is_current", [False, True])

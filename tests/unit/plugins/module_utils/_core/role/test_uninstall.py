@@ -26,9 +26,7 @@ def stopped(listed=MEMBERS, **options):
 
 def codes(run, **results):
     context = run.context(**results)
-    return [
-        getattr(one, "code", "input") for one in (*uninstall.check_request(context), *uninstall.check_cluster(context))
-    ]
+    return [one.code for one in (*uninstall.check_request(context), *uninstall.check_cluster(context))]
 
 
 def test_a_running_cluster_needs_consent_its_directories_and_all_hosts():
@@ -44,13 +42,13 @@ def test_the_newest_data_has_the_members_of_a_stopped_cluster():
     assert codes(run) == ["needs_all_hosts"]
     run.of["h2"]["data_dir"] = {"directory": {"members": MEMBERS, "last_index": 10}}
     assert codes(run) == []
-    assert codes(stopped(None, backup_before_change=False)) == ["input"]
+    assert codes(stopped(None, backup_before_change=False)) == ["data_damaged"]
 
 
 def test_only_a_resumed_run_does_without_a_backup():
     run = stopped()
     for host in HOSTS:
-        assert codes(run) == ["input"]
+        assert codes(run) == ["no_quorum"]
         run.observed(host)["files"]["/var/lib/quorum-etcd/etcd.uninstalled"] = "checksum"
     assert (codes(run), uninstall.takes_backup(run.context())) == ([], False)
     assert uninstall.takes_backup(run.context(status={"has_quorum": True}))
