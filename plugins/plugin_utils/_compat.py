@@ -7,6 +7,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import importlib
 import multiprocessing
 import typing as t
@@ -56,6 +57,18 @@ class _Failure(AnsibleActionFail):  # type: ignore[misc]
     def as_task_result(self, utr: t.Any) -> t.Any:
         """Since 2.21."""
         return utr.from_action_result_dict(self._result)
+
+
+@contextlib.contextmanager
+def without_verbosity() -> t.Iterator[None]:
+    """Affects only the task's own process. The log file can have a higher verbosity than the screen."""
+    display = Display()
+    before = display.verbosity, display.log_verbosity
+    display.verbosity = display.log_verbosity = 0
+    try:
+        yield
+    finally:
+        display.verbosity, display.log_verbosity = before
 
 
 def is_extra_variable(task: t.Any, name: str) -> bool:

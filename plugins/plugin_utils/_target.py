@@ -22,6 +22,7 @@ from ansible.plugins import loader as plugin_loader
 from ansible.template import Templar
 
 from ._compat import Data, as_data, host_connection, host_variables
+from ._secrecy import conceal_commands, redacted_failure
 
 # Set for an action that another one runs. The caller handles its failure, and has selected the wording of advice.
 CALLER_CONTEXT = "etcd_cluster__caller_context"
@@ -39,6 +40,7 @@ class Target(t.NamedTuple):
 
     def run(self, name: str, args: Data, check_mode: bool, module_only: bool = False) -> Data:
         """Runs the module or its action plugin, with the keywords of the caller's task."""
+        conceal_commands(self.connection)
         result = self._run(name, args, check_mode, module_only, {})
         if _could_not_unpack(result):
             result = self._run(name, args, check_mode, module_only, {"TMPDIR": _MEMORY_DIR})
@@ -46,7 +48,7 @@ class Target(t.NamedTuple):
             host = self.variables["inventory_hostname"]
             message = f"Ansible cannot run on {host}: /tmp and {_MEMORY_DIR} are full or read-only. Free 10 MB in one."
             return {"failed": True, "msg": message}
-        return result
+        return redacted_failure(result)
 
     def _run(self, name: str, args: Data, check_mode: bool, module_only: bool, environment: Data) -> Data:
         task, actions = self.caller._task.copy(exclude_tasks=True), plugin_loader.action_loader
