@@ -38,6 +38,19 @@ def decrypted_bytes(loader: t.Any, path: str) -> bytes:
     return bytes(loader._get_file_contents(path)[0])
 
 
+def exception_text(result: Data) -> str:
+    """The exception that has ended a module. Empty if the module has failed with a message of its own."""
+    if not _SINCE_2_19:
+        is_raised = str(result.get("msg")).startswith("MODULE FAILURE")
+        return str(result.get("exception") or "").strip().rpartition("\n")[2] if is_raised else ""
+    event = None if result.get("msg") else getattr(result.get("exception"), "event", None)
+    messages = []
+    while event:
+        messages.append(event.msg.rstrip("."))
+        event = event.chain.event if event.chain and event.chain.follow else None
+    return ": ".join(dict.fromkeys(one for one in messages if one != "Module failed"))
+
+
 def fail_with_text(text: str, result: Data) -> Data:
     """Fails the task with this result, and prints the text as its only error."""
     if _SINCE_2_19:

@@ -21,7 +21,7 @@ from ansible.playbook.play_context import PlayContext
 from ansible.plugins import loader as plugin_loader
 from ansible.template import Templar
 
-from ._compat import Data, as_data, host_connection, host_variables
+from ._compat import Data, as_data, exception_text, host_connection, host_variables
 from ._secrecy import conceal_commands, redacted_failure
 
 # Set for an action that another one runs. The caller handles its failure, and has selected the wording of advice.
@@ -48,6 +48,10 @@ class Target(t.NamedTuple):
             host = self.variables["inventory_hostname"]
             message = f"Ansible cannot run on {host}: /tmp and {_MEMORY_DIR} are full or read-only. Free 10 MB in one."
             return {"failed": True, "msg": message}
+        error = exception_text(result) if result.get("failed") else ""
+        if error:
+            hint = " Run this as root (become)." if "Permission denied" in error else ""
+            result = {**result, "msg": f"{name} has failed on {self.variables['inventory_hostname']}: {error}.{hint}"}
         return redacted_failure(result)
 
     def _run(self, name: str, args: Data, check_mode: bool, module_only: bool, environment: Data) -> Data:
