@@ -123,20 +123,24 @@ def _check_overwrite(
     """Refuses to replace an existing cluster's data unless the user confirms the cluster name."""
     if overrides.forget and overrides.forget == overrides.cluster_name:
         return None
+    stopped = [host for host in others if host.data_dir.state == DATA and not host.is_running]
+    start = f"Starting {host_names(stopped)} loses no data, so try that first. " if stopped else ""
     if cluster is not None and cluster.cluster_id != source.cluster_id:
         quorum = quorum_of(cluster)
-        return _confirmation_required(_describe(cluster, quorum), overrides, quorum)
+        return _confirmation_required(_describe(cluster, quorum), "" if quorum.holds else start, overrides, quorum)
     with_data = [host for host in others if not host.data_dir.is_vacant and host.data_dir.state != STAGED]
     if with_data:
         has = "has" if len(with_data) == 1 else "have"
         return _confirmation_required(
-            f"{host_names(with_data)} still {has} the data of a cluster that cannot be queried", overrides
+            f"{host_names(with_data)} still {has} the data of a cluster that cannot be queried", start, overrides
         )
     lost = [host for host in others if host.has_lost_data]
     if lost:
         were = "was a member" if len(lost) == 1 else "were members"
         return _confirmation_required(
-            f"{host_names(lost)} {were} before, and the data may be on a disk that is not mounted", overrides
+            f"{host_names(lost)} {were} before, and the data may be on a disk that is not mounted",
+            "Mount that disk if it exists. ",
+            overrides,
         )
     return None
 
@@ -146,14 +150,15 @@ def _describe(cluster: Cluster, quorum: Quorum) -> str:
     return f"this group's cluster {hex_id(cluster.cluster_id)} responds and {state}"
 
 
-def _confirmation_required(found: str, overrides: Overrides, before: Quorum | None = None) -> Refusal:
+def _confirmation_required(found: str, first: str, overrides: Overrides, before: Quorum | None = None) -> Refusal:
+    """`first` is what to try instead, if anything applies."""
     mismatch = f", not {overrides.forget}" if overrides.forget else ""
     return Refusal(
         codes.WOULD_REPLACE_DATA,
         f"{found}; a restore would replace all its data with the snapshot",
         advise(
-            "Starting the stopped members loses no data, so try that first. To restore anyway, use {}{}. The old "
-            "data stays on the hosts under another name.",
+            "{}To restore anyway, use {}{}. The old data stays on the hosts under another name.",
+            first,
             terms.setting("forget", overrides.cluster_name),
             mismatch,
         ),

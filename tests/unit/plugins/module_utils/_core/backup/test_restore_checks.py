@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import replace
 
 import pytest
@@ -111,6 +112,16 @@ def test_replacing_a_cluster_requires_its_name(observed, hosts, says):
     assert "etcd_cluster_forget=orders." in playbook_step(found)
     assert "orders, not order" in playbook_step(refusal(observed, *hosts, consents=replace(NONE, forget="order")))
     assert verdict(observed, *hosts, consents=NAMED) == ALL
+
+
+@pytest.mark.parametrize(
+    ("observed", "stopped", "named"),
+    [(ALIVE, [], []), (ALIVE, ["m3"], []), (None, [], []), (None, ["m2", "m3"], ["m2", "m3"])],
+)
+def test_only_a_start_that_can_help_is_advised(observed, stopped, named):
+    hosts = (member(name, is_running=name not in stopped) for name in ("m1", "m2", "m3"))
+    step = playbook_step(refusal(observed, *hosts))
+    assert (re.findall(r"m\d", step), "Start" in step) == (named, bool(named))
 
 
 def test_already_restored_cluster_is_unchanged():
