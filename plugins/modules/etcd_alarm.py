@@ -17,7 +17,8 @@ description:
   - A member raises V(CORRUPT) when its keyspace differs from the others. The module compares the keyspaces of all
     voting members at the same revision. If they match, it disarms the alarm, provided that O(accept) contains
     V(corruption_passed). It refuses with V(member_corrupt) if a member differs from the majority, and with
-    V(corruption_undecided) if there is no majority or a voting member is unavailable.
+    V(corruption_undecided) if there is no majority, a voting member is unavailable, or the majority's data may have
+    been copied from one member.
   - Time spent on compaction and defragmentation does not count towards O(wait_timeout).
 author:
   - The quorum.etcd founders (@quorum-etcd)

@@ -12,7 +12,6 @@ request (server/etcdserver/apply), so the cause must be checked first.
 from __future__ import annotations
 
 import typing as t
-from collections import Counter
 
 from ..member.plan import Plan, Verdict
 from ..refusals import refusal as codes
@@ -24,9 +23,15 @@ from ..state.model import CORRUPT, NOSPACE, Alarm, Cluster, Member, Status, hex_
 from ..state.quorum import alarms_of, has_alarm, quorum_of
 from ..state.steps import COMPACT, DISARM_CORRUPT, DISARM_NOSPACE, Step
 from .concerns import QUOTA_LIMIT_PERCENT
+from .consistency import GUIDE, sides_text, wrong_members
 from .defragmentation import check_all_ready, check_defrag_bug, is_defragmented, steps_for
+from .sides import sides_of
 
 _DISARM: t.Mapping[str, str] = {NOSPACE: DISARM_NOSPACE, CORRUPT: DISARM_CORRUPT}
+_FIND = (
+    f"Find the right side as described in {GUIDE}, remove the other members, and retry. Or restore a snapshot taken "
+    "before the alarm."
+)
 KIND_OF: t.Mapping[str, str] = {action: kind for kind, action in _DISARM.items()}
 
 
@@ -81,20 +86,18 @@ def _check_corruption(cluster: Cluster, hashes: t.Sequence[Hash]) -> Refusal | N
         return None
     undecided = _not_comparable(cluster, hashes)
     if undecided:
-        return _undecided(cluster, undecided)
-    by_hash = Counter(one.hash for one in hashes)
-    hash_, count = by_hash.most_common(1)[0]
-    if count == len(hashes):
+        step = "Bring every voting member back and retry. If this persists, restore a snapshot taken before the alarm."
+        return _undecided(cluster, undecided, step)
+    by_member = {one.member_id: one.hash for one in hashes}
+    sides = sides_of(by_member, lambda one, other: by_member[one] == by_member[other])
+    largest = max(sides, key=len)
+    hash_, count = by_member[largest[0]], len(largest)
+    if len(sides) == 1:
         return _hashes_match(cluster, hash_, count)
-    if 2 * count <= len(hashes):
-        shares = ", ".join(f"{_label(cluster, one.member_id)} has {one.hash}" for one in hashes)
-        return _undecided(cluster, f"no hash is shared by a majority of the {len(hashes)} voters: {shares}")
-    wrong = [
-        member
-        for member in cluster.members
-        for one in hashes
-        if one.member_id == member.member_id and one.hash != hash_
-    ]
+    wrong = [member for member in cluster.members if member.member_id in wrong_members(cluster, sides)]
+    if not wrong:
+        names = sides_text([_label(cluster, number) for number in side] for side in sides)
+        return _undecided(cluster, f"the hashes differ ({names}), and no majority of independent copies agrees", _FIND)
     names = " and ".join(member.label for member in wrong)
     return Refusal(
         codes.MEMBER_CORRUPT,
@@ -138,11 +141,11 @@ def _hashes_match(cluster: Cluster, hash_: int, count: int) -> Refusal:
     )
 
 
-def _undecided(cluster: Cluster, why: str) -> Refusal:
+def _undecided(cluster: Cluster, why: str, next_step: str) -> Refusal:
     return Refusal(
         codes.CORRUPTION_UNDECIDED,
         f"cannot disarm CORRUPT: it is unknown which members have the correct data: {why}",
-        "Bring every voting member back and retry. If this persists, restore a snapshot taken before the alarm.",
+        next_step,
         before=quorum_of(cluster),
     )
 

@@ -12,14 +12,17 @@ import typing as t
 
 from ..diagnosis.finding import Finding
 from ..refusals import terms
-from ..refusals.advice import Text, advise
+from ..refusals.advice import Advice, Text, advise
 from ..state.model import Cluster, Status
 from .concerns import name_of
+from .sides import founders, sides_of, wrong_copies
 
 # Consecutive status responses, by member ID.
 Readings = t.Mapping[int, t.Sequence[Status]]
 Pair = t.Tuple[int, int]
 
+DIFFERS = "data_differs"
+GUIDE = "docs/guides/troubleshooting.md#members-with-different-data"
 REVISIONS_UNSETTLED = Finding(
     "data_not_compared",
     "The members' revisions were not compared: they changed too fast, or a member lags.",
@@ -36,10 +39,12 @@ def revision_unread(name: str, error: str) -> Finding:
 
 
 def hash_failed(name: str, error: str) -> Finding:
+    """A timeout or a lack of memory looks the same as a crash on a damaged page."""
+    rebuild = advise(" Only a panic in bbolt or mvcc shows damage. In that case, rebuild it ({}).", terms.rebuild(name))
     return Finding(
         "hash_failed",
         f"{name} failed while it hashed its database, so no further member was asked: {error}.",
-        advise("Check its log. If it has crashed, its database is damaged: rebuild it ({}).", terms.rebuild(name)),
+        "Find the cause in its log." + Advice(rebuild, ""),
         name,
     )
 
@@ -93,17 +98,18 @@ def revision_differences(cluster: Cluster, readings: Readings) -> t.Iterator[Fin
         number: f"revision {some[-1].revision} at applied index {some[-1].raft_applied_index}"
         for number, some in readings.items()
     }
-    evidence, minority = _evidence(cluster, values), _minority(cluster, readings, conflicts)
-    if conflicts and not minority:
-        yield _undecided("The members have different revisions after the same raft entries", evidence)
-    for number in minority:
+    sides = sides_of(readings, lambda one, other: {(one, other), (other, one)}.isdisjoint(conflicts))
+    evidence, wrong = _evidence(cluster, values), wrong_members(cluster, sides)
+    if conflicts and not wrong:
+        yield _undecided(cluster, "The members have different revisions after the same raft entries", sides, evidence)
+    for number in wrong:
         name = name_of(cluster, number)
-        if any(low == number and high not in minority for low, high in conflicts):
+        if any(low == number and high not in wrong for low, high in conflicts):
             message = f"{name} has lost writes: after the same raft entries, its revision is below the majority's."
-            yield Finding("data_differs", message, advise("Rebuild it ({}).", terms.rebuild(name)), name, evidence)
+            yield Finding(DIFFERS, message, advise("Rebuild it ({}).", terms.rebuild(name)), name, evidence)
         else:
             yield Finding(
-                "data_differs",
+                DIFFERS,
                 f"The revision of {name} is above the majority's after the same raft entries: it has applied writes "
                 "twice, or the others have lost some.",
                 advise(
@@ -117,39 +123,42 @@ def revision_differences(cluster: Cluster, readings: Readings) -> t.Iterator[Fin
 
 
 def hash_differences(cluster: Cluster, hashes: t.Mapping[int, int], revision: int) -> t.Iterator[Finding]:
-    """`hashes` are by member ID, and cover the same range of revisions."""
-    conflicts = {(one, other) for one, other in itertools.combinations(hashes, 2) if hashes[one] != hashes[other]}
+    """`hashes` is keyed by member ID. All cover the same range of revisions."""
+    sides = sides_of(hashes, lambda one, other: hashes[one] == hashes[other])
     evidence = _evidence(cluster, {number: f"hash {value}" for number, value in hashes.items()})
-    minority = _minority(cluster, hashes, conflicts)
-    if conflicts and not minority:
-        yield _undecided(f"The members' data differs at revision {revision}", evidence)
-    for name in (name_of(cluster, number) for number in minority):
+    wrong = wrong_members(cluster, sides)
+    if len(sides) > 1 and not wrong:
+        yield _undecided(cluster, f"The members' data differs at revision {revision}", sides, evidence)
+    for name in (name_of(cluster, number) for number in wrong):
         message = f"The data of {name} differs from that of the majority at revision {revision}."
-        yield Finding("data_differs", message, advise("Rebuild it ({}).", terms.rebuild(name)), name, evidence)
+        yield Finding(DIFFERS, message, advise("Rebuild it ({}).", terms.rebuild(name)), name, evidence)
 
 
-def _minority(cluster: Cluster, compared: t.Collection[int], conflicts: t.Collection[Pair]) -> list[int]:
-    """The members that differ from a majority of all voters. It is empty if no such majority agrees."""
+def wrong_members(cluster: Cluster, sides: t.Sequence[t.Sequence[int]]) -> list[int]:
+    """etcd's API does not show where a member's data came from, so one that has joined later may be a copy."""
+    voters = [voter.member_id for voter in cluster.voters]
+    wrong = wrong_copies(sides, voters, founders(cluster.cluster_id, voters))
+    return sorted(wrong, key=lambda number: name_of(cluster, number))
 
-    def differ(one: int, other: int) -> bool:
-        return (one, other) in conflicts or (other, one) in conflicts
 
-    voters = [voter.member_id for voter in cluster.voters if voter.member_id in compared]
-    half = len(cluster.voters) // 2
-    majority = [one for one in voters if sum(not differ(one, other) for other in voters) > half]
-    if len(majority) <= half or any(differ(*pair) for pair in itertools.combinations(majority, 2)):
-        return []
-    found = (one for one in compared if any(differ(one, other) for other in majority))
-    return sorted(found, key=lambda number: name_of(cluster, number))
+def sides_text(sides: t.Iterable[t.Iterable[str]]) -> str:
+    """Such as `n1 against n2, n3`."""
+    return " against ".join(sorted(", ".join(sorted(side)) for side in sides))
+
+
+def undecided(what: str, sides: t.Iterable[t.Iterable[str]], evidence: tuple[str, ...]) -> Finding:
+    return Finding(
+        DIFFERS,
+        f"{what}: {sides_text(sides)}. It is unknown which side is right.",
+        "Rebuild no member yet: a majority can be copies of one wrong database. Compare the keys of the sides (etcdctl "
+        f"--endpoints=URL get '' --prefix --consistency=s), and repair the wrong one as described in {GUIDE}.",
+        evidence=evidence,
+    )
+
+
+def _undecided(cluster: Cluster, what: str, sides: t.Iterable[t.Iterable[int]], evidence: tuple[str, ...]) -> Finding:
+    return undecided(what, ([name_of(cluster, number) for number in side] for side in sides), evidence)
 
 
 def _evidence(cluster: Cluster, values: t.Mapping[int, str]) -> tuple[str, ...]:
     return tuple(sorted(f"{name_of(cluster, number)}: {value}" for number, value in values.items()))
-
-
-def _undecided(what: str, evidence: tuple[str, ...]) -> Finding:
-    next_step = advise(
-        "Compare their keys. Then restore a backup, or a snapshot of the member with the right data ({}).",
-        terms.playbook("restore", restore_from="FILE"),
-    )
-    return Finding("data_differs", f"{what}, and no majority is known to agree.", next_step, evidence=evidence)

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import zlib
 from dataclasses import dataclass, replace
 from typing import Any
@@ -98,6 +99,15 @@ def lagging(name: str, lag: int = 6000) -> Host:
 def leaderless(name: str) -> Host:
     """A member that responds but has no leader."""
     return replace(healthy(name), follows=False)
+
+
+def founded(observed: Cluster, *names: str) -> Cluster:
+    """With the cluster ID that these members, or else all voting ones, would have bootstrapped."""
+    ids = sorted(map(id_of, names) if names else (one.member_id for one in observed.voters))
+    digest = hashlib.sha1(b"".join(one.to_bytes(8, "big") for one in ids), usedforsecurity=False).digest()
+    cluster_id = int.from_bytes(digest[:8], "big")
+    statuses = tuple(replace(one, cluster_id=cluster_id) for one in observed.statuses)
+    return replace(observed, cluster_id=cluster_id, statuses=statuses)
 
 
 def cluster(

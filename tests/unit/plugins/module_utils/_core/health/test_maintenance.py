@@ -33,7 +33,20 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.steps impo
 
 from tests.support.next_steps import module_step
 
-from ..clusters import alarmed, cluster, dead, healthy, id_of, lagging, learner, refusal, unstarted, verdict, voters
+from ..clusters import (
+    alarmed,
+    cluster,
+    dead,
+    founded,
+    healthy,
+    id_of,
+    lagging,
+    learner,
+    refusal,
+    unstarted,
+    verdict,
+    voters,
+)
 
 ALWAYS = Threshold(0, 0)
 MIB = 1024 * 1024
@@ -248,7 +261,7 @@ def test_alarms_as_text():
 
 # -- CORRUPT -----------------------------------------------------------------------------------------------------------
 
-CORRUPT = cluster(healthy("m1"), healthy("m2"), alarmed("m3", "CORRUPT"))
+CORRUPT = founded(cluster(healthy("m1"), healthy("m2"), alarmed("m3", "CORRUPT")))
 
 
 def hashes(*values: int, compacted: tuple[int, ...] = ()) -> list[Hash]:
@@ -264,6 +277,7 @@ def hashes(*values: int, compacted: tuple[int, ...] = ()) -> list[Hash]:
     [
         (CORRUPT, hashes(7, 7, 7), "corruption_passed"),
         (CORRUPT, hashes(7, 7, 8), "member_corrupt"),
+        (founded(CORRUPT, "m1"), hashes(7, 7, 8), "corruption_undecided"),
         (CORRUPT, hashes(7, 8, 9), "corruption_undecided"),
         (CORRUPT, hashes(7, 7), "corruption_undecided"),
         (CORRUPT, hashes(7, 7, 7, compacted=(5, 5, 4)), "corruption_undecided"),
