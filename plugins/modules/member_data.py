@@ -47,6 +47,23 @@ options:
     description: Only delete the copies of the database that failed defragmentations have left.
     type: bool
     default: false
+  digest:
+    description: Only compute digests of the keys and values, which reads the whole database. etcd may be running.
+    type: dict
+    suboptions:
+      compacted:
+        description: The history up to this revision is ignored.
+        type: int
+        required: true
+      revisions:
+        description: The last revision of each digest.
+        type: list
+        elements: int
+        required: true
+      origin:
+        description: Also read the WAL, for RV(was_copied).
+        type: bool
+        default: false
 """
 
 EXAMPLES = r"""
@@ -57,11 +74,21 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+damage:
+  description: Why the keys cannot be read. Empty if the database is intact, or cannot be opened.
+  type: str
+  returned: when O(digest) is set
+  sample: "/var/lib/etcd/data/member/snap/db: page 7 has an invalid header"
 data:
   description: The directories, IDs, revisions, database size and first v2 keys. Unreadable values are V(null).
   type: dict
-  returned: unless O(keep_as), O(count_keys) or O(remove_leftovers) is set
+  returned: unless O(keep_as), O(count_keys), O(digest) or O(remove_leftovers) is set
   sample: {directories: [/var/lib/etcd/data/member], cluster_id: cdf818194e3a8c32, revision: 980}
+digests:
+  description: The digest for each requested revision that the database has.
+  type: dict
+  returned: when O(digest) is set
+  sample: {"980": 5d41402abc4b2a76b9719d911017c592}
 disks:
   description: The file systems afterwards. See RV(quorum.etcd.etcd_host_info#module:disks).
   type: list
@@ -79,6 +106,11 @@ kept:
   elements: str
   returned: when O(keep_as) is set
   sample: [/var/lib/etcd/data/member-before-wipe-20261218T020000Z]
+was_copied:
+  description: Whether the member has received its database from a leader. V(null) if the WAL does not show that.
+  type: bool
+  returned: when O(digest) is set
+  sample: false
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import member_data

@@ -10,9 +10,16 @@ from __future__ import annotations
 from ansible.module_utils.basic import AnsibleModule
 
 from .._operations.backup.past_revisions import past_revisions
+from .._operations.host.data_copy import digest_data, was_copied
 from .._operations.host.disks import find_disks, remove_leftovers
 from .._operations.host.member_data import describe_data, keep_data, revisions_set_aside, stored_key_count
 from .._operations.host.offline import database_path
+
+_DIGEST = {
+    "compacted": {"type": "int", "required": True},
+    "revisions": {"type": "list", "elements": "int", "required": True},
+    "origin": {"type": "bool", "default": False},
+}
 
 
 def _remove_leftovers(module: AnsibleModule, data_dir: str, wal_dir: str) -> None:
@@ -37,6 +44,7 @@ def main() -> None:
             "keep_as": {"type": "str"},
             "count_keys": {"type": "bool", "default": False},
             "remove_leftovers": {"type": "bool", "default": False},
+            "digest": {"type": "dict", "options": _DIGEST},
         },
         supports_check_mode=True,
     )
@@ -46,6 +54,10 @@ def main() -> None:
         _remove_leftovers(module, data_dir, wal_dir)
     if params["count_keys"]:
         module.exit_json(changed=False, key_count=stored_key_count(database_path(data_dir)))
+    if params["digest"]:
+        found = digest_data(data_dir, params["digest"]["compacted"], params["digest"]["revisions"])
+        is_copy = was_copied(data_dir, wal_dir) if params["digest"]["origin"] else None
+        module.exit_json(changed=False, **found, was_copied=is_copy)
     if not params["keep_as"]:
         past = [*revisions_set_aside(data_dir), *past_revisions(params["backup_dir"], params["revision_file"])]
         module.exit_json(changed=False, data={**describe_data(data_dir, wal_dir), "past_revisions": past})

@@ -29,6 +29,13 @@ class MemberData(t.TypedDict):
     past_revisions: list[int]
 
 
+class Digests(t.TypedDict):
+    """`digests` is keyed by revision. `damage` says why the keys cannot be read."""
+
+    digests: dict[str, str]
+    damage: str
+
+
 class Disposal(t.TypedDict):
     """The dictionaries are keyed by inventory hostname."""
 
