@@ -515,6 +515,9 @@ releases:
         first.
       - A restore starts above the revision that it replaces, which can add several
         billion.
+      - A wipe by ``deploy``, ``replace`` or ``remove`` keeps a replica that differs
+        from the other members, or cannot be compared with them. Action or override
+        - Delete ``member-before-wipe-*`` once you no longer need it.
       - A wipe keeps data that is not a replica of the running cluster as ``member-before-wipe-TIME``.
         Action or override - Delete it afterwards.
       - Another etcd on the hosts of an uninstalled cluster - It is no longer selected
@@ -541,6 +544,9 @@ releases:
         hashing pauses writes.
       - 'The keyword ``check_mode`` applies to the whole role, so ``check_mode: false``
         makes changes under ``--check``. Action or override - Remove the keyword.'
+      - The role's failures that had only a ``msg`` now have a ``refusal`` or an ``error``,
+        and a refusal's ``msg`` starts with ``Refused (CODE)``. Action or override
+        - Match the code instead of the text.
       - The second run of a change of provided CAs refuses to lock out a managed client.
         Action or override - ``etcd_cluster_accept``.
       - Timers no longer start etcd. ``deploy`` corrects installed ones, and so does
@@ -558,6 +564,10 @@ releases:
         with the variables of the deployment.'
       - '``cipher-suites`` with only RSA suites - ``deploy`` replaces ECDSA server
         and peer keys, without a restart.'
+      - '``data_differs`` and ``member_corrupt`` name a member only if independent
+        copies show that it is wrong. Otherwise ``member`` is ``null``, and the refusal
+        is ``corruption_undecided``. Action or override - Compare the keys of the
+        sides.'
       - '``database_only`` permits a loss instead of ignoring the WAL: entries that
         can be replayed are included.'
       - '``etcd_alarm`` warns that ``state: listed``, its default, is deprecated.
@@ -624,10 +634,14 @@ releases:
       - etcd_cluster role - ``upgrade`` and ``downgrade`` refuse to replace a binary
         that another etcd on the host uses (``would_affect_other_etcd``), and a rollback
         keeps a binary that another process runs.
+      - etcd_cluster role - ``would_replace_data`` advises starting members only if
+        some are stopped.
       - etcd_cluster role - a client's ``systemctl`` reload command no longer starts
         a stopped etcd on its host.
       - etcd_cluster role - a member is not stopped if its disk is full or read-only,
         or its unit is masked.
+      - etcd_cluster role - a module's exception is shown, instead of ``Unexpected
+        _Failure error``.
       - etcd_cluster role - a next step keeps the codes that the run has already accepted.
       - etcd_cluster role - a repeated ``recover`` starts the members on new hosts,
         and sets up the clients and timers.
@@ -635,6 +649,8 @@ releases:
         and the restarts, before its plan.
       - etcd_cluster role - a run that changes only timers or certificates no longer
         says that there is nothing to do.
+      - etcd_cluster role - a wipe sets a replica aside unless it is unreadable or
+        equal to the other members' data.
       - etcd_cluster role - a wipe sets aside data that may be the only copy, and
         a wipe after an earlier ``uninstall`` takes a backup.
       - etcd_cluster role - accept an inline ``!vault`` password or passphrase with
@@ -680,6 +696,12 @@ releases:
         present binary, and the backup timer follows a version change to another directory.
       - etcd_cluster role - the default CA and backup directories are found whether
         the inventory is given as a file, a directory or a link.
+      - etcd_cluster role - the diagnosis counts the promoted members of a cluster
+        before etcd 3.5.20, and recognizes the limit of open files, names that do
+        not resolve, and etcd 3.7 on the data of 3.5.
+      - etcd_cluster role - the diagnosis no longer advises discarding data or a member
+        because of a changed directory or address in the inventory, ``--limit``, an
+        error of the inspection, or a failure with earlier data.
       - etcd_cluster role - the host of a removed member can rejoin after a CA rotation.
       - etcd_cluster role - the playbooks offer ``remove``, not ``deploy``, for a
         dead member outside the group.
@@ -693,6 +715,11 @@ releases:
         new cluster is known as their successor.
       - etcd_cluster role - without a quorum, ``check`` no longer counts a dead member
         outside the group as available.
+      - etcd_cluster role, etcd_cluster_info, etcd_alarm - an intact member is no
+        longer called damaged because the initial corruption check stops it, or because
+        a wrong member and its copy outvote it. Following that advice could leave
+        the wrong value on every member. The role compares the databases of all members,
+        including stopped ones.
       - etcd_member - ``state=promoted`` no longer creates a Raft entry to test the
         learner in check mode.
       - etcd_member - the next step for a peer URL depends on what responds there,
@@ -743,6 +770,9 @@ releases:
         the inventory is missing, and warns about other differences.
       - etcd_cluster role - ``restore`` compares the snapshot with the data that it
         replaces, can replace its root password, and stops writes for a shorter time.
+      - etcd_cluster role - ``status`` and ``check`` ask the planner of a playbook
+        before they offer it, and have the new findings ``corruption_check_failed``,
+        ``inspection_failed``, ``host_not_inspected`` and ``name_unresolved``.
       - etcd_cluster role - ``status`` and ``check`` show every cluster in the group,
         with its hosts and revision.
       - etcd_cluster role - ``status``, ``check`` and failed starts name the cause,
@@ -754,6 +784,11 @@ releases:
         hosts would have the same ones.
       - etcd_cluster role - an unreachable host is refused with the possible next
         steps (``host_unreachable``).
+      - etcd_cluster role - its refusals and failed verifications all have a code
+        and a next step. The new codes are ``invalid_variable``, ``inventory_differs``,
+        ``binary_unavailable``, ``strategy_unsupported``, ``verification_failed``,
+        ``client_failed`` and ``job_failed``. A refusal lists every problem that its
+        check found.
       - etcd_cluster role - managed hosts record the cluster's name, its ID, the IDs
         that it replaced and its retired CAs.
       - etcd_cluster role - plans name the other etcd instances that a run starts
@@ -802,6 +837,7 @@ releases:
     - 0.3.0-porting.yml
     - 0.3.0.yml
     - current-etcd.yml
+    - diagnosis-evidence.yml
     - diagnosis.yml
     - disaster-recovery.yml
     - discarded-data.yml
@@ -811,6 +847,7 @@ releases:
     - life-cycles.yml
     - molecule-scenarios.yml
     - peer-connections.yml
+    - role-codes.yml
     - side-effects.yml
     - step-scopes.yml
     modules:

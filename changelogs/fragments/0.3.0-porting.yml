@@ -14,6 +14,12 @@ breaking_changes:
     a restart.'
   - '``etcd_cluster_check_hashes`` - By default, ``check`` hashes only a small database. Action or override
     - Set it to ``true`` to hash at any size, which pauses writes.'
+  - '``data_differs`` and ``member_corrupt`` name a member only if independent copies show that it is
+    wrong. Otherwise ``member`` is ``null``, and the refusal is ``corruption_undecided``. Action or override
+    - Compare the keys of the sides.'
+  - A wipe by ``deploy``, ``replace`` or ``remove`` keeps a replica that differs from the other members,
+    or cannot be compared with them. Action or override - Delete ``member-before-wipe-*`` once you no
+    longer need it.
   - A learner is promoted only if the voting members can connect to it, which can take 5 to 10 s to verify.
     Action or override - Correct its peer URL, or accept ``peer_url_unreachable``.
   - '``fault_tolerance`` is lower, and ``healthy`` is false, if members cannot reach each other. A removal,
@@ -73,5 +79,7 @@ breaking_changes:
   - '``remove`` and ``replace`` delete the role''s keys, certificates and timers on the host that leaves.
     Action or override - none; give other programs their own keys.'
   - Steps on the controller use Ansible's own Python, even with ``-e ansible_python_interpreter``.
+  - The role's failures that had only a ``msg`` now have a ``refusal`` or an ``error``, and a refusal's
+    ``msg`` starts with ``Refused (CODE)``. Action or override - Match the code instead of the text.
   - 'The keyword ``check_mode`` applies to the whole role, so ``check_mode: false`` makes changes under
     ``--check``. Action or override - Remove the keyword.'

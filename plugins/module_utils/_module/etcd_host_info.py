@@ -197,15 +197,17 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
         "backups": _job(run, params["backup_timer"], params["backup_dir"]) if params["backup_timer"] else None,
         "jobs": {job["name"]: _named_job(run, job["timer"], job["directory"]) for job in params["jobs"]},
         "expiring": [one for path in params["expiry_files"] for one in _expiring(params, path)],
-        "evidence": _evidence(params, run, service, began) if params["evidence"] else None,
+        "evidence": _evidence(params, run, service, pid, began) if params["evidence"] else None,
     }
 
 
-def _evidence(params: t.Mapping[str, t.Any], run: Runner, service: Service, began: float) -> Result:
+def _evidence(params: t.Mapping[str, t.Any], run: Runner, service: Service, pid: int, began: float) -> Result:
     # Only a diagnosis needs it.
-    from .._operations.evidence.collect import collect_evidence  # pylint: disable=import-outside-toplevel
+    from .._operations.evidence.collect import Subject, collect_evidence  # pylint: disable=import-outside-toplevel
 
-    return dict(collect_evidence(run, params["evidence"], service, params["data_dir"], params["wal_dir"] or "", began))
+    settings = process_settings((), _variables(params, pid))
+    subject = Subject(service, params["data_dir"], params["wal_dir"] or "", settings, params["peer_urls"])
+    return dict(collect_evidence(run, params["evidence"], subject, began))
 
 
 def _history(params: t.Mapping[str, t.Any]) -> Result:
@@ -251,10 +253,16 @@ def _dependents(params: t.Mapping[str, t.Any], run: Runner) -> Result:
     return {"dependents": sorted(units), "dependents_recorded": os.path.exists(record_path(supervisor["name"]))}
 
 
-def _changes(params: t.Mapping[str, t.Any], pid: int, release: str) -> Result:
+def _variables(params: t.Mapping[str, t.Any], pid: int) -> dict[str, str]:
+    """Those of the process, or else those with which it would start."""
     variables = read_environment_file(params["settings_file"]) if params["settings_file"] else {}
     with contextlib.suppress(FileNotFoundError):
         variables = environment(pid) if pid else variables
+    return variables
+
+
+def _changes(params: t.Mapping[str, t.Any], pid: int, release: str) -> Result:
+    variables = _variables(params, pid)
     is_replaced = params["replaced_settings"] and "QUORUM_ETCD_UNIT" not in variables
     old = params["replaced_settings"] if is_replaced else process_settings((), variables)
     return changed_settings(old, settings_for(params["settings"], release)) if old and params["settings"] else {}

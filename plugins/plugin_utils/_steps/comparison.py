@@ -11,10 +11,11 @@ import typing as t
 
 from ...module_utils._core.records.cluster import Status
 from ...module_utils._core.refusals.advice import PLAYBOOK
+from ...module_utils._core.role.evidence import query_options
 from ...module_utils._core.role.group import desired_members
 from ...module_utils._core.role.hashing import reason_not_to_hash
 from .._action import Result
-from .._step import Step, tolerated
+from .._step import Call, Step, tolerated
 
 
 def compared(step: Step) -> Result:
@@ -36,5 +37,5 @@ def compared(step: Step) -> Result:
 
 def _query(step: Step, with_hashes: bool) -> Result:
     desired = desired_members(step.run)
-    call = step.etcd("etcd_cluster_info", expires_within_days=0, desired_members=desired, hash=with_hashes)
-    return tolerated(step.call(call._replace(required=False)))
+    args = {**query_options(step.run, step.host), "desired_members": desired, "hash": with_hashes}
+    return tolerated(step.call(Call("etcd_cluster_info", args, required=False)))

@@ -14,15 +14,18 @@ from dataclasses import replace
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ...module_utils._core.diagnosis import failures
-from ...module_utils._core.diagnosis.diagnose import diagnose
+from ...module_utils._core.diagnosis.copies import hosts_to_compare
+from ...module_utils._core.diagnosis.diagnose import Diagnosis, diagnose
 from ...module_utils._core.diagnosis.finding import FAILURE, Finding
 from ...module_utils._core.diagnosis.observation import Observation
+from ...module_utils._core.diagnosis.offers import Objections, Offer, offer_of
 from ...module_utils._core.output.status_text import check_text, status_text
 from ...module_utils._core.records.hosts import Observed
 from ...module_utils._core.refusals.advice import worded
+from ...module_utils._core.role import offers
 from ...module_utils._core.role.client_checks import client_findings
 from ...module_utils._core.role.drift import drift_findings, plaintext_findings
-from ...module_utils._core.role.evidence import observation
+from ...module_utils._core.role.evidence import observation, query_options
 from ...module_utils._core.role.group import connection, query_host
 from ...module_utils._core.role.host_checks import credential_findings, dependent_findings
 from ...module_utils._core.role.identity_report import clusters_text, context_of, identity_findings
@@ -32,7 +35,7 @@ from .._action import Result
 from .._observation import all_backups
 from .._scope import CONTROLLER, QUERY_HOST, reads
 from .._step import Call, End, Step, tolerated
-from . import evidence, lease
+from . import copies, evidence, lease
 from .hosts import brief_inspection
 
 # The steps that start, await or query members.
@@ -40,8 +43,25 @@ _USE_MEMBERS = ("members.", "reboot.", "plan.", "change.finish", "identity.verif
 
 
 def _query(step: Step, host: str = "") -> Result:
-    args = {**connection(step.run, host or step.host), "expires_within_days": 0}
-    return step.call(Call("etcd_cluster_info", args, required=False, host=host))
+    return step.call(Call("etcd_cluster_info", query_options(step.run, host or step.host), required=False, host=host))
+
+
+def _diagnose(step: Step, seen: Observation) -> Diagnosis:
+    """Compares the databases if etcd has reported a difference, and asks the planner of each offered playbook."""
+    seen = replace(seen, copies=copies.compare(step, [one.host for one in hosts_to_compare(seen)]))
+    offered = filter(None, (offer_of(one, seen.context) for one in diagnose(seen).findings))
+    return diagnose(replace(seen, objections=_objections(step, seen, offered)))
+
+
+def _objections(step: Step, seen: Observation, offered: t.Iterable[Offer]) -> Objections:
+    run, host, found = step.run, query_host(step.run), {}
+    for offer in dict.fromkeys(offered):
+        found[offer] = offers.preflight_objection(run, seen, offer)
+        question = None if found[offer] else offers.question(run, seen, offer)
+        if question:
+            call = Call(question[0], {**connection(run, host), **question[1]}, required=False, host=host)
+            found[offer] = offers.objection(seen, offer, step.probe(call))
+    return {offer: one for offer, one in found.items() if one}
 
 
 def _observe(run: Run, cluster: t.Mapping[str, t.Any], others: t.Iterable[Finding] = ()) -> Observation:
@@ -62,7 +82,7 @@ def status(step: Step) -> Result:
         return {**_published(run, identity_findings(run, {})), **step.show(clusters_text(run))}
     cluster = with_login_step(run, _query(step))
     seen = _observe(run, cluster, () if "members" in cluster else plaintext_findings(run))
-    diagnosis = diagnose(seen)
+    diagnosis = _diagnose(step, seen)
     text = status_text(seen, diagnosis.findings)
     # If authentication is impossible, the result still describes the endpoints.
     if "members" in cluster or "endpoints" in cluster:
@@ -77,7 +97,7 @@ def check(step: Step) -> Result:
         return {**_published(run, identity_findings(run, {})), "failed": True, "msg": clusters_text(run)}
     seen = _observe(run, run.status, [*drift_findings(run), *client_findings(run)])
     seen = replace(seen, handshakes=[one.handshakes for one in run.everywhere if one.handshakes])
-    findings = diagnose(seen).findings
+    findings = _diagnose(step, seen).findings
     text, has_failed = check_text(seen, findings), any(one.severity == FAILURE for one in findings)
     return {**_published(run, findings), **({"failed": True, "msg": text} if has_failed else step.show(text))}
 
@@ -89,12 +109,14 @@ def explain(step: Step, name: str, result: Result) -> Result:
         return result
     context = context_of(run)
     result = with_login_step(run, worded(result, context))
-    if failures.needs_diagnosis(result, name.startswith(_USE_MEMBERS)):
-        with contextlib.suppress(AnsibleError, End):
+    offer = failures.discarding_offer(result)
+    with contextlib.suppress(AnsibleError, End):
+        is_refused = offer and _objections(step, observation(run, {}, run.reachable), [offer])
+        if is_refused or failures.needs_diagnosis(result, name.startswith(_USE_MEMBERS)):
             seen = observation(run, _query(step, query_host(run)), dict(_inspect_all(step)))
             # After a plan, the run may have enabled TLS.
             seen = seen if run.maybe_plan else replace(seen, others=plaintext_findings(run))
-            return dict(failures.explained(result, diagnose(seen), context))
+            return dict(failures.explained(result, _diagnose(step, seen), context))
     return dict(failures.after_rollback(result, run.member_name, context))
 
 

@@ -13,6 +13,7 @@ import typing as t
 from ...module_utils._core.records.disposal import Disposal, MemberData
 from ...module_utils._core.role import disposal, revision
 from .._step import Call, Step
+from . import copies
 from .change import data_paths
 
 
@@ -28,6 +29,9 @@ def assess(step: Step, hosts: t.Sequence[str], responds: bool, new_cluster_id: s
     found = {host: read(step, host) for host in hosts}
     live = _live(step) if hosts and responds else None
     result = disposal.decide(step.run, found, live, time.strftime("%Y%m%dT%H%M%SZ", time.gmtime()), new_cluster_id)
+    for host in [host for host, fate in result["fates"].items() if fate == disposal.REPLICA]:
+        remaining = disposal.remaining_hosts(step.run, hosts, t.cast(disposal.Live, live))
+        result["fates"][host] = _compare(step, host, found[host]["revision"] or 0, remaining)
     for refusal in disposal.check_consent(step.run, result):
         step.changed = False
         step.show(disposal.plan_text(result))
@@ -35,6 +39,11 @@ def assess(step: Step, hosts: t.Sequence[str], responds: bool, new_cluster_id: s
     for warning in disposal.warnings(step.run, result):
         step.warn(warning)
     return result
+
+
+def _compare(step: Step, host: str, revision: int, remaining: t.Iterable[str]) -> str:
+    own = copies.digest(step, host, revision, [revision])
+    return disposal.replica_fate(own, (copies.digest(step, one, revision, [revision]) for one in remaining))
 
 
 def _live(step: Step) -> disposal.Live | None:

@@ -9,12 +9,13 @@ from __future__ import annotations
 
 import time
 
-from ...module_utils._core.role.evidence import evidence_request
+from ...module_utils._core.role.evidence import configuration_files, evidence_request
 from .._action import Result
 from .._step import Call, Step
 
 
 def inspect(step: Step, call: Call) -> Result:
-    request, before = evidence_request(step.run.of(call.host or step.run.host)), time.time()
-    result = step.call(call._replace(args={**call.args, "evidence": request}))
+    run = step.run.of(call.host or step.run.host)
+    args, before = {**configuration_files(run), **call.args, "evidence": evidence_request(run)}, time.time()
+    result = step.call(call._replace(args=args))
     return {**result, "requested": [before, time.time()]}

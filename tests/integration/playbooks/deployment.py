@@ -13,7 +13,7 @@ from contextlib import closing, contextmanager
 
 import yaml
 
-from etcd_testbed import certificates, waiting
+from etcd_testbed import certificates, releases, waiting
 from etcd_testbed.docker.engine import connect
 from etcd_testbed.remote import RemoteCluster
 from etcd_testbed.writer import Writer
@@ -121,6 +121,12 @@ class Deployment:
                 self.restart()
             report = writer.stop()
         assert (report.lost, list(report.violations)) == (0, [])
+
+    def copy_release(self, version, name, directory):
+        content = io.BytesIO()
+        with tarfile.open(fileobj=content, mode="w", dereference=True) as archive:
+            archive.add(releases.find(version).etcd, "etcd")
+        self.containers[name].put_archive(directory, content.getvalue())
 
     def release(self, script, version="3.7.99"):
         """The variables for an archive whose etcd runs this shell code, and then the real etcd."""

@@ -6,15 +6,13 @@
 from __future__ import annotations
 
 import inspect
-import io
 import ipaddress
 import shlex
-import tarfile
 from contextlib import contextmanager
 
 import yaml
 
-from etcd_testbed import clock, releases, waiting
+from etcd_testbed import clock, waiting
 from etcd_testbed.remote import RemoteCluster
 from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment, prefixed
 from tests.support import findings
@@ -29,6 +27,8 @@ CLIENT_FILES = {"ca_cert": "ca.crt", "client_cert": "client.crt", "client_key": 
 
 START = "systemctl start --no-block etcd"
 STOP = "systemctl stop etcd"
+DROP_INS = "/run/systemd/system/etcd.service.d"
+REMOVE_DROP_INS = f"rm -r {DROP_INS}; systemctl daemon-reload"
 DAMAGE_WAL = f"printf damaged | dd of=$(ls {MEMBER}/wal/*.wal | head -n 1) bs=1 seek=150 conv=notrunc"
 ZERO_DATABASE = f"dd if=/dev/zero of={MEMBER}/snap/db bs=4096 count=8 conv=notrunc"
 # The metadata stays readable.
@@ -39,6 +39,19 @@ with open("{MEMBER}/snap/db", "r+b") as file:
         file.seek(match.start() // 4096 * 4096)
         file.write(bytes(512))
 """)
+
+
+def change_value(old, new):
+    """The command that overwrites the start of a value in the database, also while etcd runs."""
+    database = f"{MEMBER}/snap/db"
+    write = f"printf {new} | dd of={database} bs=1 seek=$offset conv=notrunc"
+    offsets = f"$(grep -abo {old} {database} | cut -d: -f1)"
+    return f"{until(f'grep -q {old} {database}')}; for offset in {offsets}; do {write}; done"
+
+
+def drop_in(*lines):
+    text = "\n".join(("[Service]", *lines))
+    return f"mkdir -p {DROP_INS}; echo '{text}' > {DROP_INS}/fault.conf; systemctl daemon-reload"
 
 
 def until(condition):
@@ -54,8 +67,9 @@ def fails_after(command):
 class Site(Deployment):
     """The members use secondary addresses, which can change while Ansible still reaches the hosts."""
 
-    def __init__(self, folder, hosts):
+    def __init__(self, folder, hosts, **settings):
         super().__init__(folder, hosts, tls=True)
+        self.settings = {**VARIABLES["etcd_cluster_settings"], **settings}
         self.hosts = hosts
         self.shell(PREPARE)
         self.change_addresses(NAMES)
@@ -75,7 +89,7 @@ class Site(Deployment):
 
     def write_inventory(self):
         own = prefixed(root_password=PASSWORD, program_dir="/opt/etcd/bin", backup_before_change=False)
-        group = {"hosts": self.hosts, "vars": {**VARIABLES, **own}}
+        group = {"hosts": self.hosts, "vars": {**VARIABLES, **own, **prefixed(settings=self.settings)}}
         (self.folder / "hosts.yml").write_text(yaml.safe_dump({"etcd": group}))
         self.connect()
 
@@ -99,12 +113,6 @@ class Site(Deployment):
         self.shell(until(f"{signal}=CONT; {signal}=STOP; python3 -c {shlex.quote(script)}"), [name])
         self.shell(f"{signal}=CONT", [name])
 
-    def copy_release(self, version, name, directory):
-        content = io.BytesIO()
-        with tarfile.open(fileobj=content, mode="w", dereference=True) as archive:
-            archive.add(releases.find(version).etcd, "etcd")
-        self.containers[name].put_archive(directory, content.getvalue())
-
     def cause(self, code, *members):
         return findings.cause_in(self.run("status"), code, *members)
 
@@ -126,9 +134,9 @@ class Site(Deployment):
 
 
 @contextmanager
-def site_with_keys(folder):
+def site_with_keys(folder, **settings):
     with hosts_with_systemd(folder, *NAMES, capabilities=("NET_ADMIN", "SYS_PTRACE")) as hosts:
-        site = Site(folder, hosts)
+        site = Site(folder, hosts, **settings)
         assert site.failures("deploy") == []
         for file in CLIENT_FILES.values():
             (folder / file).write_text(site.shell(f"cat {PKI}/{file}", ["n1"])["n1"] + "\n")

@@ -63,7 +63,7 @@ def open_tcp(
     If `own_listener` maps an address of `host` to a listen address, the connection goes from the former to the latter.
     Otherwise the kernel chooses the source address.
     """
-    addresses = _resolve(host, port, deadline)
+    addresses = resolve(host, port, deadline)
     failure: OSError = OSError(f"{host} has no address")
     for number, (family, kind, protocol, _name, address) in enumerate(addresses):
         sock = socket.socket(family, kind, protocol)
@@ -88,7 +88,8 @@ def _connect(sock: socket.socket, address: t.Any) -> None:
         raise ConnectTimeout("timed out") from error
 
 
-def _resolve(host: str, port: int, deadline: float) -> list[t.Any]:
+def resolve(host: str, port: int, deadline: float) -> list[t.Any]:
+    """Raises OSError."""
     try:
         return _addresses(host, port, socket.AI_NUMERICHOST)
     except OSError:
@@ -106,13 +107,13 @@ def _resolve_name(host: str, port: int, deadline: float) -> list[t.Any]:
     """The system resolver has no timeout parameter, so it runs in a thread that is abandoned at the deadline."""
     outcome: list[t.Any] = []
 
-    def resolve() -> None:
+    def look_up() -> None:
         try:
             outcome.append(_addresses(host, port))
         except OSError as error:
             outcome.append(error)
 
-    thread = threading.Thread(target=resolve, daemon=True)
+    thread = threading.Thread(target=look_up, daemon=True)
     thread.start()
     thread.join(remaining(deadline))
     if not outcome:

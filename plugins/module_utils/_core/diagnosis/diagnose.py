@@ -11,6 +11,7 @@ import typing as t
 
 from ..backup.backups import backup_findings
 from ..health.concerns import known_faults
+from ..health.consistency import DIFFERS
 from ..health.job_findings import job_concerns
 from ..state.model import LOGIN_ERRORS
 from ..state.quorum import Quorum
@@ -20,16 +21,28 @@ from .finding import FAILURE, Finding, finding_of
 from .members import member_findings
 from .membership import blocked_membership, with_membership
 from .observation import Observation
+from .offers import without_refused
+from .stored_data import MOVED
 
 # These say only that a member does not work.
 _OF_MEMBER = ("member_unhealthy", "member_unstarted", "removed_member_answers", "not_a_member", "peer_urls_differ")
 # These state the effect on the cluster. Their own next steps are guesses.
 _OF_CLUSTER = ("no_quorum", "too_few_healthy", "no_fault_tolerance", "query_failed")
 # These affect connections, and so other members than their own.
-_BETWEEN_HOSTS = ("peer_unreachable", "tls_error", "certificate_expired", "certificate_unusable", "tls_disabled")
+_BETWEEN_HOSTS = (
+    *(
+        "peer_unreachable",
+        "name_unresolved",
+        "tls_error",
+        "certificate_expired",
+        "certificate_unusable",
+        "tls_disabled",
+    ),
+)
 # A member can have these while it runs, and be unhealthy for another reason.
-_LATENT = ("member_crashing", "out_of_memory", "disk_full", "unit_masked")
+_LATENT = ("member_crashing", "out_of_memory", "disk_full", "unit_masked", *MOVED)
 _UNEXPLAINED = "The other members are enough for a quorum. If they do not form one within a minute, read their logs."
+_ALL_RUNNING = "etcd is running on all inspected hosts. If they do not form a quorum within a minute, read their logs."
 _FOLLOWS = "Resolve the findings above."
 
 
@@ -41,7 +54,7 @@ class Diagnosis(t.NamedTuple):
 
 
 def diagnose(seen: Observation) -> Diagnosis:
-    of_hosts = list(_host_findings(seen))
+    of_hosts = without_refused(list(_host_findings(seen)), seen.objections, seen.context)
     running = [host.name for host in seen.hosts if host.is_running and not host.evidence["exit_reason"]]
     causes = [
         one for one in of_hosts if one.severity == FAILURE and not (one.code in _LATENT and one.member in running)
@@ -61,6 +74,7 @@ def diagnose(seen: Observation) -> Diagnosis:
         *(one for one in seen.others if not (has_expired and one.code == "client_certificate_missing")),
         *known_faults([one.get("version") or "" for one in seen.cluster.get("members", ())]),
     ]
+    found = without_refused(found, seen.objections, seen.context)
     return Diagnosis(tuple(sorted(dict.fromkeys(found), key=lambda one: one.severity != FAILURE)), tuple(causes))
 
 
@@ -69,12 +83,19 @@ def _host_findings(seen: Observation) -> t.Iterator[Finding]:
     for host, name in seen.unreachable.items():
         step = repairs.unreachable(name) if name else ""
         yield Finding("host_unreachable", f"The host {host} cannot be reached.", step, name)
+    for host, (name, error) in seen.failed.items():
+        step = "Correct that error, and run this again."
+        yield Finding("inspection_failed", f"The host {host} could not be inspected.", step, name, (error,))
+    if seen.skipped:
+        message = f"This run has not inspected {', '.join(seen.skipped)}, because its play or --limit excludes them."
+        yield Finding("host_not_inspected", message, "To diagnose the whole cluster, run this on the whole group.")
     # A plaintext member has no certificates, and cannot be queried with the inventory's URLs.
     plaintext = [one for one in seen.others if one.code == "tls_disabled" and "members" not in seen.cluster]
     certificates = plaintext or list(unusable_certificates(seen))
-    yield from certificates
-    # The files say more than etcd's log.
-    yield from (one for one in members if one.code not in [other.code for other in certificates])
+    shared = [*certificates, *network.unresolved_names(seen)]
+    yield from shared
+    # The files and the probes say more than etcd's log.
+    yield from (one for one in members if one.code not in [other.code for other in shared])
     down = [host.name for host in (*repairs.lost, *repairs.blocked) if not seen.responds(host)]
     yield from network.blocked_ports(seen, down)
     yield from () if certificates else network.failed_handshakes(seen, down)
@@ -90,13 +111,20 @@ def _symptoms(seen: Observation, causes: t.Sequence[Finding]) -> t.Iterator[Find
     remaining = Quorum(seen.voters, seen.voters - seen.absent_voters - len({one.member for one in causes}))
     affects_others = any(one.code in _BETWEEN_HOSTS or not remaining.holds for one in causes)
     logs = {host.name: host.evidence["complaints"][-1:] for host in seen.hosts}
+    compared = {DIFFERS} & {one.code for one in causes}
     for one in with_membership(seen, _reported(seen)):
+        if one.code in compared or (one.code == "hash_failed" and one.member in explained):
+            continue
         if one.code in [other.code for other in seen.identity] or (one.code in _OF_MEMBER and one.member in explained):
             continue
         if one.code == "peer_url_unreachable" and any(_explains_link(cause, one.member) for cause in causes):
             continue
         if one.code == "member_unhealthy" and one.member in logs:
             yield from () if affects_others else [one._replace(evidence=(*one.evidence, *logs[one.member]))]
+        elif one.code == "alarm" and seen.is_corrupt and compared:
+            yield one._replace(next_step=_FOLLOWS)
+        elif one.code == "no_quorum" and seen.hosts and not causes and not seen.absent_voters:
+            yield one._replace(next_step=_ALL_RUNNING)
         elif one.code in _OF_CLUSTER and causes and seen.hosts:
             own = _UNEXPLAINED if one.code == "no_quorum" else one.next_step
             yield one._replace(next_step=_FOLLOWS if seen.has_quorum or affects_others else own)

@@ -41,12 +41,12 @@ WRONG_OWNERSHIP = Exit(
     "it cannot access its files",
     "Give etcd's user access to that path: check the owners, the modes and the SELinux labels.",
 )
+# Only the lines that have no other cause. After any other, the files decide.
 DAMAGED = Exit(
     "data_damaged",
-    r"crc mismatch|\bwal(pb)?: |(open|read|repair) (WAL|wal)|invalid database|checksum error|freepages|page \d+"
-    r"|invalid (freelist )?page|Page expected|fatal error: fault|file size too small|failed to find database snapshot"
-    r"|recover(ing)? (v3 )?backend|snap: |database file .*missing|failed to unmarshal|proto: |data inconsistency"
-    r"|store\.keyindex|unexpected EOF",
+    r"crc mismatch|\bwal(pb)?: |invalid database|checksum error|freepages|invalid (freelist )?page|Page expected"
+    r"|file size too small|failed to find database snapshot|database file .*missing|failed to unmarshal mvccpb"
+    r"|store\.keyindex",
     "its data is damaged",
 )
 # etcd logs the same if it can read only the first part of its WAL.
@@ -54,6 +54,17 @@ OUTDATED = Exit(
     "data_outdated",
     r"tocommit\(\d+\) is out of range|has already been bootstrapped",
     "its data is missing, or older than the writes that it has acknowledged",
+)
+# etcd logs this if the hash of any running member differs, whichever of them is wrong.
+CHECK_FAILED = Exit(
+    "corruption_check_failed", "data inconsistency with peers", "its data differs from that of a running member"
+)
+OF_DATA = (DAMAGED, OUTDATED, CHECK_FAILED)
+UNRESOLVED = Exit(
+    "name_unresolved",
+    r"no such host|lookup \S+( on \S+)?: |failed to resolve",
+    "a member's host name does not resolve",
+    "Repair name resolution: check the DNS records, /etc/resolv.conf and /etc/hosts.",
 )
 UNKNOWN = Exit("cause_unknown", "", "the cause is unknown", "Find the cause in its log, and correct it.")
 
@@ -92,6 +103,8 @@ _EXITS = (
         "Install the version that it ran before, or that of the cluster for a new member.",
     ),
     OUTDATED,
+    CHECK_FAILED,
+    UNRESOLVED,
     Exit(
         "join_failed",
         "member count is unequal|could not retrieve cluster information|error validating peerURLs|find local name",

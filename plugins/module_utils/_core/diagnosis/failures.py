@@ -14,6 +14,7 @@ from .diagnose import Diagnosis
 from .exits import exit_of
 from .finding import Finding
 from .members import STOPPED
+from .offers import Offer, offer_in
 
 Result = t.Mapping[str, t.Any]
 
@@ -26,7 +27,7 @@ _SYMPTOMS = frozenset(
     )
 )
 # The next step of the failure itself deals with these.
-_OBVIOUS = (STOPPED, "host_unreachable", "cause_unknown")
+_OBVIOUS = (STOPPED, "host_unreachable", "inspection_failed", "cause_unknown")
 
 
 def _kind(result: Result) -> str:
@@ -37,6 +38,12 @@ def needs_diagnosis(result: Result, uses_members: bool) -> bool:
     """A failure without a code needs one if its task starts, awaits or queries members."""
     kind = _kind(result)
     return result[kind]["code"] in _SYMPTOMS if kind else uses_members and "module_stderr" not in result
+
+
+def discarding_offer(result: Result) -> Offer | None:
+    """The command in a refusal's next step, if it rebuilds or removes a member."""
+    offer = offer_in(result["refusal"].get("next_step", "")) if _kind(result) == "refusal" else None
+    return offer if offer and offer.playbook in ("replace", "remove") else None
 
 
 def after_rollback(result: Result, member: str, context: str) -> Result:

@@ -12,9 +12,10 @@ import typing as t
 
 from ..refusals.advice import Text, joined
 from ..service.etcd_log import LOCKED
-from ..state.hosts import ABSENT, DATA, EMPTY, INCOMPLETE, UNREADABLE
+from ..state.hosts import DATA, UNREADABLE
 from ..state.peer_urls import addresses
-from . import exits
+from . import exits, stored_data
+from .copies import disagreement
 from .disks import disk_findings
 from .finding import FAILURE, Finding
 from .observation import MemberHost, Observation
@@ -23,20 +24,27 @@ from .repairs import Repairs
 STOPPED = "member_stopped"
 _LOST = ("data_lost", "data_damaged", "data_outdated")
 _CRASH_LIMIT = 3
+# Each client listener accepts that many connections fewer than the limit (etcd server/embed/etcd.go).
+_RESERVED_FILES = 150
 
 
 def member_findings(seen: Observation) -> tuple[list[Finding], Repairs]:
     """The causes come first, because the repair of one member depends on the state of the others."""
     causes = [(host, next(_causes(seen, host), None)) for host in seen.hosts]
+    differing = disagreement(seen)
+    wrong = differing.wrong if differing else []
+    codes = [(host, cause.code) for host, cause in causes if cause and host.name not in wrong]
     repairs = Repairs(
         seen,
-        lost=[host for host, cause in causes if cause and cause.code in _LOST],
-        blocked=[host for host, cause in causes if cause and cause.code not in (*_LOST, STOPPED)],
-        moved=sum(1 for _host, cause in causes if cause and cause.code == "address_changed"),
+        lost=[*(host for host, code in codes if code in _LOST), *(one for one in seen.hosts if one.name in wrong)],
+        blocked=[host for host, code in codes if code not in (*_LOST, STOPPED)],
+        moved=sum(1 for _host, code in codes if code == "address_changed"),
+        held=[host for host, code in codes if code == exits.CHECK_FAILED.code] if differing else [],
+        is_disputed=bool(differing and not wrong),
     )
-    found = []
+    found = list(differing.findings(lambda _name: repairs.resolve(wrong))) if differing else []
     for host, cause in causes:
-        if cause:
+        if cause and host.name not in wrong:
             step = joined(" ", (cause.next_step, _repair(repairs, host, cause)))
             found.append(cause._replace(member=host.name, next_step=step))
         found += (one for one in disk_findings(host.name, host.observed) if one != cause)
@@ -47,11 +55,16 @@ def member_findings(seen: Observation) -> tuple[list[Finding], Repairs]:
 def _repair(repairs: Repairs, host: MemberHost, cause: Finding) -> Text:
     if cause.code in _LOST:
         return repairs.rebuild(host)
+    if cause.code in stored_data.MOVED:
+        return ""
+    if host in repairs.held:
+        return "It starts once the difference between the members is resolved."
     if cause.code == exits.REMOVED.code:
         return "" if cause.next_step else repairs.rejoin(host)
     if cause.code == "address_changed" and not cause.next_step:
-        return repairs.readdress(host, is_configured=not host.evidence["missing_addresses"])
-    return "" if repairs.seen.responds(host) or host.evidence["frozen"] else repairs.start(host)
+        return repairs.readdress(host, is_configured=_has_new_address(repairs.seen, host))
+    is_alive = repairs.seen.responds(host) or host.evidence["frozen"] or _is_at_file_limit(host)
+    return "" if is_alive else repairs.start(host)
 
 
 def _causes(seen: Observation, host: MemberHost) -> t.Iterator[Finding]:
@@ -60,6 +73,7 @@ def _causes(seen: Observation, host: MemberHost) -> t.Iterator[Finding]:
     if host.observed["service"]["masked"]:
         step = f"Run systemctl unmask {shlex.quote(host.unit)} on {host.host}."
         yield Finding("unit_masked", f"The unit of {name} is masked, so it cannot start.", step, evidence=_state(host))
+    yield from stored_data.other_directory(host)
     if seen.has_quorum and not seen.member_of(host):
         if host.data["state"] == DATA:
             stored = f"its data is that of member {host.data['member_id']}, which the cluster does not list"
@@ -68,6 +82,11 @@ def _causes(seen: Observation, host: MemberHost) -> t.Iterator[Finding]:
     yield from (one for one in disk_findings(name, host.observed) if one.severity == FAILURE)
     yield from _missing_data(seen, host)
     yield from _changed_address(seen, host)
+    if evidence["open_files"] and _is_at_file_limit(host):
+        count, limit = evidence["open_files"]["count"], evidence["open_files"]["limit"]
+        message = f"{name} has {count} open files and a limit of {limit}, so it accepts no more client connections."
+        step = f"Close the idle connections (ss -tnp on {host.host}), or raise LimitNOFILE and restart the member."
+        yield Finding("limit_reached", message, step, evidence=(f"etcd reserves {_RESERVED_FILES} for its own use",))
     if seen.responds(host):
         return
     if evidence["frozen"]:
@@ -79,29 +98,40 @@ def _causes(seen: Observation, host: MemberHost) -> t.Iterator[Finding]:
     yield from _exit(host)
 
 
+def _is_at_file_limit(host: MemberHost) -> bool:
+    files = host.evidence["open_files"]
+    return bool(files and files["count"] >= files["limit"] - _RESERVED_FILES)
+
+
 def _missing_data(seen: Observation, host: MemberHost) -> t.Iterator[Finding]:
-    """etcd reports a member that runs on deleted files as healthy."""
-    data = host.data
-    is_member = (seen.member_of(host) or not seen.members) and not host.observed["host"]["past"]["unfinished"]
-    if is_member and data["state"] in (ABSENT, EMPTY, INCOMPLETE):
+    data, copy = host.data, seen.copies.get(host.name)
+    if stored_data.is_missing(seen, host):
         message = f"{host.name} has lost its data: {data['reason'] or data['path'] + ' is empty'}."
         step = "Check first whether its disk only needs to be mounted."
         yield Finding("data_lost", message, step, evidence=_state(host))
     if data["state"] == UNREADABLE:
         yield _cannot_run(host, exits.DAMAGED, str(data["reason"]))
+    if copy and copy.damage:
+        yield Finding(exits.DAMAGED.code, f"The database of {host.name} is damaged.", evidence=(copy.damage,))
 
 
 def _changed_address(seen: Observation, host: MemberHost) -> t.Iterator[Finding]:
+    """By what the host has and what the member is configured with. Another address in the inventory is drift."""
     member, missing = seen.member_of(host), host.evidence["missing_addresses"]
     if not member or host.data["state"] != DATA or seen.is_healthy(host):
         return
-    urls = host.observed["host"]["peer_urls"]
+    urls = host.evidence["peer_urls"] or host.observed["host"]["peer_urls"]
     if missing or not addresses(urls) & addresses(member["peer_urls"]):
         evidence = (
             f"{host.host} has the data of member {member['id']}, whose peer URL is {', '.join(member['peer_urls'])}",
             f"the host does not have {', '.join(missing)}" if missing else f"it is to use {', '.join(urls)}",
         )
         yield Finding("address_changed", f"The address of {host.name} has changed.", evidence=evidence)
+
+
+def _has_new_address(seen: Observation, host: MemberHost) -> bool:
+    """Whether the inventory has another address than the member list."""
+    return not addresses(host.observed["host"]["peer_urls"]) & addresses(seen.peer_urls_of(host))
 
 
 def _exit(host: MemberHost) -> t.Iterator[Finding]:
@@ -113,6 +143,10 @@ def _exit(host: MemberHost) -> t.Iterator[Finding]:
         yield _cannot_run(host, owned, line, f"another user owns files in {', '.join(evidence['inaccessible'])}")
     if evidence["damage"]:
         yield _cannot_run(host, exits.DAMAGED, line, *evidence["damage"])
+    if known in exits.OF_DATA and not stored_data.is_about_these_files(host, known):
+        message = f"{host.name} is stopped. Its last failure was with other data than it has now."
+        yield from () if host.is_running else [Finding(STOPPED, message, evidence=(line, *_state(host)))]
+        return
     if known is not exits.UNKNOWN:
         yield _cannot_run(host, known, line)
     # The crashes are reported for a member that systemd keeps starting after a kill.

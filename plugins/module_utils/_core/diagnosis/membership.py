@@ -42,13 +42,14 @@ def _differences(seen: Observation) -> t.Iterator[Finding]:
             step = advise("Add it ({}).", terms.managed("quorum.etcd.deploy"))
             yield Finding("not_a_member", f"{name} is in the inventory group but is not a member.", step, name)
         # The member on an unreachable host only appears to be missing from the group.
-        elif action == REMOVE and not seen.unreachable and member["id"] not in [one["id"] for one in matched.values()]:
+        elif action == REMOVE and not seen.unseen and member["id"] not in [one["id"] for one in matched.values()]:
             hint = "Add its host to the group, or remove the member." if seen.hosts else ""
             yield Finding("member_unlisted", f"{name} is a member but is not in the inventory group.", hint, name)
 
 
 def blocked_membership(seen: Observation) -> t.Iterator[Finding]:
     refusal = seen.cluster.get("refusal")
-    if refusal:
+    # The plan has only the inspected hosts.
+    if refusal and not seen.unseen:
         message = f"The cluster and its inventory group differ: {refusal['message']}."
         yield Finding(refusal["code"], message, refusal.get("next_step", ""))

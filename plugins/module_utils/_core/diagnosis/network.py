@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Problems between the hosts: blocked peer ports, failed handshakes and clock skew."""
+"""Problems between the hosts: unresolved names, blocked peer ports, failed handshakes and clock skew."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ import typing as t
 from urllib.parse import urlsplit
 
 from ..refusals.advice import Advice
+from . import exits
 from .finding import Finding
 from .observation import MemberHost, Observation
 
@@ -22,12 +23,25 @@ TLS_STEP = Advice(
 _SKEW_SECONDS = 1.0
 
 
+def unresolved_names(seen: Observation) -> t.Iterator[Finding]:
+    """Open connections keep working. A name that only the inventory has is drift."""
+    urls = [url for one in seen.members for url in one["peer_urls"]]
+    names = {urlsplit(url).hostname for url in (*urls, *(url for one in seen.hosts for url in seen.peer_urls_of(one)))}
+    found = [(one.host, *pair) for one in seen.hosts for pair in one.evidence["unresolved"].items() if pair[0] in names]
+    if found:
+        hosts, missing = (", ".join(sorted({one[column] for one in found})) for column in (0, 1))
+        evidence = tuple(f"{host} looks up {name}: {error}" for host, name, error in found)
+        step = exits.UNRESOLVED.remedy + " The members reconnect by themselves."
+        yield Finding(exits.UNRESOLVED.code, f"{hosts} cannot resolve {missing}.", step, evidence=evidence)
+
+
 def blocked_ports(seen: Observation, down: t.Container[str]) -> t.Iterator[Finding]:
     """One finding for each peer URL. The members in `down` are known to be unable to run."""
     hosts = [one for one in seen.hosts if one.name not in down]
     for target in (one for one in hosts if one.evidence["listening"]):
-        for url in target.observed["host"]["peer_urls"]:
-            ports = ((one.host, port) for one in hosts for port in one.evidence["ports"] if port["url"] == url)
+        for url in seen.peer_urls_of(target):
+            resolving = (one for one in hosts if urlsplit(url).hostname not in one.evidence["unresolved"])
+            ports = ((one.host, port) for one in resolving for port in one.evidence["ports"] if port["url"] == url)
             errors = {host: port["unreachable"] for host, port in ports if port["unreachable"]}
             if errors:
                 sources, number = ", ".join(errors), urlsplit(url).port
@@ -49,7 +63,7 @@ def failed_handshakes(seen: Observation, down: t.Container[str]) -> t.Iterator[F
         for source in hosts
         for port in source.evidence["ports"]
         for target in hosts
-        if port["tls_error"] and port["url"] in target.observed["host"]["peer_urls"]
+        if port["tls_error"] and port["url"] in seen.peer_urls_of(target)
         if not (seen.is_healthy(source) and seen.is_healthy(target))
     )
     if errors:

@@ -17,7 +17,9 @@ from ..records.discovery import Instance
 from ..records.evidence import Evidence, KnownMember
 from ..records.hosts import DataDir, Observed
 from ..refusals.advice import PLAYBOOK
+from ..state.model import CORRUPT
 from .finding import Finding
+from .offers import Objections
 
 Result = t.Mapping[str, t.Any]
 
@@ -41,10 +43,25 @@ class MemberHost(t.NamedTuple):
     instance: Instance
     # The IP address of its default route, if known.
     address: str
+    # The files that the process writes to, but that are no longer at their paths.
+    detached: t.Sequence[str]
 
     @property
     def is_running(self) -> bool:
         return self.observed["host"]["running"]
+
+
+class Uninspected(t.NamedTuple):
+    name: str
+    error: str
+
+
+class Copy(t.NamedTuple):
+    """A member's database. `was_copied`: it has come from a leader, or None if that is unknown."""
+
+    digests: t.Mapping[int, str]
+    damage: str = ""
+    was_copied: bool | None = None
 
 
 @dataclass(frozen=True)
@@ -56,6 +73,14 @@ class Observation:
     hosts: t.Sequence[MemberHost] = ()
     # Member names by host.
     unreachable: t.Mapping[str, str] = field(default_factory=dict)
+    # The hosts that were reached, but could not be inspected.
+    failed: t.Mapping[str, Uninspected] = field(default_factory=dict)
+    # The hosts of the group that are outside the play or its limit.
+    skipped: t.Sequence[str] = ()
+    # By member name, if the databases were compared.
+    copies: t.Mapping[str, Copy] = field(default_factory=dict)
+    # The offered playbooks that their planners refuse.
+    objections: Objections = field(default_factory=dict)
     # The results of etcd_served_certificate.
     handshakes: t.Sequence[Result] = ()
     backups: t.Sequence[HostBackups] = ()
@@ -70,19 +95,35 @@ class Observation:
     def has_quorum(self) -> bool:
         return bool(self.cluster.get("has_quorum"))
 
+    @property
+    def is_corrupt(self) -> bool:
+        """Whether the CORRUPT alarm is active."""
+        return any(CORRUPT in one.get("alarms", ()) for one in self.cluster.get("members", ()))
+
+    @property
+    def unseen(self) -> list[str]:
+        """The hosts of the group about which nothing is known."""
+        return [*self.unreachable, *self.failed, *self.skipped]
+
     @cached_property
     def members(self) -> list[KnownMember]:
-        """The cluster's member list, or else that of the newest database."""
+        """The cluster's member list, or else that of the newest data. Any host may know of a promotion."""
+        if self.cluster.get("members"):
+            return list(self.cluster["members"])
         hosts = sorted(self.hosts, key=lambda one: -(one.observed["history"]["revision"] or 0))
-        return next(filter(None, (self.cluster.get("members"), *(one.evidence["members"] for one in hosts))), [])
+        lists = [one.evidence["members"] for one in hosts if one.evidence["members"]]
+        voters = {one["id"] for some in lists for one in some if not one["is_learner"]}
+        return [{**one, "is_learner": one["id"] not in voters} for some in lists[:1] for one in some]
 
     @property
     def voters(self) -> int:
-        return sum(not one.get("is_learner") for one in self.members) or len(self.hosts) + len(self.unreachable)
+        return sum(not one.get("is_learner") for one in self.members) or len(self.hosts) + len(self.unseen)
 
     @property
     def absent_voters(self) -> int:
         """The number of voters that have no host in the group, and are not known to respond."""
+        if self.failed or self.skipped:
+            return 0
         listed = [*filter(None, map(self.member_of, self.hosts))]
         others = (one for one in self.members if one not in listed and one["name"] not in self.unreachable.values())
         return sum(not (one.get("is_learner") or one.get("reachable")) for one in others)
@@ -93,6 +134,10 @@ class Observation:
             return next((one for one in self.members if one["id"] == host.data["member_id"]), None)
         urls = host.observed["host"]["peer_urls"]
         return next((one for one in self.members if one["name"] == host.name or one["peer_urls"] == urls), None)
+
+    def peer_urls_of(self, host: MemberHost) -> list[str]:
+        """Where the other members expect it, whatever the inventory says."""
+        return (self.member_of(host) or host.observed["host"])["peer_urls"]
 
     def is_healthy(self, host: MemberHost) -> bool:
         return bool(dict(self.member_of(host) or {}).get("healthy"))

@@ -10,14 +10,28 @@ from __future__ import annotations
 import shlex
 import typing as t
 
+from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import FOREIGN, Advice, Text, advise, joined
+from ..refusals.advice import FOREIGN, Advice, Text, advise, joined, wording
 from ..state.hosts import ABSENT, DATA, EMPTY
 from ..state.quorum import Quorum
 from .observation import MemberHost, Observation
+from .offers import LATER, offer_in
 
-_LATER = "Resolve the other findings first, then run quorum.etcd.status again."
 _AGAIN = "run this playbook again"
+_INSPECT = "The repair depends on the other hosts. Run quorum.etcd.status so that it inspects all of them."
+
+
+def _start_command(host: MemberHost) -> str:
+    if host.unit:
+        return f"systemctl start {shlex.quote(host.unit)} on {host.host}"
+    return f"the kubelet does, from {host.manifest}" if host.manifest else "as it was started before"
+
+
+def _stop_command(host: MemberHost) -> str:
+    if host.unit:
+        return f"systemctl stop {shlex.quote(host.unit)} on {host.host}"
+    return f"move {host.manifest} away on {host.host}" if host.manifest else f"end its process on {host.host}"
 
 
 def _enable(hosts: t.Iterable[MemberHost]) -> Advice:
@@ -36,6 +50,10 @@ class Repairs(t.NamedTuple):
     blocked: t.Sequence[MemberHost]
     # The number of members whose address has changed.
     moved: int = 0
+    # Those of `blocked` that etcd's initial corruption check keeps from starting, and that may be right.
+    held: t.Sequence[MemberHost] = ()
+    # The databases differ, and it is unknown which is right.
+    is_disputed: bool = False
 
     @property
     def _possible_quorum(self) -> Quorum:
@@ -46,17 +64,16 @@ class Repairs(t.NamedTuple):
 
     def _is_only_problem(self, host: MemberHost) -> bool:
         """The playbooks need every host, and start every stopped member."""
-        return not self.seen.unreachable and all(one is host for one in (*self.lost, *self.blocked))
+        return not self.seen.unseen and all(one is host for one in (*self.lost, *self.blocked))
 
     def start(self, host: MemberHost) -> Text:
+        is_accepted = offer_in(wording(terms.START, self.seen.context)) not in self.seen.objections
         if self.seen.is_resumable:
             command: Text = _AGAIN
-        elif host.is_operable and self._is_only_problem(host):
+        elif host.is_operable and self._is_only_problem(host) and is_accepted:
             command = terms.START
-        elif host.unit:
-            command = f"systemctl start {shlex.quote(host.unit)} on {host.host}"
         else:
-            command = f"the kubelet does, from {host.manifest}" if host.manifest else "as it was started before"
+            command = _start_command(host)
         return advise("Start the member ({}).", command)
 
     def restart(self, host: MemberHost) -> Text:
@@ -66,10 +83,37 @@ class Repairs(t.NamedTuple):
         return "This finding ends with the next deliberate restart, or after a day."
 
     def rebuild(self, host: MemberHost) -> Text:
+        if self.seen.failed or self.seen.skipped:
+            return _INSPECT
         if not self._possible_quorum.holds:
             return self._recovery(host)
-        if not self.seen.has_quorum or self.seen.unreachable or self.blocked:
-            return f"The member can be rebuilt from the others once they all work. {_LATER}"
+        if not self.seen.has_quorum or self.seen.unreachable or self.blocked or self.is_disputed:
+            return f"The member can be rebuilt from the others once they all work. {LATER}"
+        return self._rebuild_command(host)
+
+    def resolve(self, wrong: t.Container[str]) -> Text:
+        """For the members whose data differs from that of the right side. A rebuild sets their data aside."""
+        hosts = [one for one in self.lost if one.name in wrong]
+        if self.seen.is_corrupt and not self.seen.unseen:
+            removals = joined(" and ", (terms.playbook("remove", member=one.name) for one in hosts))
+            disarm = terms.playbook("maintain", accept=codes.CORRUPTION_PASSED)
+            template = "Remove the wrong members ({}), disarm the alarm ({}), and run quorum.etcd.status again."
+            return advise(template, removals, disarm)
+        running = [one for one in hosts if one.is_running and not one.evidence["exit_reason"]]
+        if not (self.held and running):
+            return self._replace(blocked=[one for one in self.blocked if one not in self.held]).rebuild(hosts[0])
+        stops, starts = (
+            ", ".join(map(command, some)) for command, some in ((_stop_command, running), (_start_command, self.held))
+        )
+        is_ready = not self.seen.unseen and len(self.held) == len(self.blocked)
+        return advise(
+            "Stop the wrong members ({}), and start the right ones ({}). Writes fail until a quorum runs. {}",
+            stops,
+            starts,
+            self._rebuild_command(hosts[0]) if is_ready else "Then run quorum.etcd.status again.",
+        )
+
+    def _rebuild_command(self, host: MemberHost) -> Text:
         if host.distribution:
             return host.distribution.alternative("replace")
         if host.manifest or not host.is_operable:
@@ -94,7 +138,7 @@ class Repairs(t.NamedTuple):
         if host.distribution:
             return host.distribution.alternative("recover" if has_data else "restore")
         if not has_data:
-            return _LATER if self.seen.unreachable else advise("No member has data, so restore a backup ({}).", restore)
+            return LATER if self.seen.unreachable else advise("No member has data, so restore a backup ({}).", restore)
         step = "The quorum cannot return. Recover the cluster from the best remaining data (quorum.etcd.recover)."
         if len(self.lost) < len(self.seen.hosts):
             return step
@@ -102,7 +146,7 @@ class Repairs(t.NamedTuple):
 
     def rejoin(self, host: MemberHost) -> Text:
         if not self._is_only_problem(host):
-            return f"Remove {host.host} from the group, unless it is to join again. {_LATER}"
+            return f"Remove {host.host} from the group, unless it is to join again. {LATER}"
         own: Text = terms.rebuild(host.name) if host.is_operable and host.unit else "with the tool that installed it"
         wipe = Advice(terms.playbook("deploy", wipe_stale_data="true"), foreign=own)
         enable = _enable([] if host.observed["service"]["enabled"] else [host])
@@ -115,17 +159,26 @@ class Repairs(t.NamedTuple):
             return f"Restore the address, or change the member's URLs and certificates, and run {command}."
         first = "" if is_configured else f"Set etcd_cluster_address of {host.host} to {host.address or 'its address'}. "
         if self.seen.has_quorum:
-            return first + ("Run quorum.etcd.deploy." if self._is_only_problem(host) else _LATER)
+            return first + ("Run quorum.etcd.deploy." if self._is_only_problem(host) else LATER)
         possible = self._possible_quorum
         if Quorum(possible.voters, possible.healthy - self.moved).holds:
-            return first + _LATER
+            return first + LATER
         recover = terms.playbook("recover", accept="quorum_can_return")
         return advise("Restore the old addresses if you can. Otherwise: {}Run {}.", first, recover)
 
     def unreachable(self, name: str) -> Text:
         """For the member of an unreachable host."""
-        if self.seen.members and name not in [one["name"] for one in self.seen.members]:
-            return "Bring it back, or remove it from the group."
+        seen = self.seen
+        member = next((one for one in seen.members if one["name"] == name), None)
+        if member and dict(member).get("reachable"):
+            return "Its member still responds, so check Ansible's address and login for it."
+        if seen.members and not member:
+            unclaimed = [one for one in seen.members if one not in map(seen.member_of, seen.hosts)]
+            # The inventory may have another name for the member.
+            return "Bring it back." if unclaimed else "Bring it back, or remove it from the group."
+        possible = self._possible_quorum
+        if not seen.has_quorum and Quorum(possible.voters, possible.healthy - len(seen.unreachable)).holds:
+            return f"Bring it back. The other members are enough for a quorum. {LATER}"
         for distribution in filter(None, (one.distribution for one in self.seen.hosts)):
             entry_point = "remove" if self.seen.has_quorum else "recover"
             return f"Bring it back, unless it is lost. {distribution.alternative(entry_point)}"

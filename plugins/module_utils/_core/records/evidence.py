@@ -38,18 +38,33 @@ class KnownMember(MemberIdentity):
     is_learner: bool
 
 
+class OpenFiles(t.TypedDict):
+    count: int
+    limit: int
+
+
 class Evidence(t.TypedDict):
     pid: int
     frozen: bool
     listening: bool
+    open_files: OpenFiles | None
     exit_reason: str
+    # Whether the data files have changed since the last line of the log.
+    data_is_newer: bool
+    # The last entry of the WAL, if it was read.
+    last_index: int | None
     complaints: list[str]
     crashes: list[Crash]
     damage: list[str]
     inaccessible: list[str]
     user: str
     members: list[KnownMember]
+    # What the process advertises, or else its settings file. Empty if unknown.
+    peer_urls: list[str]
+    client_urls: list[str]
     missing_addresses: list[str]
+    # The error for each host name in the members' URLs that does not resolve.
+    unresolved: dict[str, str]
     ports: list[Port]
     certificates: list[CertificateFile]
     # The host's clock at the start and at the end of the inspection.

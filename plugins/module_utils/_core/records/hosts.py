@@ -15,6 +15,7 @@ from .evidence import Evidence
 
 class DataDir(t.TypedDict):
     path: str
+    wal_dir: str
     state: str
     member_id: str | None
     cluster_id: str | None
@@ -26,6 +27,10 @@ class Past(t.TypedDict):
     # As the settings file has them.
     data_dir: str | None
     wal_dir: str | None
+    holds_data: bool
+    holds_log: bool
+    process_data_dir: str | None
+    process_wal_dir: str | None
 
 
 class Host(t.TypedDict):

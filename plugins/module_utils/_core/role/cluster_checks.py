@@ -96,15 +96,8 @@ def preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> list[Re
 def cluster_preflight(run: Run) -> t.Iterator[Refusal]:
     desired, certificates = run.desired, run.certificate_plan
     yield from check_units(run)
-    foreign = [host for host in run.reachable if run.options_of[host]["desired"]["is_foreign"]]
-    others = [host for host in run.reachable if host not in foreign]
-    if foreign and others:
-        steps = [neighbor_step(run)] if neighbor_step(run) else mixed_group_steps(run, others)
-        yield Refusal(
-            codes.MANAGED_ELSEWHERE,
-            f"another tool manages etcd on {', '.join(foreign)}, but not on {', '.join(others)}",
-            " ".join([_COMPLETE_GROUP, *steps]),
-        )
+    for refusal in mixed_group(run):
+        yield refusal
         return
     yield from check_same_host(run)
     yield from limit.check_hosts(run)
@@ -120,6 +113,18 @@ def cluster_preflight(run: Run) -> t.Iterator[Refusal]:
             f"etcd_cluster_members names {', '.join(unknown)}, but the members of the group "
             f"{run.options['group']} are {', '.join(sorted(run.host_of))}",
             "Correct the names in etcd_cluster_members.",
+        )
+
+
+def mixed_group(run: Run) -> t.Iterator[Refusal]:
+    foreign = [host for host in run.reachable if run.options_of[host]["desired"]["is_foreign"]]
+    others = [host for host in run.reachable if host not in foreign]
+    if foreign and others:
+        steps = [neighbor_step(run)] if neighbor_step(run) else mixed_group_steps(run, others)
+        yield Refusal(
+            codes.MANAGED_ELSEWHERE,
+            f"another tool manages etcd on {', '.join(foreign)}, but not on {', '.join(others)}",
+            " ".join([_COMPLETE_GROUP, *steps]),
         )
 
 

@@ -5,30 +5,38 @@
 # Do not use this from other collections or standalone plugins/modules!
 """The rule for every operation that discards data.
 
-A replica of a cluster that has quorum is deleted. Any other data may be the only copy, so it is backed up or set aside
-first. The one exception is the cluster that the user has named to `uninstall`, with both a wipe and no backup. No
-operation deletes data that was set aside.
+A replica of a cluster that has quorum is deleted if it is unreadable, or equal to the copies that remain. Any other
+data may be the only good copy, so it is backed up or set aside first. The one exception is the cluster that the user
+has named to `uninstall`, with both a wipe and no backup. No operation deletes data that was set aside.
 """
 
 from __future__ import annotations
 
 import typing as t
 
+from ..diagnosis.observation import Copy
 from ..records.disposal import Disposal, MemberData
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import advise
 from ..refusals.refusal import Refusal
+from ..state.hosts import DATA
 from ..state.sizes import size_text
 from . import uninstall
 from .operations import REMOVE, RESTORE, UNINSTALL
 from .pending import has_quorum
+from .rebuild import usable_data
 from .state import Run
 
 REPLICA, BACKED_UP, WAIVED, SET_ASIDE, REPLACED = "replica", "backed_up", "waived", "set_aside", "replaced"
+UNREADABLE, DIFFERENT, UNVERIFIED = "unreadable", "different", "unverified"
+_KEPT = (SET_ASIDE, DIFFERENT, UNVERIFIED)
 _WIPE_INFIX = "-before-wipe-"
 _OUTCOMES = {
     REPLICA: "deleted; the cluster has quorum and keeps this data",
+    UNREADABLE: "deleted; the database is unreadable, and the cluster has quorum",
+    DIFFERENT: f"DIFFERS FROM THE DATA OF ANOTHER MEMBER; kept as *{_WIPE_INFIX}<time>",
+    UNVERIFIED: f"cannot be compared with the other members' data; kept as *{_WIPE_INFIX}<time>",
     BACKED_UP: "deleted after the backup",
     WAIVED: "DELETED WITHOUT A BACKUP; etcd_cluster_backup_before_change is false",
     SET_ASIDE: f"may be the only copy; kept as *{_WIPE_INFIX}<time>",
@@ -97,6 +105,24 @@ def _fate(run: Run, data: MemberData, old: Found, live: Live | None) -> str:
     return BACKED_UP if live or is_complete or _is_wiping(run) else SET_ASIDE
 
 
+def remaining_hosts(run: Run, discarded: t.Container[str], live: Live) -> list[str]:
+    """The hosts with the copies that stay in the cluster."""
+    stored = ((host, usable_data(run, found["host"])) for host, found in run.reachable.items() if host not in discarded)
+    return [host for host, data in stored if data["state"] == DATA and data["member_id"] in live.member_ids]
+
+
+def replica_fate(own: Copy, remaining: t.Iterable[Copy]) -> str:
+    """All digests are at the last revision of `own`. `remaining` is read only as far as necessary."""
+    if not own.digests:
+        return UNREADABLE if own.damage else UNVERIFIED
+    fate = UNVERIFIED
+    for other in (one for one in remaining if one.digests):
+        if other.digests != own.digests:
+            return DIFFERENT
+        fate = REPLICA
+    return fate
+
+
 def _is_replica(data: MemberData, live: Live) -> bool:
     """A cluster that was created again at the same addresses has the same IDs, so the revision is compared too."""
     if (data["revision"] or 0) > live.revision:
@@ -153,7 +179,7 @@ def _serves_v2(run: Run) -> bool:
 
 
 def _lost_v2_keys(run: Run, disposal: Disposal) -> str:
-    lost = (host for host, fate in disposal["fates"].items() if fate not in (REPLICA, SET_ASIDE))
+    lost = (host for host, fate in disposal["fates"].items() if fate not in (REPLICA, UNREADABLE, *_KEPT))
     return v2_keys(run, {host: disposal["found"][host] for host in lost})
 
 
@@ -201,5 +227,5 @@ def plan_text(disposal: Disposal) -> str:
 
 def kept_paths(disposal: Disposal, host: str) -> list[str]:
     """Where a wipe keeps the host's data. Empty if it does not."""
-    is_kept = disposal["fates"].get(host) == SET_ASIDE
+    is_kept = disposal["fates"].get(host) in _KEPT
     return [path + disposal["suffix"] for path in disposal["found"][host]["directories"]] if is_kept else []

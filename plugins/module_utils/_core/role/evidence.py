@@ -11,16 +11,17 @@ import typing as t
 
 from ..config.host_network import HostNetwork
 from ..diagnosis.finding import Finding
-from ..diagnosis.observation import MemberHost, Observation, Result
+from ..diagnosis.observation import MemberHost, Observation, Result, Uninspected
 from ..discovery.origins import DISTRIBUTIONS, Distribution
 from ..records.discovery import Data
 from ..records.hosts import Observed
 from ..state.hosts import STAGED
+from .group import connection
 from .host_history import identification
 from .identity_report import context_of
 from .ownership import is_operable
 from .rebuild import usable_data
-from .state import Run
+from .state import Run, unique
 
 # A dropped SYN is sent again after one second.
 _PROBE_SECONDS = 2
@@ -35,11 +36,18 @@ def _unit(run: Run) -> str:
     return distribution.unit if distribution else run.desired["unit"]
 
 
+def configuration_files(run: Run) -> Data:
+    """The options of etcd_host_info for what the role's member is configured with, and what the planner needs."""
+    names = ("member_files",) if run.desired["is_foreign"] else ("member_files", "settings_file", "first_start_file")
+    return {name: dict(run.desired)[name] for name in names}
+
+
 def evidence_request(run: Run) -> Data:
     """The option `evidence` of etcd_host_info."""
     options, desired = run.options, run.desired
     settings = options["instance"]["settings"] if options["instance"] else desired["settings"]
     outputs = settings.get("log-outputs", "")
+    listen_urls = settings.get("listen-peer-urls") if options["instance"] else None
     keys = {path: settings.get(name.replace("cert-file", "key-file")) for name, path in _certificate_settings(settings)}
     # Until an adoption has finished, the role's files need not exist.
     is_adopting = options["instance"] and not desired["is_foreign"]
@@ -47,7 +55,7 @@ def evidence_request(run: Run) -> Data:
         "unit": _unit(run),
         "manifest": desired["manifest"],
         "log_files": [one for one in _items(outputs) if one.startswith("/")],
-        "listen_urls": options.get("listen_peer_urls", []),
+        "listen_urls": _items(listen_urls) if listen_urls else options.get("listen_peer_urls", []),
         "probe_urls": [url for host, one in run.options_of.items() if host != run.host for url in one["peer_urls"]],
         "probe_files": {} if is_adopting else desired["tls_files"].get("peer", {}),
         "timeout": _PROBE_SECONDS,
@@ -72,15 +80,38 @@ def observation(
     strangers = () if run.maybe_move else identification(run).other_hosts
     members = (_member_host(run.of(host), found) for host, found in inspected.items() if host not in strangers)
     names = {host: options["member_name"] for host, options in run.options_of.items()}
+    absent = [host for host in run.group if host not in inspected]
+    errors = {host: _inspection_error(run.of(host)) for host in absent}
+    failed = {host: Uninspected(names.get(host, host), error) for host, error in errors.items() if error}
+    skipped = [host for host in absent if host not in run.play_hosts and host not in run.excluded]
     return Observation(
         {**cluster, "healthy": False} if identity else cluster,
         results=list(inspected.values()),
         hosts=[one for one in members if one and _is_of(one, cluster)],
-        unreachable={host: names.get(host, host) for host in run.group if host not in inspected},
+        unreachable={host: names.get(host, host) for host in absent if host not in (*failed, *skipped)},
+        failed=failed,
+        skipped=skipped,
         identity=identity,
         context=context_of(run),
         is_resumable=bool(run.maybe_move) and run.operation.installs,
     )
+
+
+def _inspection_error(run: Run) -> str:
+    result = run.read("observed", shared=False) or {}
+    return "" if result.get("unreachable") or not result.get("failed") else str(result.get("msg"))
+
+
+def query_options(run: Run, host: str) -> Data:
+    """For etcd_cluster_info, with the client URLs in use that the inventory lacks. Plaintext would expose the login."""
+    given = connection(run, host)
+    in_use = [
+        url
+        for found in run.reachable.values()
+        for url in (found["evidence"]["client_urls"] if found["evidence"] else ())
+        if url.partition(":")[0] in [one.partition(":")[0] for one in found["host"]["client_urls"]]
+    ]
+    return {**given, "endpoints": unique([*given["endpoints"], *in_use]), "expires_within_days": 0}
 
 
 def _is_of(host: MemberHost, cluster: Result) -> bool:
@@ -107,4 +138,5 @@ def _member_host(run: Run, found: Observed) -> MemberHost | None:
         certificates="" if desired["is_foreign"] else options.get("certificates", ""),
         instance=options["instance"],
         address=HostNetwork(**options["addressing"]["host"]).default_address(must_be_local=True),
+        detached=options["detached"],
     )

@@ -57,7 +57,8 @@ def host_preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> t.
         yield from _foreign_files(run)
         return
     yield from check_trusted_cas(run)
-    yield from _overridden_settings(run)
+    # A restore is not held up by a setting, and verifies those that it starts the members with.
+    yield from overridden_settings(run) if run.desired["manages_authentication"] else ()
     yield from check_own_address(run) if run.desired["deploys"] else ()
     yield from check_source(run) if run.desired["installs"] else ()
     # etcd silently ignores unknown settings. A version change has checked them against its target.
@@ -89,11 +90,8 @@ def _missing_unit(run: Run) -> t.Iterator[Refusal]:
             yield Refusal(codes.INVENTORY_DIFFERS, message, "Run quorum.etcd.deploy first.")
 
 
-def _overridden_settings(run: Run) -> t.Iterator[Refusal]:
-    """A restore is not held up by a setting, and verifies those that it starts the members with."""
+def overridden_settings(run: Run) -> t.Iterator[Refusal]:
     options, desired = run.options, run.desired
-    if not desired["manages_authentication"]:
-        return
     wanted = environment_of(desired["settings"], run.observed["version"] or options.get("version", ""))
     found = [
         f"{path} sets {name}"

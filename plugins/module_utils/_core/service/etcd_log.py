@@ -14,7 +14,7 @@ import typing as t
 _CAPNSLOG = re.compile(r"\d (?P<level>[CEWNID]) \| (?P<text>.*)")
 _CAPNSLOG_LEVELS = {"C": "fatal", "E": "error", "W": "warn"}
 _CONSOLE = re.compile(r"\d\S+\t(?P<level>[a-z]+)\t(?:\S+\t)??(?P<caller>\S+:\d+)\t(?P<msg>[^\t]*)")
-_JSON_FIELD = re.compile(r'"(level|caller|msg|error)": ?"((?:[^"\\]|\\.)*)"')
+_JSON_FIELD = re.compile(r'"(level|caller|msg|error|panic)": ?"((?:[^"\\]|\\.)*)"')
 _ESCAPE = re.compile(r"\\(?:u([0-9a-fA-F]{4})|[nrt]|(.))")
 
 _FATAL_LEVELS = ("fatal", "panic")
@@ -137,7 +137,7 @@ def _parse(line: str) -> _Entry:
         # Not a JSON parser: this also reads a line that the journal has truncated.
         fields = {name: _ESCAPE.sub(_unescape, value) for name, value in reversed(_JSON_FIELD.findall(line))}
         fields.update(console.groupdict() if console else {})
-        text = ": ".join(filter(None, (fields.get("msg"), fields.get("error"))))
+        text = ": ".join(filter(None, map(fields.get, ("msg", "error", "panic"))))
         return _Entry(fields.get("level", "info"), text, fields.get("caller", ""))
     capnslog = _CAPNSLOG.search(line)
     if capnslog:

@@ -7,19 +7,18 @@
 
 from __future__ import annotations
 
-import os
 import time
 import typing as t
 
 from ..._core.diagnosis import exits
 from ..._core.records.evidence import Evidence, KnownMember
 from ..._core.service.etcd_log import complaints, exit_reason
-from ..._core.state.model import hex_id
-from ..discovery.host_files import read_text
+from ..._core.state.model import Member, hex_id
+from ..._core.state.peer_urls import addresses
 from ..host.data_dir import has_wal, is_in_use, wal_directory
-from ..host.offline import read_data_directory, read_database
+from ..host.offline import read_data_directory, read_database, to_members
 from ..host.service import Runner, Service
-from . import files, logs, ports
+from . import files, logs, ports, process
 
 # A younger process may be the next attempt of a restart loop.
 _SETTLED_SECONDS = 10.0
@@ -29,35 +28,67 @@ _COMPLAINTS = 5
 _LINE_LENGTH = 400
 
 
-def collect_evidence(
-    run: Runner, request: t.Mapping[str, t.Any], service: Service, data_dir: str, wal_dir: str, began: float
-) -> Evidence:
-    state, age = _process(service.pid)
+class Subject(t.NamedTuple):
+    """`settings` are those of the process, or else of its settings file. `peer_urls` are those of the inventory."""
+
+    service: Service
+    data_dir: str
+    wal_dir: str
+    settings: t.Mapping[str, str]
+    peer_urls: list[str]
+
+    def urls(self, flag: str) -> list[str]:
+        return [url for url in self.settings.get(flag, "").split(",") if url]
+
+
+def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subject, began: float) -> Evidence:
+    """Raises OSError if the member's files cannot be opened."""
+    service, data_dir, wal_dir = subject.service, subject.data_dir, subject.wal_dir
+    changed = files.last_change(data_dir, wal_dir)
+    state, age = process.state_and_age(service.pid)
     is_running = bool(state) or is_in_use(data_dir)
     is_settled = is_running and not (state and age < _SETTLED_SECONDS)
-    recent = age if service.state == "activating" else _RECENT_SECONDS
+    recent = age if service.state == "activating" else min(age or _RECENT_SECONDS, _RECENT_SECONDS)
     log = logs.unit_log(run, request["unit"], recent if is_settled else None)
     own = [] if is_running else logs.file_log(request["log_files"], request["manifest"])
     reason = "" if is_settled else exit_reason(own) or exit_reason(log)
+    logged = logs.last_written(run, request["unit"], request["log_files"], request["manifest"]) if reason else 0.0
     known, user = exits.exit_of(reason), service.shown("User")
     is_unexplained = known is exits.UNKNOWN and bool(reason or not is_running)
-    may_be_damaged = is_unexplained or known is exits.OUTDATED
-    reads_data = may_be_damaged and os.access(data_dir, os.R_OK) and has_wal(wal_directory(data_dir, wal_dir))
+    reads_data = (is_unexplained or known in exits.OF_DATA) and has_wal(wal_directory(data_dir, wal_dir))
+    directory = read_data_directory(data_dir, wal_dir, counts_keys=bool(reason)) if reads_data else None
     # The role's unit corrects the owner when it starts, so the owner matters only after a failure.
     reads_owners = reason and (is_unexplained or known is exits.WRONG_OWNERSHIP)
+    listen_urls = subject.urls("listen-peer-urls") or request["listen_urls"]
+    peer_urls = subject.urls("initial-advertise-peer-urls")
+    # Behind NAT, a member advertises an address that its host never had.
+    replaced = [] if addresses(peer_urls) & addresses(subject.peer_urls) else peer_urls
+    members, may_be_promoted = _stored_members(data_dir)
+    own_urls = {*peer_urls, *subject.peer_urls}
+    peers = [*request["probe_urls"], *(url for one in members for url in one.peer_urls if url not in own_urls)]
+    probed = ports.probe_peers(list(dict.fromkeys(peers)), request["probe_files"], request["timeout"])
+    # While every member works, the cluster's own list is used.
+    if may_be_promoted and not (is_settled and not any(one["unreachable"] for one in probed)):
+        members = (directory or read_data_directory(data_dir, wal_dir)).members or members
     return {
         "pid": service.pid,
         "frozen": state == "T",
-        "listening": is_running and not reason and ports.is_listening(request["listen_urls"]),
+        "listening": is_running and not reason and ports.is_listening(listen_urls),
+        "open_files": process.open_files(service.pid),
         "exit_reason": reason[:_LINE_LENGTH],
+        "data_is_newer": bool(logged) and changed > logged,
+        "last_index": directory.last_index if directory else None,
         "complaints": [line[:_LINE_LENGTH] for line in complaints(log)[-_COMPLAINTS:] if is_settled],
         "crashes": logs.crashes(run, request["unit"]),
-        "damage": list(read_data_directory(data_dir, wal_dir).damaged) if reads_data else [],
+        "damage": list(directory.damaged) if directory else [],
         "inaccessible": files.inaccessible(user, data_dir, wal_dir) if reads_owners else [],
         "user": user,
-        "members": _stored_members(data_dir),
-        "missing_addresses": ports.missing_addresses(request["listen_urls"]),
-        "ports": ports.probe_peers(request["probe_urls"], request["probe_files"], request["timeout"]),
+        "members": list(map(_member_data, members)),
+        "peer_urls": peer_urls,
+        "client_urls": subject.urls("advertise-client-urls"),
+        "missing_addresses": ports.missing_addresses([*listen_urls, *replaced]),
+        "unresolved": ports.unresolved_names([*peers, *own_urls], request["timeout"]),
+        "ports": probed,
         "certificates": files.certificate_files(request["certificates"], request["clients_beside"]),
         "began": began,
         "now": logs.time_text(time.time()),
@@ -65,17 +96,17 @@ def collect_evidence(
     }
 
 
-def _process(pid: int) -> tuple[str, float]:
-    """The state and the age in seconds, from proc_pid_stat(5). The state is empty if there is no such process."""
-    fields = read_text(f"/proc/{pid}/stat").rpartition(")")[2].split()
-    if not fields:
-        return "", 0.0
-    return fields[0], time.clock_gettime(time.CLOCK_BOOTTIME) - int(fields[19]) / os.sysconf("SC_CLK_TCK")
-
-
-def _stored_members(data_dir: str) -> list[KnownMember]:
+def _stored_members(data_dir: str) -> tuple[tuple[Member, ...], bool]:
+    """The members in the database, and whether it may lack promotions, as it does before etcd 3.5.20."""
     database = read_database(data_dir)
-    return [
-        {"id": hex_id(one.member_id), "name": one.name, "peer_urls": list(one.peer_urls), "is_learner": one.is_learner}
-        for one in (database.members if database else None) or ()
-    ]
+    members = to_members(database.members if database else None) or ()
+    return members, not database or (database.storage_version is None and any(one.is_learner for one in members))
+
+
+def _member_data(one: Member) -> KnownMember:
+    return {
+        "id": hex_id(one.member_id),
+        "name": one.name,
+        "peer_urls": list(one.peer_urls),
+        "is_learner": one.is_learner,
+    }

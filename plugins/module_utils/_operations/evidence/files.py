@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Reads the dates of a member's certificates, and the owners of its data."""
+"""Reads the dates of a member's certificates, and the owners and dates of its data."""
 
 from __future__ import annotations
 
@@ -18,6 +18,7 @@ import typing as t
 from ..._core.discovery.origins import CLIENT_CERTIFICATES
 from ..._core.records.evidence import CertificateFile
 from ..._formats.pki.x509 import InvalidCertificate, read_certificates
+from ..host.data_dir import wal_directory
 from ..host.file_facts import pair_problem, read_bytes
 from .logs import time_text
 
@@ -44,6 +45,22 @@ def _certificate(path: str, key: str) -> CertificateFile:
     one = max(chain, key=lambda ca: (ca.not_before <= time.time(), ca.not_after)) if is_ca else chain[0]
     start, end = time_text(one.not_before), time_text(one.not_after)
     return {"path": path, "ca": is_ca, "not_before": start, "not_after": end, "problem": pair_problem(path, key)}
+
+
+def last_change(data_dir: str, wal_dir: str) -> float:
+    """When the database or the WAL last changed, or was moved into place.
+
+    Raises OSError if a file cannot be opened, which must not pass for damage.
+    """
+    member, log = os.path.join(data_dir, "member"), wal_directory(data_dir, wal_dir)
+    times = [0.0]
+    for path in (os.path.join(member, "snap", "db"), *glob.glob(f"{glob.escape(log)}/*.wal")):
+        with contextlib.suppress(FileNotFoundError, NotADirectoryError), open(path, "rb") as file:
+            times.append(os.fstat(file.fileno()).st_ctime)
+    for path in (data_dir, member, log):
+        with contextlib.suppress(FileNotFoundError, NotADirectoryError), os.scandir(path):
+            times.append(os.stat(path).st_ctime)
+    return max(times)
 
 
 def inaccessible(user: str, data_dir: str, wal_dir: str) -> list[str]:

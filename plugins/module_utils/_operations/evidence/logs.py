@@ -23,6 +23,7 @@ _LINES = 5000
 _TAIL_BYTES = 512 * 1024
 _POD_LOGS = "/var/log/pods"
 _CRI_PREFIX = re.compile(r"^\S+ std(out|err) [FP] ")
+_TIME = re.compile(r"\d+\.\d+")
 _FIRST_LINE = re.compile(r'"Running: "|\tRunning: |etcd Version: ')
 
 
@@ -49,6 +50,15 @@ def crashes(run: Runner, unit: str) -> list[Crash]:
     found = crashes_in(_journal(run, *options, "_PID=1", f"UNIT={name}")) if unit else []
     kernel = _journal(run, *options, "--priority=err", "_TRANSPORT=kernel") if found else []
     return [{"time": time_text(seconds), "reason": reason} for seconds, reason in with_oom_kills(found, kernel)]
+
+
+def last_written(run: Runner, unit: str, paths: t.Iterable[str], manifest: str) -> float:
+    """The time of the last line in any of the logs. 0 if there is none."""
+    lines = _journal(run, f"--unit={unit}", "--output=short-unix", "--lines=1") if unit else []
+    times = [float(found[0]) for found in map(_TIME.match, lines) if found]
+    with contextlib.suppress(OSError):
+        times += map(os.path.getmtime, filter(os.path.isfile, (*paths, *_pod_logs(manifest))))
+    return max(times, default=0.0)
 
 
 def file_log(paths: t.Iterable[str], manifest: str) -> list[str]:

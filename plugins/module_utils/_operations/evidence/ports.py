@@ -11,8 +11,8 @@ import contextlib
 import time
 import typing as t
 
-from ..._client.net.addresses import InvalidEndpoint, parse_endpoint
-from ..._client.net.tcp import describe_connect_error, open_tcp
+from ..._client.net.addresses import Address, InvalidEndpoint, parse_endpoint
+from ..._client.net.tcp import describe_connect_error, error_text, open_tcp, resolve
 from ..._client.net.tls_handshake import NO_RESPONSE, probe_tls
 from ..._client.parallel import in_parallel
 from ..._core.records.evidence import Port
@@ -46,11 +46,26 @@ def probe_peers(urls: t.Sequence[str], files: t.Mapping[str, str], seconds: floa
     return [found[url] for url in urls if url in found]
 
 
-def _addresses(urls: t.Iterable[str]) -> t.Iterator[ListenAddress]:
+def unresolved_names(urls: t.Iterable[str], seconds: float) -> dict[str, str]:
+    def problem(name: str) -> str:
+        try:
+            resolve(name, 0, time.monotonic() + seconds)
+        except OSError as error:
+            return error_text(error)
+        return ""
+
+    names = sorted({address.host for address in _endpoints(urls)})
+    return {name: error for name, error in sorted(in_parallel(names, problem, seconds).items()) if error}
+
+
+def _endpoints(urls: t.Iterable[str]) -> t.Iterator[Address]:
     for url in urls:
         with contextlib.suppress(InvalidEndpoint):
-            address = parse_endpoint(url)
-            yield ListenAddress(bind_ip(address.host) or "::", address.port)
+            yield parse_endpoint(url)
+
+
+def _addresses(urls: t.Iterable[str]) -> t.Iterator[ListenAddress]:
+    return (ListenAddress(bind_ip(address.host) or "::", address.port) for address in _endpoints(urls))
 
 
 def is_listening(urls: t.Iterable[str]) -> bool:

@@ -13,7 +13,17 @@ import pytest
 from etcd_testbed import waiting
 from tests.integration.playbooks import incidents
 from tests.integration.playbooks.deployment import NAMES, codes
-from tests.integration.playbooks.incidents import BINARY, MEMBER, PKI, START, STOP, fails_after, until
+from tests.integration.playbooks.incidents import (
+    BINARY,
+    MEMBER,
+    PKI,
+    REMOVE_DROP_INS,
+    START,
+    STOP,
+    drop_in,
+    fails_after,
+    until,
+)
 from tests.support.ansible_playbook import run
 from tests.support.findings import cause_in, evidence_of, failures_in, findings_in
 from tests.support.next_steps import arguments_in, step_of
@@ -21,8 +31,6 @@ from tests.support.next_steps import arguments_in, step_of
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
 SETTINGS = "/etc/etcd/etcd.env"
-DROP_INS = "/run/systemd/system/etcd.service.d"
-REMOVE_DROP_INS = f"rm -r {DROP_INS}; systemctl daemon-reload"
 SQUAT = "systemd-run --unit=squatter --socket-property=ListenStream=2380 sleep 600"
 # The fault, a part of its evidence, and the repair that the next step describes in words.
 FAILED_STARTS = {
@@ -35,11 +43,6 @@ FAILED_STARTS = {
         f"install /usr/bin/etcd {BINARY}",
     ),
 }
-
-
-def drop_in(*lines):
-    text = "\n".join(("[Service]", *lines))
-    return f"mkdir -p {DROP_INS}; echo '{text}' > {DROP_INS}/fault.conf; systemctl daemon-reload"
 
 
 @pytest.fixture(scope="module")
@@ -131,6 +134,39 @@ def test_a_binary_older_than_the_data(site):
     cause = site.cause("version_incompatible", "n2")
     site.shell(f"install /usr/bin/etcd {BINARY}", ["n2"])
     assert site.follow(cause) == ["deploy"]
+
+
+def test_a_database_that_cannot_be_opened(site):
+    site.shell(f"{STOP}; mv {MEMBER}/snap/db /root/db; mkdir {MEMBER}/snap/db", ["n1"])
+    cause = site.cause("inspection_failed", "n1")
+    site.shell(f"rmdir {MEMBER}/snap/db; mv /root/db {MEMBER}/snap/db; {START}", ["n1"])
+    assert f"{MEMBER}/snap/db" in evidence_of(cause)
+    assert site.follow(cause) == []
+
+
+def test_a_changed_inventory_or_a_limit_is_no_damage(site):
+    ports = {"client_port": 3379, "peer_port": 3380}
+    runs = {
+        "host_not_inspected": site.run("check", "--limit", "n2"),
+        "wal_dir_changed": site.run("status", wal_dir="/var/lib/etcd-wal"),
+        "peer_urls_differ": site.run("check", **ports),
+    }
+    assert failures_in(runs["host_not_inspected"]) == []
+    for code, tasks in runs.items():
+        assert findings_in(tasks)[0]["code"] == code
+        assert [site.follow(one) for one in findings_in(tasks)] == [[]] * len(findings_in(tasks))
+
+
+def test_data_that_was_put_back_after_a_failure(site):
+    site.shell(f"{STOP}; cp -a {MEMBER} /root/good", ["n2"])
+    site.shell(f"{fails_after(incidents.DAMAGE_WAL)}; {STOP}; rm -r {MEMBER}; mv /root/good {MEMBER}", ["n2"])
+    assert site.follow(site.cause("member_stopped", "n2")) == ["deploy"]
+
+
+def test_a_playbook_that_would_refuse_is_not_offered(site):
+    site.shell(f"{STOP}; {drop_in('Environment=ETCD_MAX_WALS=9')}", ["n2"])
+    assert site.follow(site.cause("member_stopped", "n2")) == ["systemctl"]
+    site.shell(f"{REMOVE_DROP_INS}; systemctl restart etcd", ["n2"])
 
 
 def test_a_damaged_wal(site):

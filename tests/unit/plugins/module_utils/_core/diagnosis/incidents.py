@@ -14,6 +14,7 @@ from tests.unit.plugins.module_utils._core.role.instances import instance
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, member
 
 NOW = 1_800_000_000.0
+DATA_DIR, WAL_DIR = "/data", "/data/member/wal"
 CRC = "failed to read WAL, cannot be repaired: walpb: crc mismatch"
 IN_USE = "listen tcp 10.0.0.3:2380: bind: address already in use"
 KILLED = "etcd.service: Main process exited, code=killed, status=9/KILL"
@@ -39,11 +40,17 @@ class Incident(Run):
         for host in HOSTS:
             evidence = {"pid": 7, "frozen": False, "listening": True, "exit_reason": "", "user": "etcd"}
             lists = ("complaints", "crashes", "damage", "inaccessible", "missing_addresses", "ports", "certificates")
+            evidence.update(open_files=None, data_is_newer=False, last_index=None, unresolved={})
+            evidence.update({name: list(self.host(host)[name]) for name in ("peer_urls", "client_urls")})
             evidence.update({name: [] for name in lists}, began=NOW, ended=NOW, now="2027-01-15 08:00:00 UTC")
             evidence["members"] = [member(number, healthy=False) for number in (1, 2, 3)]
             self.observed(host).update(evidence=evidence, requested=[NOW - 1, NOW + 1], disks=[])
             self.observed(host)["service"].update(state="active", masked=False)
-            self.host(host)["data_dir"].update(path="/data", reason=None)
+            self.host(host)["data_dir"].update(path=DATA_DIR, wal_dir=WAL_DIR, reason=None)
+            # Those of another tool's process are unknown.
+            paths = {"data_dir": None if origin else DATA_DIR, "wal_dir": None if origin else WAL_DIR}
+            self.host(host)["past"].update(paths, holds_data=not origin, holds_log=not origin)
+            self.host(host)["past"].update({f"process_{name}": path for name, path in paths.items()})
 
     def evidence(self, host, **fields):
         self.observed(host)["evidence"].update(fields)
@@ -55,17 +62,36 @@ class Incident(Run):
 
     def down(self, host, reason="", **evidence):
         self.host(host)["running"] = False
+        self.host(host)["past"].update(process_data_dir=None, process_wal_dir=None)
         self.observed(host)["service"]["state"] = "activating" if reason else "inactive"
         return self.silent(host, exit_reason=reason, listening=False, **evidence)
 
     def emptied(self, host):
         self.host(host)["data_dir"].update(state="empty", member_id=None, cluster_id=None)
+        self.host(host)["past"].update(holds_data=False, holds_log=False)
         return self.down(host, members=[])
 
     def gone(self, host):
         self.silent(host)
         del self.of[host]["observed"]
         return self
+
+    def failed(self, host):
+        self.of[host]["observed"] = {"failed": True, "msg": "Permission denied"}
+        return self
+
+    def excluded(self, *hosts):
+        self.variables["ansible_play_hosts_all"] = [one for one in HOSTS if one not in hosts]
+        for host in hosts:
+            self.of[host].clear()
+        return self
+
+    def other_directory(self, host, name):
+        """The inventory has a new `data_dir` or `wal_dir`."""
+        data = self.host(host)["data_dir"]
+        data.update(state="absent" if name == "data_dir" else "incomplete", member_id=None, cluster_id=None)
+        data.update(path="/new" if name == "data_dir" else DATA_DIR, wal_dir="/new/member/wal")
+        return self.evidence(host, members=[]) if name == "data_dir" else self
 
     def cluster(self):
         members = list(self.members.values())
@@ -77,7 +103,7 @@ class Incident(Run):
         return {"members": members, "has_quorum": has_quorum, "healthy": not unhealthy, "concerns": concerns}
 
     def seen(self, **fields):
-        context = self.context()
+        context = self.context(self.variables["ansible_play_hosts_all"][0])
         return replace(observation(context, self.response or self.cluster(), context.reachable), **fields)
 
     def findings(self, **fields):

@@ -51,7 +51,8 @@ def unreadable(incident, host):
 
 
 def moved(incident, host):
-    incident.down(host).host(host)["peer_urls"] = ["https://10.0.9.9:2380"]
+    urls = ["https://10.0.9.9:2380"]
+    incident.down(host, peer_urls=urls).host(host)["peer_urls"] = urls
 
 
 def full(incident, host):

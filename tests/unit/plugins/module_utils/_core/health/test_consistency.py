@@ -7,13 +7,14 @@ import itertools
 from dataclasses import replace
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.offers import discards
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health import consistency
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import known_faults
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Status
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.unit.plugins.module_utils._core.clusters import cluster, id_of, learner, voters
+from tests.unit.plugins.module_utils._core.clusters import cluster, founded, id_of, learner, voters
 
 
 def by_member(values):
@@ -40,24 +41,42 @@ def idle(*revisions):
     ],
 )
 def test_only_a_majority_of_the_voters_names_a_member(values, size, named):
-    observed, numbers = cluster(*voters(size)), [int(one) for one in values]
+    observed, numbers = founded(cluster(*voters(size))), [int(one) for one in values]
     assert [one.member for one in consistency.hash_differences(observed, by_member(numbers), 9)] == named
     assert [one.member for one in consistency.revision_differences(observed, idle(*numbers))] == named
 
 
+@pytest.mark.parametrize(
+    ("first", "values", "named"),
+    [("m1", "112", ""), ("m1 m2 m9", "112", ""), ("m1 m2 m3", "11211", "m3"), ("m1 m2 m3", "12211", "")],
+    ids=["grown", "replaced", "two founders agree", "two founders are outvoted"],
+)
+def test_a_member_that_has_joined_later_is_no_witness(first, values, named):
+    observed, numbers = founded(cluster(*voters(len(values))), *first.split()), [int(one) for one in values]
+    for found in (
+        consistency.hash_differences(observed, by_member(numbers), 9),
+        consistency.revision_differences(observed, idle(*numbers)),
+    ):
+        assert [(one.member, discards(one.text("playbook"))) for one in found] == [(named, bool(named))]
+
+
+def test_a_failed_hash_alone_offers_no_rebuild():
+    assert not discards(consistency.hash_failed("n1", "timed out").text("playbook"))
+
+
 def test_a_learner_is_compared_but_has_no_vote():
-    found = consistency.revision_differences(cluster(*voters(3), learner("m4")), idle(6, 46, 46, 6))
+    found = consistency.revision_differences(founded(cluster(*voters(3), learner("m4"))), idle(6, 46, 46, 6))
     assert [one.member for one in found] == ["m1", "m4"]
 
 
 def test_a_member_that_lags_too_much_to_take_a_side_makes_no_majority():
     readings = by_member([[status(6)] * 2, [status(46)] * 2, [status(1, 2, 50)] * 2])
-    assert [one.member for one in consistency.revision_differences(cluster(*voters(3)), readings)] == [""]
+    assert [one.member for one in consistency.revision_differences(founded(cluster(*voters(3))), readings)] == [""]
 
 
 @pytest.mark.parametrize(("revisions", "is_saved"), [((6, 46, 46), False), ((46, 6, 6), True)])
 def test_a_member_that_may_have_the_only_copy_of_a_write_is_saved_first(revisions, is_saved):
-    (found,) = consistency.revision_differences(cluster(*voters(3)), idle(*revisions))
+    (found,) = consistency.revision_differences(founded(cluster(*voters(3))), idle(*revisions))
     assert ("snapshot save" in found.text("playbook")) == is_saved
 
 

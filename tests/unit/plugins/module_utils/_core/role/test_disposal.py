@@ -4,6 +4,7 @@
 """The rule for discarding data, and the revision of a restored cluster."""
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.observation import Copy
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role import disposal, revision
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.disposal import (
     BACKED_UP,
@@ -69,6 +70,35 @@ def test_a_wipe_deletes_only_replicas(operation, found, live, fate):
     assert disposal.kept_paths(planned, "h1") == ["/data/member-before-wipe-T"] * (fate == SET_ASIDE)
     facts = filter(None, ("h1", "/data/member", found["cluster_id"], found["revision"]))
     assert all(str(fact) in disposal.plan_text(planned) for fact in facts)
+
+
+SAME, OTHER, UNREAD = Copy({90: "a"}), Copy({90: "b"}), Copy({})
+
+
+@pytest.mark.parametrize(
+    ("own", "remaining", "is_kept"),
+    [
+        (SAME, [SAME, SAME], False),
+        (SAME, [UNREAD, SAME], False),
+        (Copy({}, "page 7 has an invalid header"), [], False),
+        (SAME, [SAME, OTHER], True),
+        (SAME, [UNREAD, Copy({}, "damaged")], True),
+        (UNREAD, [SAME, SAME], True),
+    ],
+    ids=["equal", "equal to the readable one", "unreadable", "one differs", "nothing to compare with", "not opened"],
+)
+def test_a_replica_is_deleted_only_if_it_is_unreadable_or_equal(own, remaining, is_kept):
+    planned = decide(Run("replace"), data())
+    planned["fates"]["h1"] = disposal.replica_fate(own, remaining)
+    assert bool(disposal.kept_paths(planned, "h1")) == is_kept == ("kept as" in disposal.plan_text(planned))
+
+
+def test_only_the_data_of_members_remains():
+    run = Run("replace")
+    assert disposal.remaining_hosts(run.context(), ["h3"], LIVE) == ["h1", "h2"]
+    run.host("h1")["data_dir"]["member_id"] = "removed"
+    run.of["h2"]["options"]["detached"] = ["/data/member/snap/db"]
+    assert disposal.remaining_hosts(run.context(), ["h3"], LIVE) == []
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,72 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Whether a member's data is missing or damaged. Those findings discard it, so each needs evidence from the files."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from ..deploy.host_checks import check_dirs_unchanged
+from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import Advice, advise
+from ..state.hosts import ABSENT, DATA, EMPTY, INCOMPLETE, DataDir, Host, Overrides, PriorConfig
+from . import exits
+from .finding import Finding
+from .observation import MemberHost, Observation
+
+MOVED = (codes.DATA_DIR_CHANGED, codes.WAL_DIR_CHANGED)
+_MISSING = (ABSENT, EMPTY, INCOMPLETE)
+_ACKNOWLEDGED = re.compile(r"tocommit\((\d+)\)")
+
+
+def other_directory(host: MemberHost) -> t.Iterator[Finding]:
+    """The inventory names a directory that the member does not use, so the inspection says nothing about its data."""
+    data, past = host.observed["host"]["data_dir"], host.observed["host"]["past"]
+    prior = PriorConfig(
+        data_dir=past["data_dir"] or "",
+        process_data_dir=past["process_data_dir"] or "",
+        holds_data=past["holds_data"],
+        wal_dir=past["wal_dir"] or "",
+        process_wal_dir=past["process_wal_dir"] or "",
+        holds_log=past["holds_log"],
+        is_unfinished=past["unfinished"],
+    )
+    inspected = DataDir(data["state"], path=data["path"], wal_dir=data["wal_dir"])
+    refusal = check_dirs_unchanged([Host(host.name, (), inspected, past=prior)], Overrides())
+    if refusal:
+        variable = terms.option("data_dir" if refusal.code == codes.DATA_DIR_CHANGED else "wal_dir")
+        step = advise(
+            "Revert {}. To move the directory, see docs/reference/configuration.md#directory-changes.", variable
+        )
+        yield Finding(refusal.code, f"{refusal.message}.", step)
+    elif host.is_running and data["state"] in _MISSING and not (host.detached or prior.process_data_dir):
+        names = advise("{} and {}", terms.option("data_dir"), terms.option("wal_dir"))
+        yield Finding(
+            codes.DATA_DIR_CHANGED,
+            f"{host.name} is running, but not with data in {data['path']}.",
+            advise("Set {} to the directories that it uses{}.", names, Advice("", foreign=", or unset them")),
+            evidence=tuple(filter(None, [data["reason"]])),
+        )
+
+
+def is_missing(seen: Observation, host: MemberHost) -> bool:
+    """etcd reports a member that runs on deleted files as healthy."""
+    is_member = (seen.member_of(host) or not seen.members) and not host.observed["host"]["past"]["unfinished"]
+    return bool(is_member) and host.data["state"] in _MISSING
+
+
+def is_about_these_files(host: MemberHost, known: exits.Exit) -> bool:
+    """Whether an exit that blames the data concerns the files that are there now, and the current process."""
+    evidence = host.evidence
+    if evidence["data_is_newer"] or host.observed["service"]["state"] == "active":
+        return False
+    if known is not exits.OUTDATED or host.data["state"] != DATA:
+        return True
+    # etcd logs the same after a start without these files, as before their disk was mounted.
+    acknowledged = _ACKNOWLEDGED.search(evidence["exit_reason"])
+    return bool(acknowledged and (evidence["last_index"] or 0) < int(acknowledged[1]))

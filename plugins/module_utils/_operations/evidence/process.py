@@ -1,0 +1,33 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Reads the state of a member's process from /proc."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import re
+import time
+
+from ..._core.records.evidence import OpenFiles
+from ..discovery.host_files import read_text
+from ..host.service import read_proc
+
+
+def state_and_age(pid: int) -> tuple[str, float]:
+    """The state and the age in seconds, from proc_pid_stat(5). The state is empty if there is no such process."""
+    fields = read_text(f"/proc/{pid}/stat").rpartition(")")[2].split()
+    if not fields:
+        return "", 0.0
+    return fields[0], time.clock_gettime(time.CLOCK_BOOTTIME) - int(fields[19]) / os.sysconf("SC_CLK_TCK")
+
+
+def open_files(pid: int) -> OpenFiles | None:
+    """None if there is no such process, or no limit."""
+    limit = re.search(r"^Max open files +(\d+)", read_text(f"/proc/{pid}/limits"), re.MULTILINE)
+    with contextlib.suppress(OSError):
+        return limit and {"count": len(read_proc(pid, lambda: os.listdir(f"/proc/{pid}/fd"))), "limit": int(limit[1])}
+    return None

@@ -1,0 +1,71 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One value rots on the leader. The tests share one cluster, whose members verify their data when they start."""
+
+import pytest
+
+from tests.integration.playbooks import incidents
+from tests.integration.playbooks.deployment import NAMES
+from tests.integration.playbooks.incidents import change_value, fails_after
+from tests.support.findings import cause_in, failures_in
+
+pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
+
+# A new member gets the leader's database instead of its log.
+SETTINGS = {"experimental-initial-corrupt-check": True, "snapshot-count": 10, "snapshot-catchup-entries": 5}
+RIGHT = "right-value"
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory):
+    with incidents.site_with_keys(tmp_path_factory.mktemp("different"), **SETTINGS) as made:
+        yield made
+
+
+def rot_on_the_leader(site, key):
+    """Returns the leader and the followers."""
+    site.ask(lambda gateway: gateway.put(key, f"{RIGHT}-{key}"))
+    site.write_keys()
+    leader_id = site.ask(lambda gateway: gateway.status(30))["leader"]
+    leader = next(one["name"] for one in site.cluster.member_list() if one["ID"] == leader_id)
+    site.shell(change_value(f"{RIGHT}-{key}", "wrong"), [leader])
+    return leader, *(name for name in NAMES if name != leader)
+
+
+def have_the_right_value(site, key):
+    site.assert_intact()
+    return {one.name for one in site.cluster.live if one.gateway.range(key)[1][key][0] == f"{RIGHT}-{key}"}
+
+
+def set_aside(site):
+    found = site.shell("find /var/lib/etcd/data -maxdepth 1 -name 'member-before-wipe-*' -print -exec rm -r {} +")
+    return [name for name, paths in found.items() if paths]
+
+
+def test_an_intact_member_that_cannot_start_is_not_rebuilt(site):
+    leader, follower, _other = rot_on_the_leader(site, "first")
+    site.shell(fails_after("true"), [follower])
+    cause, held, *_effects = failures_in(site.run("status"))
+    assert [(one["code"], one["member"]) for one in (cause, held)] == [
+        ("data_differs", leader),
+        ("corruption_check_failed", follower),
+    ]
+    assert (site.follow(held), site.follow(cause)) == ([], ["systemctl", "systemctl", "replace"])
+    assert have_the_right_value(site, "first") == set(NAMES)
+    assert set_aside(site) == [leader]
+    assert site.failures("check") == []
+
+
+def test_a_member_that_was_rebuilt_from_the_wrong_one_is_no_witness(site):
+    _leader, follower, other = rot_on_the_leader(site, "second")
+    assert site.failures("replace", member=follower) == []
+    assert (have_the_right_value(site, "second"), set_aside(site)) == ({other}, [follower])
+    assert site.follow(cause_in(site.run("check"), "data_differs")) == []
+
+    # The repair in docs/guides/troubleshooting.md.
+    revision = site.ask(lambda gateway: gateway.put("second", f"{RIGHT}-second"))
+    site.ask(lambda gateway: gateway.call("/kv/compaction", {"revision": revision, "physical": True}, 30))
+    site.write_keys()
+    assert have_the_right_value(site, "second") == set(NAMES)
+    assert site.failures("check") == []

@@ -1,0 +1,121 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which member is named when the databases differ, and the steps that repair it."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.copies import hosts_to_compare
+from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.observation import Copy
+from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.offers import discards
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.sides import founders
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstrap_files import new_cluster
+
+from tests.unit.plugins.module_utils._core.diagnosis.incidents import CRC, ORIGINS, Incident
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS
+
+HELD = "discovery failed: a2 found data inconsistency with peers"
+RIGHT, WRONG = Copy({9: "right"}, was_copied=False), Copy({9: "wrong"}, was_copied=False)
+BOOTSTRAPPED = new_cluster({f"n{number}": [f"https://10.0.0.{number}:2380"] for number in (1, 2, 3)}, "token")
+
+
+def copies(*found):
+    return {f"n{number}": one for number, one in enumerate(found, 1) if one}
+
+
+def commands(finding):
+    return re.findall(r"(?:systemctl \w+|quorum\.etcd\.\w+)(?: etcd\S* on h\d| -e \w+=n\d)?", finding["next_step"])
+
+
+def reporting(incident, code, member=None):
+    finding = {"code": code, "member": member, "message": "Symptom.", "next_step": "Guess."}
+    incident.response = {**incident.cluster(), "concerns": [finding]}
+    return incident
+
+
+def test_the_member_that_cannot_start_is_not_the_wrong_one():
+    cause, held, _effect = Incident().down("h2", HELD).findings(copies=copies(WRONG, RIGHT, RIGHT))
+    assert (cause["member"], held["member"], commands(held)) == ("n1", "n2", [])
+    assert commands(cause) == [
+        "systemctl stop etcd on h1",
+        "systemctl start etcd on h2",
+        "quorum.etcd.replace -e etcd_cluster_member=n1",
+    ]
+
+
+@pytest.mark.parametrize("origin", ORIGINS)
+def test_the_wrong_member_of_another_tool_is_stopped_first(origin):
+    step = Incident(origin).down("h2", HELD).findings(copies=copies(WRONG, RIGHT, RIGHT))[0]["next_step"]
+    assert re.search(r" on (h\d)", step)[1] == "h1"
+    assert "member=n2" not in step
+
+
+@pytest.mark.parametrize("incident", [Incident(), Incident().down("h2", HELD)], ids=["running", "stopped"])
+def test_the_wrong_member_is_rebuilt(incident):
+    cause, *others = reporting(incident, "data_differs", "n3").findings(copies=copies(RIGHT, WRONG, RIGHT))
+    assert (commands(cause), others) == (["quorum.etcd.replace -e etcd_cluster_member=n2"], [])
+
+
+@pytest.mark.parametrize(
+    "found",
+    [
+        copies(WRONG, WRONG._replace(was_copied=True), RIGHT),
+        copies(WRONG, WRONG._replace(was_copied=None), RIGHT),
+        copies(WRONG, RIGHT, Copy({})),
+        copies(WRONG, RIGHT, None),
+        copies(WRONG, RIGHT, Copy({9: "third"}, was_copied=False)),
+        copies(
+            *(one._replace(digests={5: "old", **one.digests}) for one in (WRONG, RIGHT)), Copy({5: "old"}, "", False)
+        ),
+    ],
+    ids=["rebuilt", "may be rebuilt", "unreadable", "not read", "three sides", "too old"],
+)
+def test_no_member_is_named_without_two_independent_copies(found):
+    cause, *others = Incident().down("h3", HELD).findings(copies=found)
+    assert (cause["code"], cause["member"]) == ("data_differs", None)
+    assert [commands(one) for one in (cause, *others)] == [[]] * 3
+
+
+def test_a_lost_member_is_not_rebuilt_from_members_that_disagree():
+    found = Incident().emptied("h3").findings(copies=copies(WRONG, RIGHT))
+    assert not any(discards(one["next_step"]) for one in found)
+
+
+def test_founders_are_witnesses_after_their_wal_is_purged():
+    incident = Incident()
+    for host, founder in zip(HOSTS, BOOTSTRAPPED.members, strict=True):
+        incident.members[host]["id"] = f"{founder.member_id:x}"
+        incident.host(host)["data_dir"].update(
+            member_id=f"{founder.member_id:x}", cluster_id=f"{BOOTSTRAPPED.cluster_id:x}"
+        )
+    purged = copies(*(one._replace(was_copied=None) for one in (RIGHT, RIGHT, WRONG)))
+    assert incident.findings(copies=purged)[0]["member"] == "n3"
+    assert founders(BOOTSTRAPPED.cluster_id, BOOTSTRAPPED.voters[1:]) == set()
+
+
+def test_an_alarm_is_disarmed_between_the_removal_and_the_join():
+    incident = reporting(Incident(), "alarm")
+    incident.members["h1"]["alarms"] = ["CORRUPT"]
+    assert len(hosts_to_compare(incident.seen())) == 3
+    cause, alarm = incident.findings(copies=copies(RIGHT, WRONG, RIGHT))
+    assert commands(cause)[:2] == ["quorum.etcd.remove -e etcd_cluster_member=n2", "quorum.etcd.maintain"]
+    assert "Guess" not in alarm["next_step"]
+
+
+def test_the_member_is_started_again_if_the_copies_are_equal():
+    found = Incident().down("h2", HELD).findings(copies=copies(RIGHT, RIGHT, RIGHT))[0]
+    assert (found["code"], commands(found)) == ("corruption_check_failed", ["quorum.etcd.deploy"])
+
+
+@pytest.mark.parametrize(("damage", "codes"), [("page 7 is damaged", ["data_damaged"]), ("", ["hash_failed"])])
+def test_a_failed_hash_is_damage_only_if_the_file_shows_it(damage, codes):
+    incident = reporting(Incident(), "hash_failed", "n2")
+    assert incident.codes(copies=copies(RIGHT, Copy({}, damage), RIGHT)) == codes
+
+
+def test_the_databases_are_read_only_after_a_sign_of_a_difference():
+    assert hosts_to_compare(Incident().down("h2", CRC).seen()) == []
+    assert [one.name for one in hosts_to_compare(Incident().down("h2", HELD).emptied("h3").seen())] == ["n1", "n2"]
