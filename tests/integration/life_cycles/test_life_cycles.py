@@ -18,6 +18,7 @@ SEQUENCES = (
     "uninstall wipe=true; backup; restore backup=0; add_host host=n4; repair",
     "set_password_by_hand host=n1; repair; disable_authentication host=n1; add_host host=n5; repair",
     "lose_majority survivor=n1; repair; return_hosts rejoin=true; repair",
+    "toggle_corruption_check; deploy; change_value host=n1 restart=n2; repair; change_value host=n3; repair",
 )
 
 

@@ -12,6 +12,7 @@ from cryptography.exceptions import InvalidSignature
 
 from tests.support.private_cas import redated
 
+from .probe import RIGHT_VALUE, WATCHED_KEY
 from .site import Site
 
 DISK = "/var/lib/etcd"
@@ -46,6 +47,26 @@ def _while_stopped(site: Site, host: str, command: str) -> None:
 
 def damage(site: Site, host: str, part: str) -> None:
     _while_stopped(site, host, DAMAGE[part])
+
+
+def change_value(site: Site, host: str) -> None:
+    """In the file of the running member, which serves the wrong value at once."""
+    database = f"{MEMBER}/snap/db"
+    site.shell(host, f"timeout 20 sh -c 'until grep --quiet {RIGHT_VALUE} {database}; do sleep 0.1; done'")
+    write = f"printf wrong | dd of={database} bs=1 seek=$offset conv=notrunc"
+    site.shell(host, f"for offset in $(grep -abo {RIGHT_VALUE} {database} | cut -d: -f1); do {write}; done")
+
+
+def as_root(site: Site, host: str, password: str, command: str) -> None:
+    files = "--cacert ca.crt --cert client.crt --key client.key --insecure-skip-tls-verify"
+    etcdctl = f"etcdctl --endpoints https://127.0.0.1:2379 {files} --user root:{password}"
+    site.shell(host, f"cd /etc/etcd/pki; {command.format(etcdctl=etcdctl)}")
+
+
+def write_right_value(site: Site, host: str, password: str) -> None:
+    """The compaction removes the earlier values."""
+    revision = f"{{etcdctl}} put {WATCHED_KEY} {RIGHT_VALUE} --write-out fields | sed -n 's/.Revision. : //p'"
+    as_root(site, host, password, f"{{etcdctl}} compaction --physical $({revision})")
 
 
 def fill_disk(site: Site, host: str) -> None:

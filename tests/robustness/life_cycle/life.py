@@ -143,6 +143,7 @@ class Life:
         self.report(oracle.nothing_changes(effect))
         self.report(oracle.members_are_planned(effect, self.site))
         self.report(itertools.islice(oracle.files_are_planned(effect, plan), 1) if plan else ())
+        self.report(oracle.right_copy_remains(effect))
         self.report(oracle.neighbor_is_untouched(effect))
         self.report(oracle.former_host_has_no_secrets(effect, self.site))
 

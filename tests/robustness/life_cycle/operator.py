@@ -139,6 +139,9 @@ class Operator:
                 self.site.shell(host, f"timeout 20 {found[1]}; true")
         elif found := re.search(rf"set {PREFIX}(service) to (\w+) in the inventory", step):
             self.site.variables[found[1]] = found[2]
+        elif found := re.search("Rebuild no member yet", step):
+            for host in list(self.life.state.serving(self.life.ledger.cluster_id))[:1]:
+                faults.write_right_value(self.site, host, self.life.password)
         elif "within a minute" in step:
             self.life.wait_for(lambda: self.life.state.cluster(self.life.ledger.cluster_id), 60)
         return bool(found) or "within a minute" in step

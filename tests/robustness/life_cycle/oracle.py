@@ -9,12 +9,13 @@ import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
-from .probe import PKI
+from .probe import PKI, RIGHT_VALUE
 from .site import HOSTS, RUN_SECONDS, Outcome, Site
 from .state import State
 
 PROPERTIES = {
     "data": "No acknowledged write is lost without consent, and the revision never falls",
+    "good_copy": "No run deletes the last copy with the right value, and the next steps do not spread a wrong one",
     "backup": "A backup has every write that was acknowledged before it began",
     "unchanged": "Check mode, a refusal before the plan, and a run that reports no change, change nothing",
     "plan": "A run changes only what its plan lists",
@@ -116,6 +117,20 @@ def files_are_planned(effect: Effect, plan: str) -> Violations:
             words += ["interrupted change"] * effect.is_in_unfinished_change(host, path)
             if not re.search("|".join(words), plan):
                 yield "plan", f"deploy has changed {path} on {host}, which plan does not list"
+
+
+def right_copy_remains(effect: Effect) -> Violations:
+    """In a member's database, or in one that is set aside."""
+    playbook, had = effect.outcome.command.playbook, effect.before.where("has_right_copy")
+    if had and not effect.after.where("has_right_copy") and playbook != "uninstall":
+        yield "good_copy", f"{playbook} has deleted the last copy with the right value"
+
+
+def right_value_is_served(before: State, after: State, cluster_id: int | None) -> Violations:
+    """After a repair that began while a member had the right value. Fewer than three are not compared."""
+    old, new = ([one["value"] for one in state.serving(cluster_id).values()] for state in (before, after))
+    if RIGHT_VALUE in old and len(new) > 2 and set(new) != {RIGHT_VALUE}:
+        yield "good_copy", "after the next steps, a member has the wrong value"
 
 
 def neighbor_is_untouched(effect: Effect) -> Violations:

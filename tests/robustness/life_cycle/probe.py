@@ -33,6 +33,8 @@ JOB_RESULTS = {
 }
 SECONDS = 4
 LARGE_FILE = 2**20
+# The fault `change_value` overwrites the first word on one member's disk.
+WATCHED_KEY, RIGHT_VALUE = "/watched", "right-value-of-the-watched-key"
 
 
 def shell(command):
@@ -101,11 +103,13 @@ def member(passwords, certificates):
     password, token = next(((one, token) for one, token in zip(passwords, tokens) if token), (None, None))
     start, end = (base64.b64encode(key).decode() for key in (b"/orders/", b"/orders0"))
     found = etcd.ask("/v3/kv/range", token, key=start, range_end=end, keys_only=True)
+    watched = etcd.ask("/v3/kv/range", token, key=base64.b64encode(WATCHED_KEY.encode()).decode()).get("kvs", ())
     listed = etcd.ask("/v3/cluster/member/list", token, linearizable=True)["members"]
     return {
         "cluster_id": int(found["header"]["cluster_id"]),
         "revision": int(found["header"]["revision"]),
         "keys": [base64.b64decode(one["key"]).decode() for one in found.get("kvs", ())],
+        "value": "".join(base64.b64decode(one["value"]).decode() for one in watched),
         "members": {one["peerURLs"][0]: {"id": one["ID"], "votes": not one.get("isLearner")} for one in listed},
         "password": password,
         "accepted_certificates": [name for name, one in certificates.items() if accepts(one)],
@@ -149,6 +153,7 @@ def state(**credentials):
         "files": files(),
         "units": found,
         "data": identity(f"{DATA}/member"),
+        "has_right_copy": bool(shell(f"grep --files-with-matches {RIGHT_VALUE} {DATA}/member*/snap/db")),
         "is_full": disk.f_bavail * disk.f_frsize < LARGE_FILE,
         "is_blocked": "--dport 2380" in shell("iptables --list-rules INPUT"),
         "has_running_module": bool(shell("pgrep --full '^/usr/bin/python3( /|$)' --uid 0")),

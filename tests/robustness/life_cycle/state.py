@@ -101,6 +101,9 @@ def problems(site: Site, state: State, cluster_id: int | None) -> Iterator[str]:
             yield from _host_problems(site, state, host)
     if not cluster:
         return
+    # `check` hashes the data only if the cluster can spare a member.
+    if len(serving) > 2 and len({one["value"] for one in serving.values()}) > 1:
+        yield "the members have different values"
     if cluster["password"] is None:
         yield "authentication is disabled"
     elif cluster["password"] not in (site.variables["root_password"], site.variables.get("previous_root_password")):

@@ -9,7 +9,7 @@ import shutil
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 
-from . import faults
+from . import faults, oracle
 from .life import Life
 from .operator import Operator, restore_variables
 from .site import CLIENT, FIRST_MEMBERS, NEIGHBORS, SCHEDULE, VERSIONS, Command, Outcome
@@ -244,6 +244,12 @@ def change_setting(life: Life, size: str) -> None:
     life.site.variables["settings"] = {**life.site.variables["settings"], "snapshot-count": int(size) * 10}
 
 
+@step(INVENTORY, 0.7)
+def toggle_corruption_check(life: Life) -> None:
+    settings, flag = life.site.variables["settings"], "experimental-initial-corrupt-check"
+    life.site.variables["settings"] = {**settings, flag: not settings.get(flag)}
+
+
 @step(INVENTORY, 1, lambda life: {"job": JOBS})
 def toggle_schedule(life: Life, job: str) -> None:
     life.site.variables[f"{job}_schedule"] = "" if life.site.variables[f"{job}_schedule"] else SCHEDULE
@@ -264,21 +270,17 @@ def serving(life: Life) -> list[str]:
     return [host for host, one in life.state.serving(life.ledger.cluster_id).items() if one["password"]]
 
 
-def as_root(life: Life, host: str, command: str) -> None:
-    files = "--cacert ca.crt --cert client.crt --key client.key --insecure-skip-tls-verify"
-    etcdctl = f"etcdctl --endpoints https://127.0.0.1:2379 {files} --user root:{life.password}"
-    life.site.shell(host, f"cd /etc/etcd/pki; {command.format(etcdctl=etcdctl)}")
-
-
 @step(INVENTORY, 0.4, lambda life: {"host": serving(life)})
 def set_password_by_hand(life: Life, host: str) -> None:
     life.site.variables["root_password"] = password = life.site.new_password()
-    as_root(life, host, f"echo {password} | {{etcdctl}} user passwd root --interactive=false")
+    faults.as_root(
+        life.site, host, life.password, f"echo {password} | {{etcdctl}} user passwd root --interactive=false"
+    )
 
 
 @step(FAULT, 0.4, lambda life: {"host": serving(life)}, codes=("authentication_disabled",))
 def disable_authentication(life: Life, host: str) -> None:
-    as_root(life, host, "{etcdctl} auth disable")
+    faults.as_root(life.site, host, life.password, "{etcdctl} auth disable")
 
 
 @step(
@@ -333,6 +335,24 @@ def damage_disk(life: Life, host: str, part: str) -> None:
     life.crashed.discard(host)
 
 
+@step(
+    FAULT,
+    1.2,
+    lambda life: {
+        "host": serving(life),
+        "restart": ["", *serving(life)],
+        **only_if(life.is_calm and len(life.site.group) > 2),
+    },
+    codes=("data_differs",),
+)
+def change_value(life: Life, host: str, restart: str = "") -> None:
+    """With the initial corruption check, the member on `restart` then cannot start, even if its data is right."""
+    faults.write_right_value(life.site, host, life.password)
+    faults.change_value(life.site, host)
+    if restart:
+        life.site.shell(restart, "timeout 10 systemctl restart etcd; true")
+
+
 @step(FAULT, 1, lambda life: {"host": with_data(life)}, codes=("disk_full",))
 def fill_disk(life: Life, host: str) -> None:
     faults.fill_disk(life.site, host)
@@ -383,4 +403,8 @@ def resume(life: Life) -> None:
 
 @step(OTHER, 12, lambda life: {"lost_hosts": ["return", "stay", "stay"], **only_if(not life.is_calm)})
 def repair(life: Life, lost_hosts: str = "stay") -> None:
+    before, cluster_id = life.state, life.ledger.cluster_id
     Operator(life, waits=lost_hosts == "return").repair()
+    # A restore may bring back the wrong value from a backup.
+    if life.ledger.cluster_id == cluster_id:
+        life.report(oracle.right_value_is_served(before, life.state, cluster_id))
