@@ -7,7 +7,7 @@ import pytest
 import yaml
 
 from tests.integration.playbooks import incidents
-from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment
+from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment, prefixed
 from tests.integration.playbooks.incidents import BINARY, START, STOP, drop_in, fails_after, until
 from tests.support.findings import cause_in, failures_in
 from tests.support.site import hosts_with_systemd
@@ -28,6 +28,8 @@ def shared(tmp_path_factory):
         for name in NAMES:
             site.copy_release("3.5.16", name, "/opt/etcd/bin")
         inventory = yaml.safe_load((folder / "hosts.yml").read_text())
+        listen = prefixed(listen_peer_urls=["http://0.0.0.0:2380"], listen_client_urls=["http://0.0.0.0:2379"])
+        inventory["etcd"]["vars"].update(listen)
         for group in (NAMES[:1], NAMES):
             inventory["etcd"]["hosts"] = {name: named[name] for name in group}
             (folder / "hosts.yml").write_text(yaml.safe_dump(inventory))
