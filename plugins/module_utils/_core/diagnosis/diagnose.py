@@ -21,7 +21,7 @@ from .finding import FAILURE, Finding, finding_of
 from .members import member_findings
 from .membership import blocked_membership, with_membership
 from .observation import Observation
-from .offers import without_refused
+from .offers import offer_of, without_refused
 from .stored_data import MOVED
 
 # These say only that a member does not work.
@@ -42,6 +42,7 @@ _BETWEEN_HOSTS = (
 # A member can have these while it runs, and be unhealthy for another reason.
 _LATENT = ("member_crashing", "out_of_memory", "disk_full", "unit_masked", *MOVED)
 _UNEXPLAINED = "The other members are enough for a quorum. If they do not form one within a minute, read their logs."
+_RUNNING = "Its process is running. Check its log, and the network to its client URL."
 _ALL_RUNNING = "etcd is running on all inspected hosts. If they do not form a quorum within a minute, read their logs."
 _FOLLOWS = "Resolve the findings above."
 
@@ -120,7 +121,9 @@ def _symptoms(seen: Observation, causes: t.Sequence[Finding]) -> t.Iterator[Find
         if one.code == "peer_url_unreachable" and any(_explains_link(cause, one.member) for cause in causes):
             continue
         if one.code == "member_unhealthy" and one.member in logs:
-            yield from () if affects_others else [one._replace(evidence=(*one.evidence, *logs[one.member]))]
+            step = _RUNNING if offer_of(one, seen.context) else one.next_step
+            found = one._replace(next_step=step, evidence=(*one.evidence, *logs[one.member]))
+            yield from () if affects_others else [found]
         elif one.code == "alarm" and seen.is_corrupt and compared:
             yield one._replace(next_step=_FOLLOWS)
         elif one.code == "no_quorum" and seen.hosts and not causes and not seen.absent_voters:

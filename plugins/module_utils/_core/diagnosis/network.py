@@ -25,14 +25,18 @@ _SKEW_SECONDS = 1.0
 
 def unresolved_names(seen: Observation) -> t.Iterator[Finding]:
     """Open connections keep working. A name that only the inventory has is drift."""
-    urls = [url for one in seen.members for url in one["peer_urls"]]
-    names = {urlsplit(url).hostname for url in (*urls, *(url for one in seen.hosts for url in seen.peer_urls_of(one)))}
-    found = [(one.host, *pair) for one in seen.hosts for pair in one.evidence["unresolved"].items() if pair[0] in names]
+    failed = ((one.host, *pair) for one in seen.hosts for pair in one.evidence["unresolved"].items())
+    found = [(host, name, error) for host, name, error in failed if _is_in_use(seen, name)]
     if found:
         hosts, missing = (", ".join(sorted({one[column] for one in found})) for column in (0, 1))
         evidence = tuple(f"{host} looks up {name}: {error}" for host, name, error in found)
         step = exits.UNRESOLVED.remedy + " The members reconnect by themselves."
         yield Finding(exits.UNRESOLVED.code, f"{hosts} cannot resolve {missing}.", step, evidence=evidence)
+
+
+def _is_in_use(seen: Observation, name: str) -> bool:
+    lists = (*(one["peer_urls"] for one in seen.members), *map(seen.peer_urls_of, seen.hosts))
+    return any(urlsplit(url).hostname == name for urls in lists for url in urls)
 
 
 def blocked_ports(seen: Observation, down: t.Container[str]) -> t.Iterator[Finding]:

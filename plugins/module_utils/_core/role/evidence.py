@@ -7,6 +7,7 @@
 
 from __future__ import annotations
 
+import re
 import typing as t
 
 from ..config.host_network import HostNetwork
@@ -25,6 +26,8 @@ from .state import Run, unique
 
 # A dropped SYN is sent again after one second.
 _PROBE_SECONDS = 2
+# Ansible also calls a host unreachable that has rejected the login, or has no room for a module.
+_HOST_RESPONDS = re.compile(r"Permission denied \(|Host key verification failed|Failed to create temporary directory")
 
 
 def _distribution(run: Run) -> Distribution | None:
@@ -98,8 +101,11 @@ def observation(
 
 
 def _inspection_error(run: Run) -> str:
+    """Empty if the host may be down."""
     result = run.read("observed", shared=False) or {}
-    return "" if result.get("unreachable") or not result.get("failed") else str(result.get("msg"))
+    error = " ".join(str(result.get("msg", "")).split())
+    is_up = _HOST_RESPONDS.search(error) if result.get("unreachable") else result.get("failed")
+    return error if is_up else ""
 
 
 def query_options(run: Run, host: str) -> Data:

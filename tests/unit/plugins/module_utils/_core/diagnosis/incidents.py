@@ -76,8 +76,8 @@ class Incident(Run):
         del self.of[host]["observed"]
         return self
 
-    def failed(self, host):
-        self.of[host]["observed"] = {"failed": True, "msg": "Permission denied"}
+    def failed(self, host, error="Is a directory", outcome="failed"):
+        self.of[host]["observed"] = {outcome: True, "msg": error}
         return self
 
     def excluded(self, *hosts):

@@ -74,6 +74,10 @@ LOOK_ALIKES = {
     "NFS": (lambda: Incident().down("h3", "failed to open WAL: stale file handle"), "cause_unknown"),
     "initial check": (lambda: Incident().down("h3", "found data inconsistency with peers"), "corruption_check_failed"),
     "module error": (lambda: Incident().down("h3").failed("h3"), "inspection_failed"),
+    "rejected SSH key": (
+        lambda: Incident().down("h3").failed("h3", "root@h3: Permission denied (publickey).", "unreachable"),
+        "inspection_failed",
+    ),
     "limit": (lambda: Incident().excluded("h1", "h3"), "host_not_inspected"),
     "limit to a damaged member": (lambda: Incident().down("h3", CRC).excluded("h1", "h2"), "data_damaged"),
     "limit to an empty host": (lambda: without_response(Incident().emptied("h3").excluded("h1", "h2")), "data_lost"),
@@ -114,6 +118,17 @@ def test_a_promotion_counts_if_any_host_knows_of_it(damaged, is_lost):
     for host in damaged:
         incident.down(host, CRC, members=[member(number, is_learner=number > 1) for number in (1, 2, 3)])
     assert any("quorum.etcd.recover" in one["next_step"] for one in incident.findings()) == is_lost
+
+
+def test_a_host_that_does_not_answer_may_be_lost():
+    found = Incident().down("h3").failed("h3", "connect to host h3 port 22: timed out", "unreachable").findings()[0]
+    assert (found["code"], discards(found["next_step"])) == ("host_unreachable", True)
+
+
+def test_a_running_member_is_not_to_be_started():
+    symptom = {"code": "member_unhealthy", "member": "n3", "message": "", "next_step": "Run quorum.etcd.deploy."}
+    (found,) = Incident().findings(cluster={"concerns": [symptom]})
+    assert "quorum.etcd" not in found["next_step"]
 
 
 def test_running_members_without_quorum_are_neither_started_nor_recovered():
