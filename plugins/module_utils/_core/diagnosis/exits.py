@@ -102,6 +102,13 @@ _EXITS = (
         "its etcd version does not fit its data or the cluster",
         "Install the version that it ran before, or that of the cluster for a new member.",
     ),
+    Exit(
+        "version_incompatible",
+        "discovery failed: membership: too many learner members",
+        "its database lists more learners than max-learners allows",
+        "If it ran an etcd before 3.5.20, which stores no promotions there, install that version again. "
+        "Otherwise, raise max-learners.",
+    ),
     OUTDATED,
     CHECK_FAILED,
     UNRESOLVED,

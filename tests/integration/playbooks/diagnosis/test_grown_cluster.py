@@ -40,7 +40,8 @@ def shared(tmp_path_factory):
 @pytest.fixture
 def site(shared):
     yield shared
-    shared.wait_healthy()
+    # Only the hosts can resolve the members' names.
+    shared.shell(until("etcdctl endpoint health"))
 
 
 def damage(site, *names):
@@ -78,8 +79,7 @@ def test_names_that_do_not_resolve(site):
 
 def test_a_binary_that_skips_a_minor_version(site):
     site.shell(f"{STOP}; cp {BINARY} /root", ["n2"])
-    site.copy_release("3.7.0", "n2", "/tmp")
-    site.shell(fails_after(f"install /tmp/etcd {BINARY}"), ["n2"])
+    site.shell(fails_after(f"install /usr/bin/etcd {BINARY}"), ["n2"])
     tasks = site.run("status")
     site.shell(f"{STOP}; install /root/etcd {BINARY}; {START}", ["n2"])
     cause_in(tasks, "version_incompatible", "n2")
