@@ -132,7 +132,16 @@ _EXITS = (
         "Correct the setting in that line.",
     ),
     Exit(
-        "limit_reached", "too many open files|file too large", "it has reached a limit", "Raise the limit in its unit."
+        "limit_reached",
+        "too many open files|file too large|file descriptor limit",
+        "it has reached a limit",
+        "Raise the limit in its unit.",
+    ),
+    Exit(
+        "limit_reached",
+        "failed to create new OS thread|pthread_create failed",
+        "it cannot create a thread, for lack of tasks or of memory",
+        "Compare TasksMax, LimitNPROC and LimitAS of its unit (systemctl show), and raise the one that is low.",
     ),
     DAMAGED,
 )

@@ -36,7 +36,8 @@ def unresolved_names(seen: Observation) -> t.Iterator[Finding]:
 
 def _is_in_use(seen: Observation, name: str) -> bool:
     lists = (*(one["peer_urls"] for one in seen.members), *map(seen.peer_urls_of, seen.hosts))
-    return any(urlsplit(url).hostname == name for urls in lists for url in urls)
+    clients = (one.evidence["client_urls"] for one in seen.hosts)
+    return any(urlsplit(url).hostname == name for urls in (*lists, *clients) for url in urls)
 
 
 def blocked_ports(seen: Observation, down: t.Container[str]) -> t.Iterator[Finding]:
@@ -53,7 +54,7 @@ def blocked_ports(seen: Observation, down: t.Container[str]) -> t.Iterator[Findi
                     "peer_unreachable",
                     f"{sources} cannot reach port {number} of {target.host}, on which {target.name} listens.",
                     f"Allow TCP connections from {sources} to {urlsplit(url).netloc}: check the firewalls of both "
-                    "sides, the routes and the listen address. The members reconnect by themselves.",
+                    "sides, the routes, the listen address and any DNS record. The members reconnect by themselves.",
                     target.name,
                     tuple(f"{host} to {url}: {error}" for host, error in errors.items()),
                 )

@@ -60,15 +60,16 @@ def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subje
     # The role's unit corrects the owner when it starts, so the owner matters only after a failure.
     reads_owners = reason and (is_unexplained or known is exits.WRONG_OWNERSHIP)
     listen_urls = subject.urls("listen-peer-urls") or request["listen_urls"]
-    peer_urls = subject.urls("initial-advertise-peer-urls")
+    peer_urls, client_urls = subject.urls("initial-advertise-peer-urls"), subject.urls("advertise-client-urls")
     # Behind NAT, a member advertises an address that its host never had.
     replaced = [] if addresses(peer_urls) & addresses(subject.peer_urls) else peer_urls
     members, may_be_promoted = _stored_members(data_dir)
     own_urls = {*peer_urls, *subject.peer_urls}
     peers = [*request["probe_urls"], *(url for one in members for url in one.peer_urls if url not in own_urls)]
     probed = ports.probe_peers(list(dict.fromkeys(peers)), request["probe_files"], request["timeout"])
-    # While every member works, the cluster's own list is used.
-    if may_be_promoted and not (is_settled and not any(one["unreachable"] for one in probed)):
+    # Reading the WAL takes seconds. While every member works, the cluster's own list is used.
+    all_work = is_settled and not any(one["unreachable"] for one in probed)
+    if directory or (may_be_promoted and not all_work):
         members = (directory or read_data_directory(data_dir, wal_dir)).members or members
     return {
         "pid": service.pid,
@@ -85,9 +86,9 @@ def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subje
         "user": user,
         "members": list(map(_member_data, members)),
         "peer_urls": peer_urls,
-        "client_urls": subject.urls("advertise-client-urls"),
+        "client_urls": client_urls,
         "missing_addresses": ports.missing_addresses([*listen_urls, *replaced]),
-        "unresolved": ports.unresolved_names([*peers, *own_urls], request["timeout"]),
+        "unresolved": ports.unresolved_names([*peers, *own_urls, *client_urls], request["timeout"]),
         "ports": probed,
         "certificates": files.certificate_files(request["certificates"], request["clients_beside"]),
         "began": began,

@@ -71,6 +71,7 @@ LOOK_ALIKES = {
     "running again": (lambda: restarted(Incident(), "h3", CRC), "auth_failed"),
     "bad memory": (lambda: Incident().down("h3", "fatal error: fault"), "cause_unknown"),
     "broken connection": (lambda: Incident().down("h3", "discovery failed: unexpected EOF"), "cause_unknown"),
+    "TasksMax": (lambda: Incident().down("h3", "runtime: failed to create new OS thread"), "limit_reached"),
     "NFS": (lambda: Incident().down("h3", "failed to open WAL: stale file handle"), "cause_unknown"),
     "initial check": (lambda: Incident().down("h3", "found data inconsistency with peers"), "corruption_check_failed"),
     "module error": (lambda: Incident().down("h3").failed("h3"), "inspection_failed"),
