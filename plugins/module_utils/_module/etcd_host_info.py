@@ -139,6 +139,8 @@ def main() -> None:
 def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
     """Returns the state of the host."""
     began, service = time.time(), _service(params, run)
+    if params["evidence"] and params["settings_file"]:
+        params = {**params, "settings_file": _settings_in_use(params["settings_file"], service)}
     # The environment of another tool's process says nothing about the role's settings.
     pid = 0 if params["supervisor"] else service.pid
     # A unit that has started a container may have no process of its own.
@@ -199,6 +201,12 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
         "expiring": [one for path in params["expiry_files"] for one in _expiring(params, path)],
         "evidence": _evidence(params, run, service, pid, began) if params["evidence"] else None,
     }
+
+
+def _settings_in_use(path: str, service: Service) -> str:
+    """The unit may read the file from another directory than that of the inventory."""
+    files = (line.rpartition(" (")[0] for line in service.shown("EnvironmentFiles").splitlines())
+    return next((one for one in files if os.path.basename(one) == os.path.basename(path)), path)
 
 
 def _evidence(params: t.Mapping[str, t.Any], run: Runner, service: Service, pid: int, began: float) -> Result:

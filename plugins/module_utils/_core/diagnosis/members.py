@@ -64,7 +64,7 @@ def _repair(repairs: Repairs, host: MemberHost, cause: Finding) -> Text:
     if cause.code == "address_changed" and not cause.next_step:
         return repairs.readdress(host, is_configured=_has_new_address(repairs.seen, host))
     is_alive = repairs.seen.responds(host) or host.evidence["frozen"] or _is_at_file_limit(host)
-    return "" if is_alive else repairs.start(host)
+    return "" if is_alive else repairs.start(host, cause)
 
 
 def _causes(seen: Observation, host: MemberHost) -> t.Iterator[Finding]:

@@ -12,11 +12,12 @@ import typing as t
 
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import FOREIGN, Advice, Text, advise, joined, wording
+from ..refusals.advice import FOREIGN, Advice, Text, advise, joined
 from ..state.hosts import ABSENT, DATA, EMPTY
 from ..state.quorum import Quorum
+from .finding import Finding
 from .observation import MemberHost, Observation
-from .offers import LATER, offer_in
+from .offers import LATER, offer_of
 
 _AGAIN = "run this playbook again"
 _INSPECT = "The repair depends on the other hosts. Run quorum.etcd.status so that it inspects all of them."
@@ -66,8 +67,8 @@ class Repairs(t.NamedTuple):
         """The playbooks need every host, and start every stopped member."""
         return not self.seen.unseen and all(one is host for one in (*self.lost, *self.blocked))
 
-    def start(self, host: MemberHost) -> Text:
-        is_accepted = offer_in(wording(terms.START, self.seen.context)) not in self.seen.objections
+    def start(self, host: MemberHost, cause: Finding) -> Text:
+        is_accepted = offer_of(cause._replace(next_step=terms.START), self.seen.context) not in self.seen.objections
         if self.seen.is_resumable:
             command: Text = _AGAIN
         elif host.is_operable and self._is_only_problem(host) and is_accepted:

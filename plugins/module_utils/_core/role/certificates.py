@@ -14,7 +14,9 @@ from urllib.parse import urlsplit
 from ..config.environment import text_of
 from ..config.flags import flag_name
 from ..records.certificates import Ca, CertificatePlan, HostCertificates
+from ..records.cluster import Member
 from ..records.discovery import Data
+from ..records.hosts import Host
 from ..tls.ca_state import CAS, SETTLED
 from ..tls.key_types import ECDSA, required_key_type
 from .clients import certificates_to_issue
@@ -218,12 +220,12 @@ def renewal_handshakes(run: Run) -> Data:
 
 
 def handshakes(run: Run) -> list[Data]:
-    """The TLS handshakes of a client and a peer. `check` omits the members that it reports as unhealthy anyway."""
-    hosts = run.hosts
+    """The TLS handshakes of a client and a peer. `check` tries the healthy members, at the URLs that they use."""
+    members: t.Sequence[Host | Member] = run.hosts
     if run.operation is CHECK:
-        healthy = [member["name"] for member in run.status.get("members", ()) if member["healthy"]]
-        hosts = [host for host in hosts if host["name"] in healthy]
-    if not find_named(hosts, run.member_name):
+        members = [one for one in run.status.get("members", ()) if one["healthy"] and one["name"] in run.host_of]
+    own = next((one for one in members if one["name"] == run.member_name), None)
+    if own is None:
         return []
-    urls = {"client": run.options["client_urls"], "peer": [url for host in hosts for url in host["peer_urls"]]}
+    urls = {"client": own["client_urls"], "peer": [url for one in members for url in one["peer_urls"]]}
     return [{**files, "accepted_by": _https(urls[kind])} for kind, files in run.desired["tls_files"].items()]

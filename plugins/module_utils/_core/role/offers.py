@@ -16,6 +16,7 @@ from ..records.discovery import Data
 from ..refusals import refusal as codes
 from ..refusals.advice import FOREIGN, worded
 from ..refusals.refusal import combined
+from .addresses import check_own_address
 from .cluster_checks import mixed_group
 from .host_checks import overridden_settings
 from .rebuild import usable_data
@@ -27,6 +28,7 @@ def preflight_objection(run: Run, seen: Observation, offer: Offer) -> Objection 
     refusals = list(mixed_group(run)) if offer.playbook in ("deploy", "replace", "restart") else []
     if offer.playbook in ("deploy", "replace") and seen.context != FOREIGN:
         refusals += (refusal for one in run.everywhere for refusal in overridden_settings(one))
+        refusals += (refusal for one in run.everywhere for refusal in check_own_address(one) if not offer.is_prepared)
     return objection_in(worded(refusal_result(combined(refusals)), seen.context)) if refusals else None
 
 

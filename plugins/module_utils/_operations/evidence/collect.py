@@ -7,6 +7,7 @@
 
 from __future__ import annotations
 
+import os
 import time
 import typing as t
 
@@ -40,6 +41,11 @@ class Subject(t.NamedTuple):
     def urls(self, flag: str) -> list[str]:
         return [url for url in self.settings.get(flag, "").split(",") if url]
 
+    def uses(self, path: str) -> bool:
+        """False for a TLS file in a directory that only the inventory names."""
+        directories = {os.path.dirname(value) for flag, value in self.settings.items() if flag.endswith("-file")}
+        return not self.settings or os.path.dirname(path) in directories
+
 
 def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subject, began: float) -> Evidence:
     """Raises OSError if the member's files cannot be opened."""
@@ -66,7 +72,9 @@ def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subje
     members, may_be_promoted = _stored_members(data_dir)
     own_urls = {*peer_urls, *subject.peer_urls}
     peers = [*request["probe_urls"], *(url for one in members for url in one.peer_urls if url not in own_urls)]
-    probed = ports.probe_peers(list(dict.fromkeys(peers)), request["probe_files"], request["timeout"])
+    certificates = {path: key for path, key in request["certificates"].items() if subject.uses(path)}
+    probe_files = request["probe_files"] if all(map(subject.uses, request["probe_files"].values())) else {}
+    probed = ports.probe_peers(list(dict.fromkeys(peers)), probe_files, request["timeout"])
     # Reading the WAL takes seconds. While every member works, the cluster's own list is used.
     all_work = is_settled and not any(one["unreachable"] for one in probed)
     if directory or (may_be_promoted and not all_work):
@@ -90,7 +98,7 @@ def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subje
         "missing_addresses": ports.missing_addresses([*listen_urls, *replaced]),
         "unresolved": ports.unresolved_names([*peers, *own_urls, *client_urls], request["timeout"]),
         "ports": probed,
-        "certificates": files.certificate_files(request["certificates"], request["clients_beside"]),
+        "certificates": files.certificate_files(certificates, request["clients_beside"]),
         "began": began,
         "now": logs.time_text(time.time()),
         "ended": time.time(),

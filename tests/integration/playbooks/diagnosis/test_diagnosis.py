@@ -149,6 +149,7 @@ def test_a_changed_inventory_or_a_limit_is_no_damage(site):
     runs = {
         "host_not_inspected": site.run("check", "--limit", "n2"),
         "wal_dir_changed": site.run("status", wal_dir="/var/lib/etcd-wal"),
+        "data_dir_changed": site.run("status", data_dir="/srv/etcd", config_dir="/etc/other"),
         "peer_urls_differ": site.run("check", **ports),
     }
     assert failures_in(runs["host_not_inspected"]) == []

@@ -65,6 +65,11 @@ def test_a_member_is_started_by_hand_if_the_playbook_refuses():
     assert (offer_in(found["next_step"]), "systemctl start" in found["next_step"]) == (None, True)
 
 
+def test_a_start_after_a_repair_does_not_depend_on_the_plan_before_it():
+    found = Incident().down("h3", "invalid downgrade").findings(objections={DEPLOY: OBJECTION})[0]
+    assert offer_in(found["next_step"]) == DEPLOY
+
+
 def test_a_refused_offer_gives_way_to_the_next_step_of_the_refusal():
     found = Incident().emptied("h3").findings(objections={REPLACE: OBJECTION})[0]
     assert found["next_step"].endswith(f"mounted. {OBJECTION.next_step}")

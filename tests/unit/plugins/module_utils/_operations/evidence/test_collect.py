@@ -85,6 +85,12 @@ def test_an_advertised_address_is_missing_only_if_the_inventory_has_replaced_it(
     assert evidence(disk, settings=settings, peer_urls=[f"https://{inventory}:2380"])["missing_addresses"] == missing
 
 
+def test_only_the_certificates_in_use_are_read():
+    subject = Subject(Service(), "", "", {"cert-file": "/etc/etcd/pki/server.crt"}, [])
+    assert [subject.uses(f"{directory}/pki/client.crt") for directory in ("/etc/etcd", "/new")] == [True, False]
+    assert subject._replace(settings={}).uses("/new/pki/client.crt")
+
+
 def test_the_open_files_of_a_process():
     found = process.open_files(os.getpid())
     assert 3 <= found["count"] < found["limit"]
