@@ -25,9 +25,14 @@
       - variables:
           etcd_cluster_data_dir: /srv/data
           etcd_cluster_wal_dir: /srv/log
+          etcd_cluster_backup_schedule: *schedule
           etcd_cluster_wipe_stale_data: true
         says: "data_lost.*etcd1 has incomplete data.*no WAL in /srv/log/wal[.] Next: Mount the disk"
-      - variables: {etcd_cluster_data_dir: /srv/data, etcd_cluster_wipe_stale_data: true}
+      - variables:
+          etcd_cluster_data_dir: /srv/data
+          etcd_cluster_wal_dir: ""
+          etcd_cluster_backup_schedule: *schedule
+          etcd_cluster_wipe_stale_data: true
         says: "wal_dir_changed.*is configured with the WAL directory /srv/log/wal.*Revert etcd_cluster_wal_dir"
 
 - name: Mount the WAL disk again

@@ -9,7 +9,7 @@
 - name: Join a third host, in a run that is killed before the promotion
   ansible.builtin.import_playbook: ../shared/runs.yml
   vars:
-    run_arguments: [--extra-vars=etcd_cluster_group=three]
+    run_arguments: [--extra-vars=etcd_cluster_group=three, --extra-vars=etcd_cluster_accept=variables_not_loaded]
     runs:
       - {playbook: quorum.etcd.deploy, killed_at: Check that another host reaches etcd}
 

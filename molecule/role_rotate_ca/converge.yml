@@ -23,7 +23,9 @@
 - name: Check mode
   ansible.builtin.import_playbook: ../shared/runs.yml
   vars:
-    run_arguments: &passphrase [-e, etcd_cluster_ca_passphrase=Sesame-of-the-CAs]
+    run_arguments: &variables
+      - --extra-vars=etcd_cluster_ca_passphrase=Sesame-of-the-CAs
+      - --extra-vars=etcd_cluster_accept=variables_not_loaded
     runs:
       - {arguments: [--check, -e, etcd_cluster_rotate_ca=true], says: New CAs would be created}
 
@@ -35,7 +37,7 @@
 - name: Trust both CAs and switch signing to the new one, in runs that are killed
   ansible.builtin.import_playbook: ../shared/runs.yml
   vars:
-    run_arguments: *passphrase
+    run_arguments: *variables
     runs:
       # Killed at the restart of the first member.
       - {arguments: [-e, etcd_cluster_rotate_ca=true], killed_at: Restart etcd}
@@ -52,7 +54,7 @@
 - name: Drop the old CAs, in runs that are killed
   ansible.builtin.import_playbook: ../shared/runs.yml
   vars:
-    run_arguments: *passphrase
+    run_arguments: *variables
     runs:
       - {arguments: [-e, etcd_cluster_rotate_ca=true], killed_at: Stage and test the changed files}
       - {arguments: [-e, etcd_cluster_rotate_ca=true], says: This run finished an earlier rotation}

@@ -157,13 +157,15 @@ class ActionModule(Action):
         if needs_address or self._variables.discovered:
             parsed = self._variables.parse(address)
         try:
+            adopted = self._variables.unsaved(adoptable, parsed, arguments["overrides"])
             facts = {
                 **host,
                 "instance": instance,
                 "explicit": explicit,
                 "accept_is_extra": is_extra_variable(self._task, "etcd_cluster_accept"),
                 "other_data": unclaimed_data(_options(parsed), instances, found.get("data_dirs", ())),
-                "adopted": self._variables.unsaved(adoptable, parsed, arguments["overrides"]),
+                "adopted": adopted,
+                "sources": self._variables.sources_of(self._task, self._task_vars, adopted)._asdict(),
                 "default_address": address,
                 "addressing": addressing,
             }

@@ -42,6 +42,7 @@ options:
       - survivor_behind
       - unclaimed_data
       - v2_keys
+      - variables_not_loaded
       - version_bug
       - would_affect_other_etcd
       - would_drop_settings

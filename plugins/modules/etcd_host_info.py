@@ -811,6 +811,14 @@ history:
           elements: str
           returned: success
           sample: []
+        inputs:
+          description: The names of the role variables of the deployment, and the files from which they were loaded.
+          type: dict
+          returned: if they were recorded
+          sample:
+            variables: [etcd_cluster_backup_schedule]
+            overrides: {}
+            invocations: [{playbooks: [site.yml], inventories: [hosts.yml], extra_files: []}]
     error:
       description: The C(code), C(message) and C(next_step) if the record cannot be read, otherwise V(null).
       type: dict

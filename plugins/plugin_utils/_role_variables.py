@@ -8,16 +8,21 @@
 from __future__ import annotations
 
 import json
+import os
 import typing as t
+from collections import Counter
 from pathlib import Path
 
+from ansible import context
 from ansible.errors import AnsibleActionFail, AnsibleError
-from ansible_collections.quorum.etcd.plugins.module_utils._core.options import parser
+from ansible.vars.plugins import get_vars_from_inventory_sources
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options import parser, sources
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.variables import PREFIX
 from ansible_collections.quorum.etcd.plugins.plugin_utils._compat import as_data, extra_variables
 
 DEFAULT_ADDRESS = "etcd_cluster__default_address"
 _DEFAULTS = Path(__file__).parents[2] / "roles" / "etcd_cluster" / "defaults" / "main.yml"
+_PLAYBOOKS = Path(__file__).resolve().parents[2] / "playbooks"
 
 _PREVIOUS_PASSWORD = "etcd_cluster_previous_root_password"
 
@@ -63,10 +68,32 @@ class RoleVariables:
 
         Ansible merges them with the defaults. One that equals its default is recognized only by its source.
         """
-        defaults = self._loader.load_from_file(str(_DEFAULTS), unsafe=True)
+        defaults = self._defaults()
         named = {*self._raw["hostvars"][self._raw["inventory_hostname"]], *task.get_vars(), *task.get_play().get_vars()}
         found = (name for name in parser.TYPES if name in named or self._raw.get(name) != defaults.get(name))
         return [name[len(PREFIX) :] for name in found]
+
+    def _defaults(self) -> t.Mapping[str, t.Any]:
+        return t.cast("dict[str, t.Any]", self._loader.load_from_file(str(_DEFAULTS), unsafe=True))
+
+    def sources_of(
+        self, task: t.Any, variables: t.Mapping[str, t.Any], adopted: t.Mapping[str, t.Any]
+    ) -> sources.Sources:
+        """`variables` are the task's, without the role's own overrides. `adopted` is the result of `unsaved`."""
+        paths, defaults = variables.get("ansible_inventory_sources", ()), self._defaults()
+        inventory = _inventory_variables(task, self._loader, variables["inventory_hostname"], paths)
+        files = _extra_files(self._loader)
+        in_files = {name for _file, names in files for name in names}
+        found = sources.Definitions(variables, defaults, inventory, extra_variables(self._loader), in_files)
+        values = {PREFIX + name: one["value"] for name, one in adopted.items()}
+        return sources.Sources(
+            origins=sources.origins_of(found, _is_same),
+            in_inventory=dict(Counter(name for one in inventory for name in one if name in sources.RECORDED)),
+            playbooks=_own_playbooks(task),
+            inventories=[Path(path).name + ("/" if os.path.isdir(path) else "") for path in paths],
+            extra_files=files,
+            adoptable=[name for name in sources.RECORDED if name in values and values[name] != defaults.get(name)],
+        )
 
     def unsaved(
         self, short_names: t.Iterable[str], parsed: parser.Parsed, overrides: t.Iterable[str]
@@ -81,6 +108,39 @@ class RoleVariables:
                 is_default = name not in extra and parser.TYPES[name](self.evaluate(name, values)) == values[name]
                 found[short_name] = {"value": values[name], "is_default": is_default}
         return found
+
+
+def _inventory_variables(task: t.Any, loader: t.Any, name: str, paths: t.Iterable[str]) -> list[t.Mapping[str, t.Any]]:
+    """Unlike hostvars, these have nothing from the playbook's directory, its tasks or the command line."""
+    manager = task.get_variable_manager()
+    if manager is None:
+        return []
+    host = manager._inventory.get_host(name)
+    entities = [*host.get_groups(), host]
+    in_files = (get_vars_from_inventory_sources(loader, paths, [one], "task") for one in entities)
+    return [*(one.vars for one in entities), *in_files]
+
+
+def _extra_files(loader: t.Any) -> list[tuple[str, list[str]]]:
+    """The loader has cached them, so a pipe is not read twice."""
+    paths = [one[1:] for one in context.CLIARGS.get("extra_vars", ()) if one.startswith("@")]
+    contents = ((path, loader.load_from_file(path) or {}) for path in paths)
+    return [(Path(path).name, [name for name in sources.RECORDED if name in found]) for path, found in contents]
+
+
+def _own_playbooks(task: t.Any) -> list[str]:
+    """The file of the play, and those on the command line, which may import it with variables."""
+    paths = map(Path, (task.get_play().get_path().rpartition(":")[0], *context.CLIARGS.get("args", ())))
+    own = (one for one in paths if not one.name.startswith("quorum.etcd.") and one.resolve().parent != _PLAYBOOKS)
+    return list(dict.fromkeys(one.name for one in own if one.name))
+
+
+def _is_same(one: t.Any, other: t.Any) -> bool:
+    """A value that is overridden may be encrypted with a vault password that this run lacks."""
+    try:
+        return bool(one is other or one == other)
+    except AnsibleError:
+        return False
 
 
 def _serializable(value: t.Any) -> t.Any:

@@ -11,15 +11,17 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.histo
 from tests.support.ansible_playbook import ROOT
 
 SAMPLE = (Path(__file__).parent / "fixtures" / "history" / "etcd.history.json").read_text()
+WITH_INPUTS = (Path(__file__).parent / "fixtures" / "history" / "inputs.history.json").read_text()
 
 
 def history_in(folder):
     return read_history(str(folder / "history.json"), str(folder / "etcd.service"), str(folder / "data"), "")
 
 
-def test_version_1_is_read_whole(tmp_path):
-    (tmp_path / "history.json").write_text(SAMPLE)
-    assert HISTORY.encode(history_in(tmp_path)["record"]) == SAMPLE
+@pytest.mark.parametrize("text", [SAMPLE, WITH_INPUTS], ids=["without inputs", "with inputs"])
+def test_version_1_is_read_whole(tmp_path, text):
+    (tmp_path / "history.json").write_text(text)
+    assert HISTORY.encode(history_in(tmp_path)["record"]) == text
 
 
 @pytest.mark.parametrize(
@@ -28,6 +30,8 @@ def test_version_1_is_read_whole(tmp_path):
         ("", "record_unreadable"),
         (SAMPLE[:50], "record_unreadable"),
         (SAMPLE.replace("[]", "null"), "record_unreadable"),
+        (WITH_INPUTS.replace('"playbooks"', '"other"'), "record_unreadable"),
+        (WITH_INPUTS.replace('"invocations": [', '"invocations": [], "other": ['), "record_unreadable"),
         (SAMPLE.replace(": 1,", ": 2,"), "format_too_new"),
     ],
 )

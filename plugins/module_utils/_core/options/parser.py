@@ -18,6 +18,8 @@ from .variables import PREFIX, VARIABLES, Kind
 TYPES: t.Mapping[str, types.Converter] = {name: one.convert for name, one in VARIABLES.items() if not one.secret}
 SECRETS = {name: one.secret for name, one in VARIABLES.items() if one.secret}
 _NEAR_MISS = 0.8
+# The role registers the first. Kubespray has the others, and its inventories can be shared.
+_NOT_MISTAKES = ("etcd_cluster_diagnosis", "etcd_cluster_setup", "etcd_cluster_is_healthy")
 
 
 class EvaluationError(Exception):
@@ -59,16 +61,15 @@ def _has_number(raw: t.Any) -> bool:
 
 
 def unknown_variables(defined: t.Iterable[str]) -> list[str]:
-    """A warning for each unknown variable whose name is close to that of a role variable, and for stray text in -e."""
+    """A warning for each unknown variable with the role's prefix, and for stray text in -e."""
     known = {one.name: name for name, one in VARIABLES.items()}
     warnings = []
-    for name in sorted(set(defined) - set(known.values())):
+    for name in sorted(set(defined) - {*VARIABLES, *_NOT_MISTAKES}):
         if name == "_raw_params":
             warnings.append("Ansible ignored the text after a space in --extra-vars. Quote it: -e \"name='a b'\".")
         spelling = name.lower().replace("-", "_")
         if spelling.startswith(PREFIX) and not spelling.startswith(f"{PREFIX}_"):
-            warnings += [
-                f"{name} is not a variable of the role and is ignored. Did you mean {known[near]}?"
-                for near in difflib.get_close_matches(spelling[len(PREFIX) :], known, n=1, cutoff=_NEAR_MISS)
-            ]
+            near = difflib.get_close_matches(spelling[len(PREFIX) :], known, n=1, cutoff=_NEAR_MISS)
+            hint = f"Did you mean {known[near[0]]}?" if near else "The role's README lists its variables."
+            warnings.append(f"{name} is not a variable of the role and is ignored. {hint}")
     return warnings

@@ -104,7 +104,28 @@ class Timer(t.TypedDict):
     working: bool
 
 
-class HistoryRecord(t.TypedDict):
+class Invocation(t.TypedDict):
+    """The files from which a run loads variables, without their directories."""
+
+    playbooks: list[str]
+    # A directory ends with a slash.
+    inventories: list[str]
+    extra_files: list[str]
+
+
+class Inputs(t.TypedDict):
+    variables: list[str]
+    # Those whose value has replaced the inventory's, each with the number of its definitions there.
+    overrides: dict[str, int]
+    # Each has loaded all of the variables.
+    invocations: list[Invocation]
+
+
+class _LaterFields(t.TypedDict, total=False):
+    inputs: Inputs
+
+
+class HistoryRecord(_LaterFields):
     name: str
     cluster_id: str
     replaced_ids: list[str]

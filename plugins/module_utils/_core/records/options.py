@@ -73,6 +73,7 @@ class Variables(t.TypedDict):
     remove_unlisted: bool
     wipe_stale_data: bool
     rotate_ca: bool
+    downgrade_cancel: bool
     keep_old_ca: bool
     pause_rotation: bool
     upgrade_take_snapshots: bool
@@ -157,10 +158,12 @@ class Options(Variables, HostFacts):
     desired: Desired
     # Another tool's instance that the run operates or replaces.
     instance: Instance
-    # The variables that the user has set.
     # Whether etcd_cluster_accept is an extra variable, and so was given for this run.
     accept_is_extra: bool
+    # The variables that the user has set.
     explicit: list[str]
+    # The fields of a Sources.
+    sources: Data
     other_data: list[str]
     adopted: dict[str, Adopted]
     addressing: Addressing

@@ -27,6 +27,7 @@ from .differences import (
     SCHEDULE,
     listed,
 )
+from .identity import lacks_variables
 from .installation import version_difference
 from .root_password import login_step
 from .state import Run, unique
@@ -46,14 +47,16 @@ _CONSENTS = {
 def drift_findings(run: Run) -> list[Finding]:
     """A missing protection or access is a failure. Any other difference is a warning."""
     kinds = (_tls, _authentication, _access, _schedules, _job_logins, _others, _unknown)
-    return [finding for findings in kinds for finding in findings(run)]
+    return [] if lacks_variables(run) else [finding for findings in kinds for finding in findings(run)]
 
 
 def plaintext_findings(run: Run) -> list[Finding]:
     """Why `status`, which compares nothing, cannot query a cluster."""
     hosts = [one.host for one in run.everywhere if lacks_tls(one) and one.observed["host"]["running"]]
     step = "Set etcd_cluster_tls to false. To enable TLS once all members are healthy, run quorum.etcd.migrate_tls."
-    return [Finding("tls_disabled", _NO_TLS.format(", ".join(hosts)), step)] if hosts else []
+    return (
+        [Finding("tls_disabled", _NO_TLS.format(", ".join(hosts)), step)] if hosts and not lacks_variables(run) else []
+    )
 
 
 def _comparisons(run: Run) -> dict[str, Comparison]:

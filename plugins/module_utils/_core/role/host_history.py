@@ -11,11 +11,13 @@ import typing as t
 
 from ..identity.cas import CaHistory, HostCas, next_history, read_directory
 from ..identity.clusters import Evidence, Identification, identify
-from ..records.hosts import HistoryRecord
+from ..options.sources import Sources, next_inputs, unloaded
+from ..records.hosts import HistoryRecord, Inputs
 from ..service.jobs import STATE_DIR
 from ..state.hosts import ABSENT, EMPTY
 from ..tls.ca_state import Reader
-from .operations import UNINSTALL
+from .adoption import saved_variables
+from .operations import ADOPT, UNINSTALL
 from .signing import keeps_trust
 from .state import Run
 
@@ -97,6 +99,28 @@ def host_cas(run: Run, read: Reader) -> list[HostCas]:
     return found
 
 
+def recorded_inputs(run: Run) -> Inputs | None:
+    return _valid_record(run).get("inputs")
+
+
+def unloaded_variables(run: Run) -> dict[str, list[str]]:
+    """By host. Each host remembers its own variables."""
+    recorded = ((one, recorded_inputs(one)) for one in run.everywhere)
+    found = {one.host: unloaded(inputs, Sources(**one.options["sources"])) for one, inputs in recorded if inputs}
+    return {host: names for host, names in found.items() if names}
+
+
+def _due_inputs(run: Run) -> Inputs | None:
+    """Only a run that applies all variables shows which ones the cluster has."""
+    if not run.operation.deploys:
+        return None if run.operation is UNINSTALL else recorded_inputs(run)
+    sources = Sources(**run.options["sources"])
+    if run.operation is ADOPT:
+        saved = saved_variables(run)
+        sources = sources.saving({*saved["groups"][run.options["group"]], *saved["hosts"][run.host]})
+    return next_inputs(recorded_inputs(run), sources)
+
+
 def keeps_history(run: Run) -> bool:
     """A run records the name and the CAs that it installs. Data that outlives its unit needs the name too."""
     leaves_data = run.operation is UNINSTALL and not run.options["wipe_stale_data"]
@@ -119,6 +143,9 @@ def due_record(run: Run, cluster_id: str | None, read: Reader) -> HistoryRecord 
         incoming_cas=sorted(cas.incoming),
         retired_cas=sorted(cas.retired),
     )
+    inputs = _due_inputs(run)
+    if inputs:
+        record["inputs"] = inputs
     return None if record == _record(run) else record
 
 

@@ -11,6 +11,9 @@ import typing as t
 
 from ..identity.cas import read_directory, stale_reasons
 from ..identity.clusters import Identification, identify
+from ..options.sources import command_of
+from ..options.variables import PREFIX
+from ..records.hosts import Inputs
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import Text, advise
@@ -19,9 +22,9 @@ from ..refusals.refusal import Refusal
 from ..state.hosts import STAGED
 from ..state.model import LOGIN_ERRORS, REJECTIONS
 from ..tls.ca_state import Reader
-from .host_history import evidence, history_file, host_cas, identification
+from .host_history import evidence, history_file, host_cas, identification, recorded_inputs, unloaded_variables
 from .identity_advice import is_restore_unfinished, separation
-from .operations import DEPLOY, PLAN, RECOVER, REMOVE, REPLACE, RESTORE, UNINSTALL, Guard
+from .operations import DEPLOY, DOWNGRADE, PLAN, RECOVER, REMOVE, REPLACE, RESTORE, UNINSTALL, Guard
 from .root_password import PASSWORD_ERRORS, login_step
 from .state import Run
 
@@ -48,7 +51,8 @@ def verify(run: Run, found: t.Iterable[Problem]) -> Refusal | tuple[str, ...]:
 
 
 def host_problems(run: Run) -> t.Iterator[Problem]:
-    """What the disks and the processes show."""
+    """What the disks and the processes show. Missing variables come first, because they cause other problems."""
+    yield from variable_problems(run)
     for host, observed in run.reachable.items():
         error = observed["history"]["error"]
         if error:
@@ -58,6 +62,38 @@ def host_problems(run: Run) -> t.Iterator[Problem]:
         yield Problem(Guard.ONE_CLUSTER, duplicated)
     yield from _other_clusters(run)
     yield from _other_names(run)
+
+
+def variable_problems(run: Run) -> t.Iterator[Problem]:
+    found = unloaded_variables(run)
+    # A cancellation changes no file.
+    if not found or (run.operation is DOWNGRADE and run.options["downgrade_cancel"]):
+        return
+    names = sorted({name for some in found.values() for name in some})
+    invocation = t.cast(Inputs, recorded_inputs(run.of(next(iter(found)))))["invocations"][0]
+    step = "Run this again with the same inventories and files of variables."
+    if invocation["playbooks"]:
+        step = (
+            f"Other playbooks do not load the variables in or beside {invocation['playbooks'][0]}. Move them to "
+            "group_vars and host_vars beside the inventory, or add -e @FILE, and run this again."
+        )
+    refusal = Refusal(
+        codes.VARIABLES_NOT_LOADED,
+        f"this run has not loaded {', '.join(names)}, which the deployment of {', '.join(found)} had "
+        f"(ansible-playbook {command_of(invocation)})",
+        advise(
+            "{} If you have deleted them on purpose, or merged them into the inventory's values, use {}.",
+            step,
+            terms.accept(codes.VARIABLES_NOT_LOADED),
+        ),
+    )
+    is_needed = any(PREFIX + name in names for name in run.operation.relies_on)
+    yield Problem(Guard.NONE if is_needed else Guard.VARIABLES, refusal)
+
+
+def lacks_variables(run: Run) -> bool:
+    """A comparison with the inventory would then show only differences that nobody wants."""
+    return bool(unloaded_variables(run)) and codes.VARIABLES_NOT_LOADED not in run.options.get("accept", ())
 
 
 def _may_wipe(run: Run, hosts: t.Iterable[str]) -> bool:

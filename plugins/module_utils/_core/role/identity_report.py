@@ -51,4 +51,5 @@ def clusters_text(run: Run) -> str:
 def identity_findings(run: Run, response: Response) -> list[Finding]:
     """A rejected query is reported as such."""
     problems = (*host_problems(run), *response_problems(run, response))
-    return [_finding(one.refusal) for one in problems if one.guard not in (Guard.DEFAULT_NAME, Guard.LOGIN)]
+    refusals = (one.refusal for one in problems if one.guard not in (Guard.DEFAULT_NAME, Guard.LOGIN))
+    return [_finding(one) for one in refusals if not one.is_accepted(run.options.get("accept", ()))]

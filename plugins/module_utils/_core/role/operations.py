@@ -30,6 +30,8 @@ class Guard(enum.Flag):
     CAS = enum.auto()
     # The history of each host can be read.
     HISTORY = enum.auto()
+    # The run has loaded the variables of the deployment.
+    VARIABLES = enum.auto()
 
 
 class Operation(t.NamedTuple):
@@ -38,6 +40,8 @@ class Operation(t.NamedTuple):
     name: str
     # The guards that do not stop it.
     exempt: Guard = Guard.NONE
+    # It does harm without these variables, although it is exempt from Guard.VARIABLES.
+    relies_on: tuple[str, ...] = ()
     # It only shows the cluster or a plan, as any operation does in check mode.
     is_preview: bool = False
     # It changes nothing on the members, so an etcd that discovery does not understand is only a warning.
@@ -80,6 +84,7 @@ _REPORTS_ONLY = ~Guard.NONE
 _INSTALLS_NOTHING = Guard.CAS | Guard.DEFAULT_NAME
 # For one that also needs only the running members.
 _USES_API = _INSTALLS_NOTHING | Guard.STOPPED_CLUSTERS
+_RETENTION = ("backup_keep", "backup_keep_days")
 
 _DEPLOYMENT = Operation("", deploys=True, installs=True, manages_authentication=True)
 _REPORT = Operation("", only_reads=True, on_foreign=True, on_distribution=True)
@@ -117,18 +122,26 @@ REPLACE = _DEPLOYMENT._replace(
 )
 STATUS = _REPORT._replace(name="status", exempt=_REPORTS_ONLY, is_preview=True)
 CHECK = _REPORT._replace(name="check", exempt=_REPORTS_ONLY)
-BACKUP = _REPORT._replace(name="backup", exempt=_USES_API | Guard.HISTORY)
+BACKUP = _REPORT._replace(name="backup", exempt=_USES_API | Guard.HISTORY | Guard.VARIABLES, relies_on=_RETENTION)
 MONITOR = _REPORT._replace(name="monitor", exempt=_REPORTS_ONLY, on_distribution=False)
-MAINTAIN = Operation("maintain", exempt=_USES_API, on_foreign=True, on_distribution=True)
+MAINTAIN = Operation(
+    "maintain", exempt=_USES_API | Guard.VARIABLES, relies_on=("compact",), on_foreign=True, on_distribution=True
+)
 RESTART = _RESTART._replace(name="restart")
 REBOOT = _RESTART._replace(name="reboot", on_distribution=True)
-REMOVE = Operation("remove", exempt=Guard.CAS | Guard.STOPPED_CLUSTERS, on_foreign=True, stops_members=True)
+REMOVE = Operation(
+    "remove",
+    exempt=Guard.CAS | Guard.STOPPED_CLUSTERS | Guard.VARIABLES,
+    relies_on=("clients",),
+    on_foreign=True,
+    stops_members=True,
+)
 RESTORE = _RESTORE._replace(name="restore")
 RECOVER = _RESTORE._replace(name="recover")
 UPGRADE = _VERSION_CHANGE._replace(name="upgrade", supports_limit=True)
 DOWNGRADE = _VERSION_CHANGE._replace(name="downgrade")
 ROTATE_CERTIFICATES = Operation("rotate_certificates")
-UNINSTALL = Operation("uninstall", exempt=Guard.CAS, manages_certificates=False)
+UNINSTALL = Operation("uninstall", exempt=Guard.CAS | Guard.VARIABLES, relies_on=_RETENTION, manages_certificates=False)
 
 _ALL = (
     *(DEPLOY, PLAN, ADOPT, MIGRATE_TLS, REPLACE, STATUS, CHECK, BACKUP, MAINTAIN, REBOOT, MONITOR),

@@ -49,8 +49,21 @@ def _parse(fields: Fields) -> dict[str, t.Any]:
     lists = ("replaced_ids", "trusted_cas", "incoming_cas", "retired_cas")
     return {
         **{name: field(fields, name, str) for name in ("name", "cluster_id")},
-        **{name: [str(one) for one in field(fields, name, list)] for name in lists},
+        **_lists(fields, *lists),
+        **({"inputs": _inputs(field(fields, "inputs", dict))} if "inputs" in fields else {}),
     }
+
+
+def _inputs(fields: Fields) -> dict[str, t.Any]:
+    invocations = [_lists(one, "playbooks", "inventories", "extra_files") for one in field(fields, "invocations", list)]
+    if not invocations:
+        raise ValueError("the field 'invocations' is empty")
+    overrides = {name: int(count) for name, count in field(fields, "overrides", dict).items()}
+    return {**_lists(fields, "variables"), "overrides": overrides, "invocations": invocations}
+
+
+def _lists(fields: Fields, *names: str) -> dict[str, list[str]]:
+    return {name: [str(one) for one in field(fields, name, list)] for name in names}
 
 
 def _set_aside_ids(data_dir: str, wal_dir: str) -> list[str]:

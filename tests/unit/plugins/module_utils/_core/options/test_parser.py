@@ -127,8 +127,18 @@ def test_a_near_miss_names_the_variable(name):
     assert "etcd_cluster_data_dir" in warning
 
 
+@pytest.mark.parametrize("name", ["etcd_cluster_password", "etcd_cluster_backup_cron"])
+def test_every_unknown_variable_with_the_prefix_gets_a_warning(name):
+    assert [one.split()[0] for one in parser.unknown_variables([name])] == [name]
+
+
 def test_unrelated_variables_get_no_warning_but_stray_extra_vars_do():
-    assert parser.unknown_variables([*parser.TYPES, "etcd_cluster__names", "etcd_cluster_owner", "a"]) == []
+    assert (
+        parser.unknown_variables(
+            [*parser.TYPES, "etcd_cluster__names", "etcd_cluster_setup", "etcd_cluster_diagnosis", "a"]
+        )
+        == []
+    )
     assert len(parser.unknown_variables(["_raw_params"])) == 1
 
 

@@ -59,6 +59,7 @@ DOCUMENTED = [
     (hosts.Expiring, "etcd_host_info.expiring"),
     (hosts.Host, "etcd_host_info.host"),
     (hosts.HistoryRecord, "etcd_host_info.history.record"),
+    (hosts._LaterFields, "etcd_host_info.history.record"),
     (hosts.HostHistory, "etcd_host_info.history"),
     (hosts.Installed, "etcd_host_info.system"),
     (hosts.Observed, "etcd_host_info"),
@@ -96,6 +97,8 @@ UNDOCUMENTED = [
 BUILT = {
     snapshots.Contents,
     hosts.Evidence,
+    hosts.Inputs,
+    hosts.Invocation,
     clients.Target,
     clients.Update,
     options.Addressing,

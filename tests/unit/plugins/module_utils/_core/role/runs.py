@@ -10,6 +10,7 @@ from pathlib import Path
 
 import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.host_network import HostNetwork
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options.sources import Sources
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role import state
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.addresses import describe_addressing
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.adopted_variables import adopted_variables
@@ -182,6 +183,7 @@ def _host(number, entry_point, check_mode, overrides):
         "last_run": {"run_id": "earlier", "held": False},
         "instance": {},
         "explicit": [],
+        "sources": Sources({}, {}, [], ["hosts.yml"], [])._asdict(),
         "is_deployed": True,
         "other_data": [],
         "addressing": describe_addressing({}, entry_point, HostNetwork(None), "", ""),
