@@ -107,6 +107,9 @@ def test_every_code_of_a_server_is_reached_by_the_table():
         errors.ROLLED_BACK,
         errors.ROLLBACK_FAILED,
         errors.ROLLBACK_UNSAFE,
+        errors.VERIFICATION_FAILED,
+        errors.CLIENT_FAILED,
+        errors.JOB_FAILED,
     }
     assert {row[3] for row in TABLE} == internal
 

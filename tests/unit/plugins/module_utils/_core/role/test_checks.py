@@ -12,6 +12,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role import clus
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.certificates import ROTATE_FIRST
 
 from tests.support.next_steps import playbook_step
+from tests.unit.plugins.module_utils._core.role.instances import instance
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, PKI, Run, member, move
 
 
@@ -205,6 +206,16 @@ def test_a_member_is_not_restarted_with_an_unusable_certificate(entry_point, nam
 def test_binary_version(version, word):
     run = Run("upgrade", upgrade_to="3.7.3")
     assert_names(check(host_checks.binary_version, run, "/new/etcd", version), word, "binary_unavailable")
+
+
+@pytest.mark.parametrize(
+    ("is_foreign", "code", "word"),
+    [(False, "inventory_differs", "quorum.etcd.deploy"), (True, "managed_elsewhere", "daemon-reload")],
+)
+def test_a_member_without_a_unit_file_is_not_restarted(is_foreign, code, word):
+    run = Run("restart").discover(instance()) if is_foreign else Run("restart")
+    run.observed()["service"]["known"] = False
+    assert_names(check(host_checks.host_preflight, run, list), word, code)
 
 
 def test_disk_space():
