@@ -21,7 +21,7 @@ from ..module_utils._core.role.consents import with_earlier_consents
 from ..module_utils._core.role.state import EXCLUDED_HOST, OPTIONS, is_foreign
 from ._compat import fail_with_text
 from ._excluded import as_excluded_host
-from ._secrecy import conceal_commands, hidden_if_sensitive
+from ._secrecy import conceal_commands, hidden_if_sensitive, without_credentials
 from ._target import CALLER_CONTEXT, Target, controller, other_host
 
 Result = t.Dict[str, t.Any]
@@ -56,7 +56,9 @@ class Action(ActionBase):  # type: ignore[misc]
             result = with_earlier_consents(result, self.options(variables))
         if result.get("failed") and "module_stderr" not in result and self._is_brief(variables):
             return fail_with_text(failure_text(result), brief_result(result))
-        return result if CALLER_CONTEXT in variables else hidden_if_sensitive(result)
+        if CALLER_CONTEXT in variables:
+            return result
+        return without_credentials(result) if EXCLUDED_HOST in variables else hidden_if_sensitive(result)
 
     def options(self, task_vars: dict[str, t.Any]) -> t.Mapping[str, t.Any]:
         """The role's options, as far as they are known."""

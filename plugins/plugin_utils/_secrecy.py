@@ -20,6 +20,8 @@ from ._compat import Data, without_verbosity
 
 _JSON_OBJECT = re.compile(r'\{".*', re.DOTALL)
 _URL_CREDENTIALS = re.compile(r"(?<=://)[^/\s]+@")
+_COMMANDS = ("backup_offsite_command", "backup_host_offsite_command")
+_URLS = ("mirror", "archive", "archive_checksum")
 
 
 def conceal_commands(connection: t.Any) -> None:
@@ -61,3 +63,13 @@ def hidden_if_sensitive(result: Data) -> Data:
     for warning in hidden.pop("warnings", ()):
         Display().warning(warning)
     return hidden
+
+
+def without_credentials(result: Data) -> Data:
+    """For a host outside --limit, which gets no timers and no binaries.
+
+    Its result is an item of a loop. To hide it would also hide the failure of another item.
+    """
+    commands: Data = {name: [] for name in _COMMANDS if name in result}
+    urls = {name: _URL_CREDENTIALS.sub("", result[name]) for name in _URLS if result.get(name)}
+    return {**result, **commands, **urls}

@@ -117,6 +117,15 @@ def test_the_options_and_urls_with_credentials_are_registered_but_not_shown(ssh,
     assert run_action(ssh(), result) == {**result, **({"_ansible_no_log": True} if is_hidden else {})}
 
 
+def test_the_options_of_a_host_outside_the_limit_are_shown_without_credentials():
+    options = {"desired": {}, "mirror": URL, "archive": "", "backup_host_offsite_command": ["upload", SECRET]}
+    assert _secrecy.without_credentials(options) == {
+        **options,
+        "mirror": "https://mirror.example/etcd",
+        "backup_host_offsite_command": [],
+    }
+
+
 def test_the_warnings_of_a_hidden_result_are_shown(ssh, monkeypatch):
     warnings = []
     monkeypatch.setattr(Display(), "warning", warnings.append)
