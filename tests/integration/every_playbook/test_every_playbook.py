@@ -1,7 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every playbook on the oldest ansible-core, or on QUORUM_ETCD_CORE. The tests share one cluster and run in order."""
+"""Every playbook on the oldest ansible-core, or on QUORUM_ETCD_CORE. The tests share one cluster and run in order.
+
+Each test also fails if a run has printed or logged a secret at -vvvv.
+"""
 
 from __future__ import annotations
 
@@ -9,30 +12,43 @@ import json
 import os
 
 import pytest
+import trustme
 from ansible.parsing.vault import VaultLib, VaultSecret
 
 from etcd_testbed import archives
-from tests.integration.playbooks.client_site import client, client_site
+from tests.integration.every_playbook.watched_site import watched_site
+from tests.integration.playbooks.client_site import client
 from tests.support import reboots
 from tests.support.ansible_playbook import ROOT
 from tests.support.cores import artifact_on, assert_refused_once, required_pair
+from tests.support.mirror import serving
+from tests.support.private_cas import redated
 from tests.support.tested_releases import ETCD_3_6, ETCD_3_7
 from tools.matrix import CORES
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
 
 ROLE = "quorum.etcd.etcd_cluster"
-ROOT_PASSWORD = "root-secret"
 OLD, NEW = ETCD_3_6, ETCD_3_7
+OLD_PKI = "/etc/ssl/handmade"
 HANDWRITTEN_UNIT = """
 set -e
 address=$(hostname -i)
+umask 077
+printf '%s\\n' ETCD_NAME=n1 ETCDCTL_PASSWORD={in_settings} ETCD_DISCOVERY_PASSWORD={in_settings} > /etc/handmade.env
+echo STORAGE_TOKEN={in_own_file} > /etc/storage.env
 cat > /etc/systemd/system/etcd.service <<END
 [Service]
 Type=notify
-ExecStart=/usr/bin/etcd --name n1 --data-dir /srv/etcd --initial-cluster n1=http://$address:2380 \\
-  --listen-peer-urls http://$address:2380 --initial-advertise-peer-urls http://$address:2380 \\
-  --listen-client-urls http://$address:2379 --advertise-client-urls http://$address:2379
+Environment=ETCDCTL_USER=root:{in_unit}
+EnvironmentFile=/etc/handmade.env
+EnvironmentFile=/etc/storage.env
+ExecStart=/usr/bin/etcd --data-dir /srv/etcd --initial-cluster n1=https://$address:2380 \\
+  --listen-peer-urls https://$address:2380 --initial-advertise-peer-urls https://$address:2380 \\
+  --listen-client-urls https://$address:2379 --advertise-client-urls https://$address:2379 \\
+  --client-cert-auth --trusted-ca-file {pki}/ca.crt --cert-file {pki}/member.crt --key-file {pki}/member.key \\
+  --peer-client-cert-auth --peer-trusted-ca-file {pki}/ca.crt \\
+  --peer-cert-file {pki}/member.crt --peer-key-file {pki}/member.key
 END
 systemctl daemon-reload
 systemctl start etcd
@@ -44,8 +60,15 @@ def site(tmp_path_factory):
     folder = tmp_path_factory.mktemp("playbooks")
     core = os.environ.get("QUORUM_ETCD_CORE") or next(iter(CORES))
     assert core in CORES, f"QUORUM_ETCD_CORE must be one of {', '.join(CORES)}"
-    with artifact_on(required_pair(core), folder), client_site(folder, ["n1"], ["n2", "n3"]) as made:
+    with artifact_on(required_pair(core), folder), watched_site(folder, ["n1"], ["n2", "n3"]) as made:
         yield made
+
+
+@pytest.fixture(autouse=True)
+def _no_secret_is_shown(site):
+    yield
+    found, site.leaks = site.leaks, []
+    assert not found, "\n".join(map(repr, found))
 
 
 def release(site, version):
@@ -55,7 +78,7 @@ def release(site, version):
 
 
 def etcdctl(site, command):
-    login = f"--user root:{ROOT_PASSWORD}" if "root_password" in site.variables else ""
+    login = f"--user root:{site.variables['root_password']}" if "root_password" in site.variables else ""
     return json.loads(site.shell("n1", f"etcdctl.sh {login} {command} -w json 2>/dev/null"))
 
 
@@ -86,15 +109,20 @@ def read_by_client(site):
 
 
 def test_deploy_and_migrate_to_tls(site):
-    site.variables.update(release(site, NEW))
+    site.variables.update(release(site, NEW), ca_passphrase=site.plant("the CA passphrase"))
     site.run("deploy", tls=False, allow_plaintext=True)
     site.run("migrate_tls")
     assert etcdctl(site, "member list")["members"][0]["peerURLs"][0].startswith("https:")
 
 
-def test_deploy_adds_members_authentication_and_a_client(site):
+def test_deploy_adds_members_authentication_clients_and_a_timer(site):
     site.members = ["n1", "n2", "n3"]
-    site.variables.update(root_password=ROOT_PASSWORD, clients=[client("orders")])
+    site.variables.update(
+        root_password=site.plant("the first root password"),
+        clients=[client("billing", hosts="c1", password=site.plant("a client's password")), client("orders")],
+        backup_schedule="yearly",
+        backup_offsite_command=["true", "{path}", site.plant("the off-site token")],
+    )
     site.run("deploy", accept=["would_lock_out_clients"])
     assert sorted(member_ids(site)) == site.members
     assert etcdctl(site, "auth status")["enabled"]
@@ -106,6 +134,22 @@ def test_read_only_playbook(site, playbook):
     assert site.changes(playbook) == []
 
 
+def test_change_the_root_password(site):
+    """`check` reads the timer's configuration, which has the previous password."""
+    previous = site.variables["root_password"]
+    site.variables.update(root_password=site.plant("the second root password"), previous_root_password=previous)
+    site.run("check")
+    site.run("deploy")
+    del site.variables["previous_root_password"]
+    assert site.variables["root_password"] in site.shell("n1", "cat /etc/etcd/backup.conf")
+
+
+def test_reset_the_root_password(site):
+    site.variables["root_password"] = site.plant("the third root password")
+    site.run("deploy", accept=["root_password_lost"])
+    assert etcdctl(site, "auth status")["enabled"]
+
+
 def play(site, **keywords):
     (site.folder / "play.yml").write_text(json.dumps([{"hosts": "etcd", "gather_facts": False, **keywords}]))
     return str(site.folder / "play.yml")
@@ -113,11 +157,29 @@ def play(site, **keywords):
 
 def test_the_role_takes_an_inline_vault_password(site, tmp_path):
     (tmp_path / "password").write_text("key")
-    encrypted = VaultLib().encrypt(ROOT_PASSWORD, VaultSecret(b"key")).decode()
+    encrypted = VaultLib().encrypt(site.variables["root_password"], VaultSecret(b"key")).decode()
     (tmp_path / "vault.yml").write_text(f"etcd_cluster_root_password: !vault {json.dumps(encrypted)}")
-    playbook = play(site, vars_files=[str(tmp_path / "vault.yml")], roles=[ROLE])
+    environment = {"STORAGE_TOKEN": site.plant("a variable in the play's environment")}
+    playbook = play(site, vars_files=[str(tmp_path / "vault.yml")], environment=environment, roles=[ROLE])
     assert site.changes(playbook, f"--vault-password-file={tmp_path}/password") == []
-    assert ROOT_PASSWORD not in site.output
+
+
+def test_modules_in_a_play(site, tmp_path):
+    pki, password = "/etc/etcd/pki", site.plant("a user's password")
+    connection = {
+        "endpoints": site.endpoints("n1"),
+        "ca_cert": f"{pki}/ca.crt",
+        "client_cert": f"{pki}/client.crt",
+        "client_key": f"{pki}/client.key",
+        "username": "root",
+        "password": "{{ etcd_cluster_root_password }}",
+    }
+    backup = {"dest": str(tmp_path), "offsite_command": "{{ etcd_cluster_backup_offsite_command }}"}
+    tasks = [
+        {"name": "user", "quorum.etcd.etcd_user": {**connection, "name": "reports", "user_password": password}},
+        {"name": "backup", "quorum.etcd.etcd_backup": {**connection, **backup}},
+    ]
+    assert site.changes(play(site, hosts="n1", tasks=tasks)) == ["user", "backup"]
 
 
 @pytest.mark.parametrize(
@@ -151,10 +213,10 @@ def test_maintain(site):
     assert restarted(site, "maintain") == []
 
 
-def test_a_refusal_is_one_error(site):
+def test_a_refusal_is_one_error(site, tmp_path):
     before = invocations(site)
     arguments = ["-i", str(site.folder / "hosts.yml"), "quorum.etcd.uninstall"]
-    assert_refused_once("uninstall_unconfirmed", arguments, site.folder)
+    assert_refused_once("uninstall_unconfirmed", arguments, tmp_path)
     assert invocations(site) == before
 
 
@@ -177,6 +239,13 @@ def test_rotate_certificates(site):
     assert read_by_client(site) == "saved"
 
 
+def test_rotate_the_cas(site):
+    before = site.shell("n1", "cat /etc/etcd/pki/ca.crt")
+    site.run("rotate_certificates", rotate_ca=True)
+    assert before not in site.shell("n1", "cat /etc/etcd/pki/ca.crt")
+    assert read_by_client(site) == "saved"
+
+
 def test_backup_and_restore(site, tmp_path):
     """The version changes and the join follow it, because a restored cluster has a high Raft index."""
     site.run("backup", backup_dir=str(tmp_path))
@@ -186,8 +255,13 @@ def test_backup_and_restore(site, tmp_path):
     assert read_by_client(site) == "saved"
 
 
-def test_downgrade_and_upgrade(site):
-    site.run("downgrade", downgrade_to=OLD, **release(site, OLD))
+def test_downgrade_and_upgrade(site, tmp_path):
+    with serving(tmp_path / "mirror") as mirror:
+        mirror.add(OLD)
+        site.variables["mirror"] = mirror.url.replace("://", f"://user:{site.plant('the password of the mirror')}@")
+        official = {"version": OLD, "archive": "", "archive_checksum": "", "download_dir": str(tmp_path)}
+        site.run("downgrade", downgrade_to=OLD, **official)
+    assert mirror.downloads
     assert versions(site) == {OLD}
     site.run("upgrade", upgrade_to=NEW, **without_cas(site))
     assert versions(site) == {NEW}
@@ -221,9 +295,29 @@ def test_uninstall(site):
     }
 
 
+def write_pki(site, files):
+    for name, text in files.items():
+        site.shell("n1", f"mkdir -p {OLD_PKI} && printf %s '{text}' > {OLD_PKI}/{name}")
+
+
 def test_adopt(site):
-    site.members, site.variables = ["n1"], {}
-    site.shell("n1", HANDWRITTEN_UNIT)
+    """With an expired certificate, even check mode reads the CA's key."""
+    site.members, site.variables = ["n1"], {"ca_dir": str(site.folder / "adopted-ca")}
+    ca = trustme.CA()
+    member = ca.issue_cert(site.shell("n1", "hostname -i"))
+    blobs = {
+        "ca.crt": ca.cert_pem,
+        "ca.key": ca.private_key_pem,
+        "member.crt": member.cert_chain_pems[0],
+        "member.key": member.private_key_pem,
+    }
+    files = {name: blob.bytes().decode() for name, blob in blobs.items()}
+    write_pki(site, files)
+    secrets = {place: site.plant(f"a password {place}") for place in ("in_unit", "in_settings", "in_own_file")}
+    site.shell("n1", HANDWRITTEN_UNIT.format(pki=OLD_PKI, **secrets))
+    assert restarted(site, "adopt", "--check") == []
+    write_pki(site, {"member.crt": redated(files["member.crt"], files["ca.key"], -60)})
+    assert any(task.result.get("renewals") for task in site.run("adopt", "--check"))
     assert restarted(site, "adopt") == ["n1"]
     assert list(member_ids(site)) == ["n1"]
 
