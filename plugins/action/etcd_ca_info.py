@@ -11,6 +11,7 @@ import typing as t
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import lookup_loader
+from ansible_collections.quorum.etcd.plugins.plugin_utils._secrecy import conceal_commands
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
@@ -19,6 +20,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     _supports_check_mode = True
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+        conceal_commands(self._connection)
         result = super().run(tmp, task_vars)
         found = self._execute_module(task_vars=task_vars)
         vaulted = [name for name, protection in found.get("keys", {}).items() if protection == "vault"]

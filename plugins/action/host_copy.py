@@ -10,10 +10,12 @@ import typing as t
 from ansible.plugins.action import copy
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.sizes import size_text
 from ansible_collections.quorum.etcd.plugins.plugin_utils._progress import progress
+from ansible_collections.quorum.etcd.plugins.plugin_utils._secrecy import conceal_commands
 
 
 class ActionModule(copy.ActionModule):  # type: ignore[misc]
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+        conceal_commands(self._connection)
         source, host = self._task.args.get("src", ""), (task_vars or {}).get("inventory_hostname")
         with progress(lambda: f"Copying {os.path.basename(source)} ({size_text(os.path.getsize(source))}) to {host}"):
             return t.cast("dict[str, t.Any]", super().run(tmp, task_vars))

@@ -9,12 +9,14 @@ import typing as t
 
 import yaml
 from ansible.plugins.action import ActionBase
+from ansible_collections.quorum.etcd.plugins.plugin_utils._secrecy import conceal_commands
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
     """Parses the YAML files that the module finds. A manifest can name another file, so it may ask more than once."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
+        conceal_commands(self._connection)
         result = super().run(tmp, task_vars)
         documents: dict[str, t.Any] = {}
         while True:

@@ -5,15 +5,19 @@
 
 from __future__ import annotations
 
+import importlib
 import json
+import pkgutil
 import sys
 from types import SimpleNamespace
 
 import pytest
 from ansible.errors import AnsibleConnectionFailure
 from ansible.playbook.play_context import PlayContext
+from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import connection_loader
 from ansible.utils.display import Display
+from ansible_collections.quorum.etcd.plugins import action
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _secrecy
 from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action
 from ansible_collections.quorum.etcd.plugins.plugin_utils._target import Target
@@ -98,8 +102,26 @@ def run_action(connection, result):
     return Printing(task, connection, PlayContext(), None, None, None).run(task_vars={"result": result})
 
 
-def test_an_action_conceals_its_own_connection(ssh, shown):
-    assert run_action(ssh(), {"changed": True}) == {"changed": True}
+def actions_with_a_connection():
+    names = (f"{action.__name__}.{file.name}" for file in pkgutil.iter_modules(action.__path__))
+    classes = (importlib.import_module(name).ActionModule for name in names)
+    return [one for one in classes if getattr(one, "_requires_connection", True)]
+
+
+class Started(Exception):
+    pass
+
+
+@pytest.mark.parametrize("plugin", actions_with_a_connection(), ids=lambda one: one.__module__.rpartition(".")[2])
+def test_every_action_conceals_its_connection_before_the_first_command(plugin, ssh, shown, monkeypatch):
+    def run(self, *_arguments):
+        execute(self._connection)
+        raise Started
+
+    monkeypatch.setattr(ActionBase, "run", run)
+    with pytest.raises(Started):
+        plugin(SimpleNamespace(args={}), ssh(), PlayContext(), None, None, None).run(task_vars={})
+    assert shown
     assert not has_secret(shown)
 
 
