@@ -12,12 +12,14 @@ import importlib
 import multiprocessing
 import typing as t
 
+from ansible import context as cli_context
 from ansible import template
 from ansible.errors import AnsibleActionFail
 from ansible.executor.task_executor import TaskExecutor
 from ansible.plugins import loader as plugin_loader
 from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
+from ansible.vars.plugins import get_vars_from_inventory_sources
 
 Data = t.Dict[str, t.Any]
 
@@ -31,6 +33,22 @@ def as_data(value: t.Any) -> t.Any:
 
 def extra_variables(loader: t.Any) -> list[str]:
     return list(load_extra_vars(loader))
+
+
+def command_line(name: str) -> t.Sequence[str]:
+    """The values of a repeatable argument of ansible-playbook."""
+    return tuple(cli_context.CLIARGS.get(name, ()))
+
+
+def inventory_variables(task: t.Any, loader: t.Any, name: str, paths: t.Iterable[str]) -> list[t.Mapping[str, t.Any]]:
+    """Unlike hostvars, these have nothing from the playbook's directory, its tasks or the command line."""
+    manager = task.get_variable_manager()
+    if manager is None:
+        return []
+    host = manager._inventory.get_host(name)
+    entities = [*host.get_groups(), host]
+    in_files = (get_vars_from_inventory_sources(loader, paths, [one], "task") for one in entities)
+    return [*(one.vars for one in entities), *in_files]
 
 
 def decrypted_bytes(loader: t.Any, path: str) -> bytes:

@@ -13,12 +13,15 @@ import typing as t
 from collections import Counter
 from pathlib import Path
 
-from ansible import context
 from ansible.errors import AnsibleActionFail, AnsibleError
-from ansible.vars.plugins import get_vars_from_inventory_sources
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import parser, sources
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.variables import PREFIX
-from ansible_collections.quorum.etcd.plugins.plugin_utils._compat import as_data, extra_variables
+from ansible_collections.quorum.etcd.plugins.plugin_utils._compat import (
+    as_data,
+    command_line,
+    extra_variables,
+    inventory_variables,
+)
 
 DEFAULT_ADDRESS = "etcd_cluster__default_address"
 _DEFAULTS = Path(__file__).parents[2] / "roles" / "etcd_cluster" / "defaults" / "main.yml"
@@ -81,7 +84,7 @@ class RoleVariables:
     ) -> sources.Sources:
         """`variables` are the task's, without the role's own overrides. `adopted` is the result of `unsaved`."""
         paths, defaults = variables.get("ansible_inventory_sources", ()), self._defaults()
-        inventory = _inventory_variables(task, self._loader, variables["inventory_hostname"], paths)
+        inventory = inventory_variables(task, self._loader, variables["inventory_hostname"], paths)
         files = _extra_files(self._loader)
         in_files = {name for _file, names in files for name in names}
         found = sources.Definitions(variables, defaults, inventory, extra_variables(self._loader), in_files)
@@ -110,27 +113,16 @@ class RoleVariables:
         return found
 
 
-def _inventory_variables(task: t.Any, loader: t.Any, name: str, paths: t.Iterable[str]) -> list[t.Mapping[str, t.Any]]:
-    """Unlike hostvars, these have nothing from the playbook's directory, its tasks or the command line."""
-    manager = task.get_variable_manager()
-    if manager is None:
-        return []
-    host = manager._inventory.get_host(name)
-    entities = [*host.get_groups(), host]
-    in_files = (get_vars_from_inventory_sources(loader, paths, [one], "task") for one in entities)
-    return [*(one.vars for one in entities), *in_files]
-
-
 def _extra_files(loader: t.Any) -> list[tuple[str, list[str]]]:
     """The loader has cached them, so a pipe is not read twice."""
-    paths = [one[1:] for one in context.CLIARGS.get("extra_vars", ()) if one.startswith("@")]
+    paths = [one[1:] for one in command_line("extra_vars") if one.startswith("@")]
     contents = ((path, loader.load_from_file(path) or {}) for path in paths)
     return [(Path(path).name, [name for name in sources.RECORDED if name in found]) for path, found in contents]
 
 
 def _own_playbooks(task: t.Any) -> list[str]:
     """The file of the play, and those on the command line, which may import it with variables."""
-    paths = map(Path, (task.get_play().get_path().rpartition(":")[0], *context.CLIARGS.get("args", ())))
+    paths = map(Path, (task.get_play().get_path().rpartition(":")[0], *command_line("args")))
     own = (one for one in paths if not one.name.startswith("quorum.etcd.") and one.resolve().parent != _PLAYBOOKS)
     return list(dict.fromkeys(one.name for one in own if one.name))
 
