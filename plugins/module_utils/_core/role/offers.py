@@ -19,13 +19,20 @@ from ..refusals.refusal import combined
 from .addresses import check_own_address
 from .cluster_checks import mixed_group
 from .host_checks import overridden_settings
+from .identity import variable_problems
+from .operations import OPERATIONS
 from .rebuild import usable_data
 from .state import Run, label
 
 
 def preflight_objection(run: Run, seen: Observation, offer: Offer) -> Objection | None:
     """The refusals that no repair of a member ends."""
-    refusals = list(mixed_group(run)) if offer.playbook in ("deploy", "replace", "restart") else []
+    exempt = next(one.exempt for one in OPERATIONS.values() if one.playbook == offer.playbook)
+    accepted = run.options.get("accept", ())
+    refusals = [
+        refusal for guard, refusal in variable_problems(run) if not (guard & exempt or refusal.is_accepted(accepted))
+    ]
+    refusals += mixed_group(run) if offer.playbook in ("deploy", "replace", "restart") else ()
     if offer.playbook in ("deploy", "replace") and seen.context != FOREIGN:
         refusals += (refusal for one in run.everywhere for refusal in overridden_settings(one))
         refusals += (refusal for one in run.everywhere for refusal in check_own_address(one) if not offer.is_prepared)

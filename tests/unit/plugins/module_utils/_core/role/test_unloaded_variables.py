@@ -4,10 +4,13 @@
 """What each operation does without the variables of the deployment."""
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.observation import Observation
+from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.offers import Offer
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role import drift, identity
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.differences import difference
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.host_history import due_record
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity_report import identity_findings
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.offers import preflight_objection
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.operations import OPERATIONS
 
 from tests.support.next_steps import arguments_in, playbook_step
@@ -102,3 +105,9 @@ def test_adopt_records_what_it_saves():
     run = Run("adopt", tls=False, adopted=saved, sources=sources._asdict())
     record(run)
     assert inputs(run) == deployed(called(inventory={"etcd_cluster_data_dir": "/data"}))
+
+
+def test_status_offers_no_playbook_that_would_refuse_for_the_variables():
+    run = after(SITE, "status").context()
+    found = [preflight_objection(run, Observation({}), Offer(name)) for name in ("deploy", "maintain")]
+    assert [one and one.code for one in found] == ["variables_not_loaded", None]
