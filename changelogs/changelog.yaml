@@ -515,6 +515,10 @@ releases:
         first.
       - A restore starts above the revision that it replaces, which can add several
         billion.
+      - A run that has not loaded the variables of the deployment is refused, and
+        ``check`` fails. ``deploy`` reports a change when it records new variables
+        or sources. Action or override - Run the first ``deploy`` with all variables.
+        Move them beside the inventory, or accept ``variables_not_loaded``.
       - A wipe by ``deploy``, ``replace`` or ``remove`` keeps a replica that differs
         from the other members, or cannot be compared with them. Action or override
         - Delete ``member-before-wipe-*`` once you no longer need it.
@@ -523,6 +527,8 @@ releases:
       - Another etcd on the hosts of an uninstalled cluster - It is no longer selected
         by default, unless it has the same unit name. Action or override - Set ``etcd_cluster_service``
         or ``etcd_cluster_data_dir``.
+      - Every unknown ``etcd_cluster_*`` variable causes a warning. Action or override
+        - Correct or rename it.
       - If a playbook needs a host that is unreachable, it fails with ``host_unreachable``
         and exit code 2, not 4.
       - On etcd 3.6, ``etcd_member`` refuses to update the peer URLs of a learner,
@@ -649,6 +655,10 @@ releases:
         and the restarts, before its plan.
       - etcd_cluster role - a run that changes only timers or certificates no longer
         says that there is nothing to do.
+      - etcd_cluster role - a run that had not loaded the variables of the deployment,
+        such as ``group_vars`` beside the user's own playbook, removed the scheduled
+        backups and reset etcd's settings. The hosts now record the names of the variables
+        and their sources, and such a run is refused with ``variables_not_loaded``.
       - etcd_cluster role - a wipe sets a replica aside unless it is unreadable or
         equal to the other members' data.
       - etcd_cluster role - a wipe sets aside data that may be the only copy, and
@@ -759,6 +769,9 @@ releases:
         list of known issues includes their fixes.
       - etcd_alarm, etcd_defrag - add ``disks``, with which a defragmentation without
         room is refused.
+      - etcd_cluster role - ``-vvv`` no longer shows the SSH command or the raw output
+        of a step. To debug a connection, run ``ansible HOST -i inventory.yml -m ansible.builtin.ping
+        -vvvv``.
       - etcd_cluster role - ``adopt`` renews another tool's expired certificates if
         it has the CA key.
       - etcd_cluster role - ``deploy`` changes the root password with ``etcd_cluster_previous_root_password``,
@@ -800,6 +813,8 @@ releases:
         and newer exit on a v2 request in the WAL.
       - etcd_cluster role - the plan names the host, directory, cluster ID, revision
         and size of the data that a run discards.
+      - etcd_cluster role - warns about every unknown ``etcd_cluster_*`` variable,
+        and not only about likely typos.
       - etcd_cluster_info - add ``count_keys``.
       - etcd_cluster_info - return ``findings``, compare the members' revisions, and
         report slow disks, slow peers and frequent leader changes.
@@ -833,6 +848,29 @@ releases:
         timers and copies of the root password on the host that leaves.
       - etcd_cluster role - an older copy of the CA directory no longer makes the
         members trust a retired CA (``ca_stale``).
+      - etcd_cluster role - do not print or log secrets in verbose output. You are
+        affected if you ran an earlier version over SSH on ansible-core 2.21 or older,
+        with ``-vvv`` or more or with such a ``log_verbosity``. Delete that output,
+        also from ``ANSIBLE_LOG_PATH``, CI and AWX. If others could read it, rotate
+        the secrets in the next entries. Searching for them is not enough, because
+        some were printed in Base64.
+      - etcd_cluster role - on a cluster with timers, such a run printed the root
+        password when it changed, reset or restored it. ``check`` printed a timer's
+        configuration, with the password, if it differed from the inventory. Set ``etcd_cluster_root_password``
+        to a new password and ``etcd_cluster_previous_root_password`` to the exposed
+        one, and run ``ansible-playbook -i inventory.yml quorum.etcd.deploy``. On
+        another tool's cluster, use ``etcdctl user passwd root``.
+      - etcd_cluster role - on every ansible-core, credentials in the arguments of
+        an off-site command or in the URL of ``etcd_cluster_mirror`` or ``etcd_cluster_archive``
+        were printed at ``-v``, and at any verbosity by callbacks that record whole
+        results. The variables of the play's ``environment`` were printed at ``-vvv``.
+        Replace such credentials at their provider, update them in the inventory,
+        and run ``quorum.etcd.deploy``.
+      - etcd_cluster role - such a run of ``adopt``, also with ``--check``, printed
+        the private key of the CA if a certificate had expired. Finish the adoption,
+        and run ``ansible-playbook -i inventory.yml quorum.etcd.rotate_certificates
+        -e etcd_cluster_rotate_ca=true``. If you have clients that are not in ``etcd_cluster_clients``,
+        follow "Other clients" in the TLS guide instead.
     fragments:
     - 0.3.0-porting.yml
     - 0.3.0.yml
@@ -850,6 +888,8 @@ releases:
     - role-codes.yml
     - side-effects.yml
     - step-scopes.yml
+    - unloaded-variables.yml
+    - verbose-output.yml
     modules:
     - description: 'Internal: Create private CAs, or encrypt their keys'
       name: ca_files

@@ -81,5 +81,10 @@ breaking_changes:
   - Steps on the controller use Ansible's own Python, even with ``-e ansible_python_interpreter``.
   - The role's failures that had only a ``msg`` now have a ``refusal`` or an ``error``, and a refusal's
     ``msg`` starts with ``Refused (CODE)``. Action or override - Match the code instead of the text.
+  - A run that has not loaded the variables of the deployment is refused, and ``check`` fails. ``deploy``
+    reports a change when it records new variables or sources. Action or override - Run the first ``deploy``
+    with all variables. Move them beside the inventory, or accept ``variables_not_loaded``.
+  - Every unknown ``etcd_cluster_*`` variable causes a warning. Action or override - Correct or rename
+    it.
   - 'The keyword ``check_mode`` applies to the whole role, so ``check_mode: false`` makes changes under
     ``--check``. Action or override - Remove the keyword.'

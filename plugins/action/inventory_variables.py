@@ -12,8 +12,10 @@ import typing as t
 from pathlib import Path
 
 import yaml
-from ansible.errors import AnsibleActionFail
 from ansible.plugins.action import ActionBase
+from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report import refusal_result
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import PATH_UNUSABLE, Refusal
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 
 ARGUMENTS = {
     "directory": {"type": "str", "default": ""},
@@ -44,7 +46,10 @@ class ActionModule(ActionBase):  # type: ignore[misc]
             if additions and not self._task.check_mode:
                 _append(additions, directory)
         except (OSError, UnicodeError) as error:
-            raise AnsibleActionFail(f"Cannot save the variables in {directory}: {error}. Correct that.") from None
+            refusal = Refusal(PATH_UNUSABLE, f"cannot save the variables in {directory}: {error}", "Correct that.")
+            return {**result, "failed": True, **refusal_result(refusal)}
+        except Refused as refused:
+            return {**result, "failed": True, **refusal_result(refused.refusal)}
         shown = (f"# {path.relative_to(directory or os.devnull)}\n{text}" for path, text in additions.items())
         files, text = list(map(str, additions)), "\n".join(shown)
         return {**result, "changed": bool(additions), "files": files, "text": text, "diff": {"prepared": text}}
@@ -72,10 +77,9 @@ def _addition(path: Path, variables: dict[str, t.Any]) -> str:
             return text
     except (yaml.YAMLError, TypeError):
         pass
-    raise AnsibleActionFail(
-        f"Variables cannot be appended to {path}, because it is encrypted or not in YAML's block style. Move it into a "
-        f"directory {path.with_suffix('') if path.suffix in ('.yml', '.yaml', '.json') else path}, and run this again."
-    )
+    directory = path.with_suffix("") if path.suffix in (".yml", ".yaml", ".json") else path
+    message = f"variables cannot be appended to {path}, because it is encrypted or not in YAML's block style"
+    raise Refused(Refusal(PATH_UNUSABLE, message, f"Move it into a directory {directory}, and run this again."))
 
 
 def _names(text: str) -> list[str]:
@@ -88,10 +92,9 @@ def _names(text: str) -> list[str]:
 
 def _append(additions: dict[Path, str], directory: str) -> None:
     if not directory:
-        raise AnsibleActionFail(
-            "The variables cannot be saved, because the group does not come from a single inventory file or directory. "
-            "Run the playbook with --check, add the variables that it prints to the inventory, and run it again."
-        )
+        message = "the variables cannot be saved, because the group is not from a single inventory file or directory"
+        step = "Run the playbook with --check, add the variables that it prints to the inventory, and run it again."
+        raise Refused(Refusal(PATH_UNUSABLE, message, step))
     for path, text in additions.items():
         target, before = path.resolve(), _read(path)
         temporary = target.with_name(f".{target.name}.new")

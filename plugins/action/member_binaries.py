@@ -8,6 +8,8 @@ import os
 import re
 import typing as t
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report import refusal_result
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import BINARY_UNAVAILABLE, Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.sizes import size_text
 from ansible_collections.quorum.etcd.plugins.module_utils._module.member_binaries import OPTIONS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result
@@ -42,7 +44,8 @@ class ActionModule(Action):
         source, checksum, host = arguments["archive"], arguments["checksum"], task_vars["inventory_hostname"]
         is_url, shell = re.match("(https?|ftp)://", source), self._connection._shell
         if not (is_url or os.path.isfile(source)):
-            return {"failed": True, "msg": f"There is no file {source} on the controller."}
+            message, step = f"there is no file {source} on the controller", "Correct etcd_cluster_archive."
+            return {"failed": True, **refusal_result(Refusal(BINARY_UNAVAILABLE, message, step))}
         copy = shell.join_path(shell.tmpdir, "archive.tar.gz")
         if not is_url:
             with progress(lambda: f"Copying the archive ({size_text(os.path.getsize(source))}) to {host}"):

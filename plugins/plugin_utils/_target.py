@@ -21,6 +21,8 @@ from ansible.playbook.play_context import PlayContext
 from ansible.plugins import loader as plugin_loader
 from ansible.template import Templar
 
+from ..module_utils._core.output.report import refusal_result
+from ..module_utils._core.refusals.refusal import TOO_LITTLE_ROOM, Refusal
 from ._compat import Data, as_data, exception_text, host_connection, host_variables
 from ._secrecy import conceal_commands, redacted_failure
 
@@ -46,8 +48,8 @@ class Target(t.NamedTuple):
             result = self._run(name, args, check_mode, module_only, {"TMPDIR": _MEMORY_DIR})
         if _could_not_unpack(result):
             host = self.variables["inventory_hostname"]
-            message = f"Ansible cannot run on {host}: /tmp and {_MEMORY_DIR} are full or read-only. Free 10 MB in one."
-            return {"failed": True, "msg": message}
+            message = f"Ansible cannot run on {host}: /tmp and {_MEMORY_DIR} are full or read-only"
+            return {"failed": True, **refusal_result(Refusal(TOO_LITTLE_ROOM, message, "Free 10 MB in one."))}
         error = exception_text(result) if result.get("failed") else ""
         if error:
             hint = " Run this as root (become)." if "Permission denied" in error else ""

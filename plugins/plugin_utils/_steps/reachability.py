@@ -23,6 +23,12 @@ def require(step: Step) -> Result:
     return {}
 
 
+@reads(CONTROLLER)
+def require_any(step: Step) -> Result:
+    step.require(reachability.all_unreachable(step.run))
+    return {}
+
+
 def _members(step: Step) -> list[Member]:
     hosts = reachability.member_hosts(step.run)
     urls = unique(url for one in hosts for url in (*one.options["endpoints"], *one.options["client_urls"]))

@@ -7,11 +7,7 @@
   ignore_unreachable: true
 
 - name: Check that a host is reachable
-  ansible.builtin.fail:
-    msg: >-
-      No host in the group is reachable. Check the network and Ansible's login
-      (ansible {{ ansible_play_hosts_all | join(',') }} -m ping), and run the playbook again.
-  when: etcd_cluster__unreachable | length == ansible_play_hosts_all | length
+  quorum.etcd.role_step: {name: reachability.require_any}
   run_once: true
   vars: &unreachable
     etcd_cluster__entry_point: recover

@@ -164,11 +164,11 @@ def test_where_no_host_can_be_reached_the_playbook_fails(tmp_path):
     hosts = tmp_path / "hosts.yml"
     hosts.write_text("{etcd: {hosts: {n1: {ansible_host: 127.0.0.1, ansible_port: 1}}}}")
     failed = [
-        task.result["msg"]
+        task.result["refusal"]["code"]
         for task in run(["quorum.etcd.recover", f"--inventory={hosts}"], tmp_path)
         if task.outcome == "failed"
     ]
-    assert [words.partition(".")[0] for words in failed] == ["No host in the group is reachable"]
+    assert failed == ["host_unreachable"]
 
 
 @pytest.mark.follows("survivor_behind")

@@ -53,6 +53,15 @@ def host_unreachable(run: Run, members: t.Sequence[Member]) -> Refusal:
     )
 
 
+def all_unreachable(run: Run) -> t.Iterator[Refusal]:
+    """For `recover`, which has pinged the hosts and continues with any of them."""
+    if set(run.play_hosts) <= set(run.unreachable or ()):
+        step = (
+            f"Check the network and Ansible's login (ansible {','.join(run.play_hosts)} -m ping), and run this again."
+        )
+        yield Refusal(codes.HOST_UNREACHABLE, "no host in the group is reachable", step)
+
+
 def _choices(run: Run, hosts: str, members: t.Sequence[Member]) -> Text:
     own, leave = next(connected(run), None), f"take {hosts} out of the group"
     restore = terms.playbook("restore", restore_from="FILE")

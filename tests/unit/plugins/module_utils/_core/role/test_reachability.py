@@ -6,7 +6,11 @@
 import re
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.reachability import host_unreachable, outside_limit
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.reachability import (
+    all_unreachable,
+    host_unreachable,
+    outside_limit,
+)
 
 from tests.support.next_steps import arguments_in, foreign_step, playbook_step
 
@@ -58,3 +62,8 @@ def test_an_unstarted_member_is_removed_by_its_id():
 def test_any_reachable_host_knows_those_outside_the_limit():
     assert outside_limit(without("1").limit("h1", "h2").context()) == ["h3"]
     assert outside_limit(without("1").limit("h1").context()) == []
+
+
+@pytest.mark.parametrize(("unreachable", "codes"), [(["h1", "h2"], []), (["h1", "h2", "h3"], ["host_unreachable"])])
+def test_a_recovery_needs_one_reachable_host(unreachable, codes):
+    assert [one.code for one in all_unreachable(Run("recover").context(unreachable=unreachable))] == codes
