@@ -88,7 +88,7 @@ digests:
   description: The digest for each requested revision that the database has.
   type: dict
   returned: when O(digest) is set
-  sample: {"980": 5d41402abc4b2a76b9719d911017c592}
+  sample: {"980": 2cf24dba5fb0a30e26e83b2ac5b9e29e1b161e5c1fa7425e73043362938b9824}
 disks:
   description: The file systems afterwards. See RV(quorum.etcd.etcd_host_info#module:disks).
   type: list

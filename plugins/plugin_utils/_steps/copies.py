@@ -18,16 +18,20 @@ def _call(step: Step, host: str, **args: t.Any) -> dict[str, t.Any]:
     return step.call(Call("member_data", {**data_paths(step.run.of(host)), **args}, required=False, host=host))
 
 
-def digest(step: Step, host: str, compacted: int, revisions: t.Iterable[int], origin: bool = False) -> Copy:
-    """A host on which the module fails has no digests."""
-    found = _call(step, host, digest={"compacted": compacted, "revisions": sorted(set(revisions)), "origin": origin})
-    digests = {int(revision): one for revision, one in found.get("digests", {}).items()}
-    return Copy(digests, found.get("damage", ""), found.get("was_copied"))
+def compare(step: Step, hosts: t.Sequence[str], revision: int | None = None) -> dict[str, Copy]:
+    """By host. One on which the module fails has no digests.
+
+    Without `revision`, the origins are read too, and each pair has a digest at the last revision that both have.
+    """
+    stored = [_call(step, host).get("data", {}) for host in hosts]
+    request = {
+        "compacted": max((one.get("compacted_revision") or 0 for one in stored), default=0),
+        "revisions": sorted({one.get("revision") or 0 for one in stored} - {0}) if revision is None else [revision],
+        "origin": revision is None,
+    }
+    return {host: _copy(_call(step, host, digest=request)) for host in hosts}
 
 
-def compare(step: Step, hosts: t.Sequence[str]) -> dict[str, Copy]:
-    """By member name. Each pair of databases has a digest at the last revision that both have."""
-    found = [_call(step, host).get("data", {}) for host in hosts]
-    compacted = max((one.get("compacted_revision") or 0 for one in found), default=0)
-    revisions = [one["revision"] for one in found if one.get("revision")]
-    return {step.run.of(host).member_name: digest(step, host, compacted, revisions, origin=True) for host in hosts}
+def _copy(result: t.Mapping[str, t.Any]) -> Copy:
+    digests = {int(revision): one for revision, one in result.get("digests", {}).items()}
+    return Copy(digests, result.get("damage", ""), result.get("was_copied"))

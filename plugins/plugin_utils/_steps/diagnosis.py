@@ -48,7 +48,8 @@ def _query(step: Step, host: str = "") -> Result:
 
 def _diagnose(step: Step, seen: Observation) -> Diagnosis:
     """Compares the databases if etcd has reported a difference, and asks the planner of each offered playbook."""
-    seen = replace(seen, copies=copies.compare(step, [one.host for one in hosts_to_compare(seen)]))
+    names = {one.host: one.name for one in hosts_to_compare(seen)}
+    seen = replace(seen, copies={names[host]: one for host, one in copies.compare(step, list(names)).items()})
     offered = filter(None, (offer_of(one, seen.context) for one in diagnose(seen).findings))
     return diagnose(replace(seen, objections=_objections(step, seen, offered)))
 

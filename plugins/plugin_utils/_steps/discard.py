@@ -31,7 +31,8 @@ def assess(step: Step, hosts: t.Sequence[str], responds: bool, new_cluster_id: s
     result = disposal.decide(step.run, found, live, time.strftime("%Y%m%dT%H%M%SZ", time.gmtime()), new_cluster_id)
     for host in [host for host, fate in result["fates"].items() if fate == disposal.REPLICA]:
         remaining = disposal.remaining_hosts(step.run, hosts, t.cast(disposal.Live, live))
-        result["fates"][host] = _compare(step, host, found[host]["revision"] or 0, remaining)
+        own, *others = copies.compare(step, [host, *remaining], found[host]["revision"] or 0).values()
+        result["fates"][host] = disposal.replica_fate(own, others)
     for refusal in disposal.check_consent(step.run, result):
         step.changed = False
         step.show(disposal.plan_text(result))
@@ -39,11 +40,6 @@ def assess(step: Step, hosts: t.Sequence[str], responds: bool, new_cluster_id: s
     for warning in disposal.warnings(step.run, result):
         step.warn(warning)
     return result
-
-
-def _compare(step: Step, host: str, revision: int, remaining: t.Iterable[str]) -> str:
-    own = copies.digest(step, host, revision, [revision])
-    return disposal.replica_fate(own, (copies.digest(step, one, revision, [revision]) for one in remaining))
 
 
 def _live(step: Step) -> disposal.Live | None:

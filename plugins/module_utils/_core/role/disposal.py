@@ -112,15 +112,11 @@ def remaining_hosts(run: Run, discarded: t.Container[str], live: Live) -> list[s
 
 
 def replica_fate(own: Copy, remaining: t.Iterable[Copy]) -> str:
-    """All digests are at the last revision of `own`. `remaining` is read only as far as necessary."""
+    """All digests are at the last revision of `own`."""
     if not own.digests:
         return UNREADABLE if own.damage else UNVERIFIED
-    fate = UNVERIFIED
-    for other in (one for one in remaining if one.digests):
-        if other.digests != own.digests:
-            return DIFFERENT
-        fate = REPLICA
-    return fate
+    are_equal = [one.digests == own.digests for one in remaining if one.digests]
+    return UNVERIFIED if not are_equal else REPLICA if all(are_equal) else DIFFERENT
 
 
 def _is_replica(data: MemberData, live: Live) -> bool:

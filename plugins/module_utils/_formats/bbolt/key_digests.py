@@ -11,6 +11,7 @@ every later write up to a given revision. It does not depend on when a member ha
 
 from __future__ import annotations
 
+import functools
 import hashlib
 import typing as t
 
@@ -18,10 +19,10 @@ from ..wire_format import Malformed, read_varint
 from .database import ReadAt, newest_meta
 from .database_pages import DamagedPage, Database, Page
 
+T = t.TypeVar("T")
 Record = t.Tuple[bytes, bytes]
 
 _MAIN_REVISION_SIZE, _TOMBSTONE_SIZE = 8, 18
-_DIGEST_SIZE = 16
 _MAX_DEPTH = 64
 # A part must be read between two commits, which are usually 100 ms apart.
 _PART_BYTES = 256 * 1024
@@ -35,24 +36,18 @@ class Changing(Exception):
 def key_digests(read_at: ReadAt, compacted: int, revisions: t.Iterable[int]) -> dict[int, str]:
     """The database must have these revisions, and no later compaction. Raises InvalidDatabase, DamagedPage, Changing.
 
-    Memory use is two numbers for each key that exists at `compacted`.
+    Memory use is constant, apart from the keys that were written between its own compaction and `compacted`.
     """
-    existing: dict[int, int] = {}
-    later = dict.fromkeys(revisions, 0)
-    for position, record in _records(read_at, max(later, default=0)):
-        revision = _revision(position)
-        digest = int.from_bytes(hashlib.blake2b(position + record, digest_size=_DIGEST_SIZE).digest(), "big")
-        if revision > compacted:
-            for last in later:
-                later[last] ^= digest if revision <= last else 0
-        elif len(position) == _TOMBSTONE_SIZE:
-            existing.pop(_key_of(record), None)
-        else:
-            existing[_key_of(record)] = digest
-    base = 0
-    for digest in existing.values():
-        base ^= digest
-    return {last: f"{base ^ digest:032x}" for last, digest in later.items()}
+    finished = _revision(_stable(read_at, lambda one: dict(one.items(b"meta"))).get(b"finishedCompactRev", b""))
+    newest = {_key_of(record): position for position, record in _records(read_at, finished, compacted)}
+    digest, digests, start = hashlib.sha256(), {}, 0
+    for last in sorted(revisions):
+        for position, record in _records(read_at, start, last):
+            is_outdated = len(position) == _TOMBSTONE_SIZE or (newest and newest.get(_key_of(record), b"") > position)
+            if not (is_outdated and _revision(position) <= compacted):
+                digest.update(position + record)
+        digests[last], start = digest.hexdigest(), last
+    return digests
 
 
 def _revision(position: bytes) -> int:
@@ -67,26 +62,28 @@ def _key_of(record: bytes) -> int:
     return hash(record[start : start + size])
 
 
-def _records(read_at: ReadAt, last: int) -> t.Iterator[Record]:
-    part = _stable_part(read_at, b"")
-    while part and _revision(part[0][0]) <= last:
+def _records(read_at: ReadAt, start: int, last: int) -> t.Iterator[Record]:
+    """Those of the revisions after `start`, up to `last`."""
+    after, end = (revision.to_bytes(_MAIN_REVISION_SIZE, "big") + b"\xff" for revision in (start, last))
+    while after < end:
+        part = _stable(read_at, functools.partial(_Keys.part, after=after))
         # A restore that bumps the revision writes an empty record.
-        yield from (one for one in part if one[1] and _revision(one[0]) <= last)
-        part = _stable_part(read_at, part[-1][0])
+        yield from (one for one in part if one[1] and one[0] < end)
+        after = part[-1][0] if part else end
 
 
-def _stable_part(read_at: ReadAt, after: bytes) -> list[Record]:
+def _stable(read_at: ReadAt, read: t.Callable[[_Keys], T]) -> T:
     """A transaction's pages are not reused before the next one commits (bbolt 1.5.0 tx.go Commit)."""
     for _attempt in range(_ATTEMPTS):
         database = _Keys(read_at)
         try:
-            part = database.part(after)
+            found = read(database)
         except DamagedPage:
             if newest_meta(read_at).transaction == database.meta.transaction:
                 raise
         else:
             if newest_meta(read_at).transaction == database.meta.transaction:
-                return part
+                return found
     raise Changing
 
 

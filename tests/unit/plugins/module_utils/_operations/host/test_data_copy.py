@@ -37,6 +37,7 @@ def test_a_digest_depends_on_neither_later_writes_nor_the_pages(tmp_path):
 def test_a_digest_does_not_depend_on_when_a_member_has_compacted(tmp_path):
     compacted = digests(tmp_path, [HISTORY[-1], *LATER], [699], compacted=5, stored_compaction=5)
     assert compacted == digests(tmp_path, [*HISTORY, *LATER], [699], compacted=5) != {}
+    assert compacted == digests(tmp_path, [*HISTORY, *LATER], [699], compacted=5, stored_compaction=3)
     assert digests(tmp_path, [HISTORY[-1], *LATER], [699], compacted=4, stored_compaction=5) == {}
 
 
