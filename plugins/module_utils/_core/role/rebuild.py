@@ -77,7 +77,7 @@ def rebuild_notes(run: Run, name: str) -> t.Iterator[str]:
     if not (rebuilds_foreign(run) and name == run.options["member"]):
         return
     desired = run.of_member(name).desired
-    yield f"- the data in {data_location(desired)} is deleted; the unit {desired['unit']} is not changed"
+    yield f"- the data in {data_location(desired)} is discarded; the unit {desired['unit']} is not changed"
     for other in (host for host in run.hosts if host["name"] != name):
         configured = urls_of(run.of_member(other["name"]).options["instance"]["settings"])["peer_urls"]
         if not addresses(configured) & addresses(other["peer_urls"]):
