@@ -18,7 +18,7 @@ security_fixes:
     clients that are not in ``etcd_cluster_clients``, follow "Other clients" in the TLS guide instead.
   - >-
     etcd_cluster role - on every ansible-core, credentials in the arguments of an off-site command or in the URL of
-    ``etcd_cluster_mirror`` or ``etcd_cluster_archive`` were printed at ``-v``, and at any verbosity by callbacks that
+    ``etcd_cluster_mirror`` or ``etcd_cluster_archive`` could appear at ``-v``, and at any verbosity in callbacks that
     record whole results. The variables of the play's ``environment`` were printed at ``-vvv``. Replace such credentials
     at their provider, update them in the inventory, and run ``quorum.etcd.deploy``.
 minor_changes:
