@@ -152,6 +152,4 @@ def _downgrade_advice(host: Host, binary: Minor, data: Minor) -> Text:
     if data < FIRST_DOWNGRADABLE or data[1] - binary[1] > 1:
         return ""
     release = versions.base_version(host.release)
-    return advise(
-        ", or downgrade the cluster first ({})", terms.managed(terms.playbook("downgrade", downgrade_to=release))
-    )
+    return advise(", or downgrade the cluster first ({})", terms.downgrade(release))

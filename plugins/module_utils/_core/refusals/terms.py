@@ -80,8 +80,18 @@ def rebuild(name: str) -> Advice:
     )
 
 
+def _version_change(name: str, version: str) -> Advice:
+    """Unlike the playbook's own target, the version also selects the release to download."""
+    source = Advice("", ", with etcd_cluster_packages or etcd_cluster_archive for that version if you set one")
+    return managed(playbook(name, version=version) + source)
+
+
 def upgrade(version: str = "VERSION") -> Advice:
-    return managed(playbook("upgrade", upgrade_to=version))
+    return _version_change("upgrade", version)
+
+
+def downgrade(version: str = "VERSION") -> Advice:
+    return _version_change("downgrade", version)
 
 
 START = Advice("systemctl start", playbook("deploy"), playbook("restart"))
@@ -94,7 +104,7 @@ DISARM = Advice("etcd_alarm with state: absent", playbook("maintain"))
 CANCEL_DOWNGRADE = Advice(
     "etcd_downgrade with state: cancelled", playbook("downgrade", downgrade_cancel="true"), "etcdctl downgrade cancel"
 )
-COMPLETE_DOWNGRADE = managed(playbook("downgrade", downgrade_to="VERSION"))
+COMPLETE_DOWNGRADE = downgrade()
 RESTORE_QUORUM = advise(
     "Start the stopped members ({}). If they are permanently lost, recover the cluster ({}).",
     START,

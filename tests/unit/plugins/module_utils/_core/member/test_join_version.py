@@ -224,7 +224,7 @@ def test_restart_with_a_newer_minor_binary_suggests_the_upgrade():
     assert found.code == "version_unsupported"
     assert found.message.index("3.6.16") < found.message.index("3.7.3+vendor")
     # The variable takes the version without a vendor suffix.
-    assert "quorum.etcd.upgrade -e etcd_cluster_upgrade_to=3.7.3)" in playbook_step(found)
+    assert "quorum.etcd.upgrade -e etcd_cluster_version=3.7.3," in playbook_step(found)
 
 
 @pytest.mark.parametrize("release", ["3.6.16", "3.6.12", ""])
