@@ -527,6 +527,10 @@ releases:
       - Another etcd on the hosts of an uninstalled cluster - It is no longer selected
         by default, unless it has the same unit name. Action or override - Set ``etcd_cluster_service``
         or ``etcd_cluster_data_dir``.
+      - Earlier versions printed secrets in verbose output. ``-vvv`` no longer shows
+        a step's SSH command or raw output. Action or override - Delete such logs,
+        and rotate the root password, adopted CAs, and off-site or mirror credentials,
+        as the changelog describes.
       - Every unknown ``etcd_cluster_*`` variable causes a warning. Action or override
         - Correct or rename it.
       - If a playbook needs a host that is unreachable, it fails with ``host_unreachable``
@@ -862,7 +866,7 @@ releases:
         another tool's cluster, use ``etcdctl user passwd root``.
       - etcd_cluster role - on every ansible-core, credentials in the arguments of
         an off-site command or in the URL of ``etcd_cluster_mirror`` or ``etcd_cluster_archive``
-        were printed at ``-v``, and at any verbosity by callbacks that record whole
+        could appear at ``-v``, and at any verbosity in callbacks that record whole
         results. The variables of the play's ``environment`` were printed at ``-vvv``.
         Replace such credentials at their provider, update them in the inventory,
         and run ``quorum.etcd.deploy``.

@@ -14,6 +14,9 @@ breaking_changes:
     a restart.'
   - '``etcd_cluster_check_hashes`` - By default, ``check`` hashes only a small database. Action or override
     - Set it to ``true`` to hash at any size, which pauses writes.'
+  - Earlier versions printed secrets in verbose output. ``-vvv`` no longer shows a step's SSH command
+    or raw output. Action or override - Delete such logs, and rotate the root password, adopted CAs, and
+    off-site or mirror credentials, as the changelog describes.
   - '``data_differs`` and ``member_corrupt`` name a member only if independent copies show that it is
     wrong. Otherwise ``member`` is ``null``, and the refusal is ``corruption_undecided``. Action or override
     - Compare the keys of the sides.'
