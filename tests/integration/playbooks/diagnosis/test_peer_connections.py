@@ -63,9 +63,9 @@ def test_the_leader_is_not_restarted_while_a_firewall_separates_the_followers(si
         found = failures_in(site.run("status"))
         return None if any(finding["code"] == "no_fault_tolerance" for finding in found) else found
 
-    with site.firewall(one, f"INPUT -s {site.address(other)} -j DROP"), site.firewall(
-        other, f"INPUT -s {site.address(one)} -j DROP"
-    ):
+    # The plan may be made on a follower's host, which must still reach the other's client port.
+    rule = "INPUT -s {} -p tcp -m multiport --ports 2380 -j DROP"
+    with site.firewall(one, rule.format(site.address(other))), site.firewall(other, rule.format(site.address(one))):
         waiting.until("status to report the lost fault tolerance", tolerance, 120)
         failed = site.failures("restart", members=leader, wait_timeout=5)
 
