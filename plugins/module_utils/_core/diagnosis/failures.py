@@ -24,6 +24,8 @@ _SYMPTOMS = frozenset(
         *("connection_refused", "timeout", "tls_error", "restart_failed", "rollback_failed", "rollback_unsafe"),
         *("no_quorum", "would_lose_quorum", "member_unhealthy", "member_unstarted", "remove_unhealthy_first"),
         *("cluster_unsettled", "learner_not_started", "learner_not_live", "learner_stalled", "verification_failed"),
+        # The files show more than the hashes: a stopped member's data, and which copies are independent.
+        *("member_corrupt", "corruption_undecided"),
     )
 )
 # The next step of the failure itself deals with these.

@@ -98,8 +98,10 @@ class Repairs(t.NamedTuple):
         if self.seen.is_corrupt and not self.seen.unseen:
             removals = joined(" and ", (terms.playbook("remove", member=one.name) for one in hosts))
             disarm = terms.playbook("maintain", accept=codes.CORRUPTION_PASSED)
-            template = "Remove the wrong members ({}), disarm the alarm ({}), and run quorum.etcd.status again."
-            return advise(template, removals, disarm)
+            is_rebuilt = len(hosts) == 1 and hosts[0].is_operable and not hosts[0].manifest
+            join = terms.rebuild(hosts[0].name) if is_rebuilt else "quorum.etcd.status shows how"
+            template = "Remove the wrong members ({}), disarm the alarm ({}), and join them again ({})."
+            return advise(template, removals, disarm, join)
         running = [one for one in hosts if one.is_running and not one.evidence["exit_reason"]]
         if not (self.held and running):
             return self._replace(blocked=[one for one in self.blocked if one not in self.held]).rebuild(hosts[0])

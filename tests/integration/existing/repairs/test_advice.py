@@ -144,12 +144,16 @@ def test_corrupt_member_is_rebuilt(cluster):
     alarm = {"action": "ACTIVATE", "memberID": str(cluster.members()["node3"]), "alarm": "CORRUPT"}
     request = f"urllib.request.urlopen('http://localhost:2379/v3/maintenance/alarm', b'''{json.dumps(alarm)}''')"
     cluster.shell("node1", f"python3 - <<'END'\nimport urllib.request\n{request}\nEND")
-    assert "back" in advice(cluster, "corruption_undecided", "maintain")
+    # The hashes decide nothing while a member is stopped, but the files do.
+    step = advice(cluster, "corruption_undecided", "maintain")
     cluster.shell("node3", "systemctl start etcd")
-    step = advice(cluster, "member_corrupt", "maintain")
+    # Nor do they after an earlier test has rebuilt a member.
+    (refused,) = day_two.failures(cluster, "maintain")
+    assert refused["refusal"]["code"] in ("member_corrupt", "corruption_undecided")
+    assert step_of(refused) == step
     run_advised(cluster, step, "remove")
-    assert arguments_in(advice(cluster, "corruption_passed", "maintain")) == arguments_in(step)
-    day_two.succeeds(cluster, "maintain", *arguments_in(step))
+    assert arguments_in(advice(cluster, "corruption_passed", "maintain")) == arguments_in(step, "maintain")
+    run_advised(cluster, step, "maintain")
     run_advised(cluster, step, "replace")
     assert cluster.shell("node3", "etcdctl get key --consistency=s --print-value-only") == "as it was written"
 

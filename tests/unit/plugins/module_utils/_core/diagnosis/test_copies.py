@@ -101,7 +101,8 @@ def test_an_alarm_is_disarmed_between_the_removal_and_the_join():
     incident.members["h1"]["alarms"] = ["CORRUPT"]
     assert len(hosts_to_compare(incident.seen())) == 3
     cause, alarm = incident.findings(copies=copies(RIGHT, WRONG, RIGHT))
-    assert commands(cause)[:2] == ["quorum.etcd.remove -e etcd_cluster_member=n2", "quorum.etcd.maintain"]
+    assert re.findall(r"quorum\.etcd\.(\w+)", cause["next_step"]) == ["remove", "maintain", "replace"]
+    assert set(re.findall(r"member=(\w+)", cause["next_step"])) == {"n2"}
     assert "Guess" not in alarm["next_step"]
 
 
