@@ -9,6 +9,7 @@ from tests.support.ansible_playbook import run
 
 PASSWORD = "sesame-of-the-role"
 PLAN = {
+    "start": [],
     "restart": [],
     "members": [],
     "plan": [],
