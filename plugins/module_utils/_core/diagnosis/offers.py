@@ -18,7 +18,9 @@ from .finding import FAILURE, Finding
 
 LATER = "Resolve the other findings first, then run quorum.etcd.status again."
 _COMMAND = re.compile(r"quorum\.etcd\.(\w+)((?: -e etcd_cluster_\w+=(?:'[^']*'|[^\s'()]*[\w-]))*)")
-_DISCARDING = re.compile(r"quorum\.etcd\.(replace|remove|recover|restore)|etcd_cluster_(wipe_stale_data|forget)")
+_DISCARDING = re.compile(
+    r"quorum\.etcd\.(replace|remove|recover|restore)|etcd_cluster_(wipe_stale_data|forget|accept=\S*data_lost)"
+)
 _SENTENCE_END = re.compile(r"(?<=\.) (?=[A-Z])")
 # These plan with the inspection and the cluster's state alone.
 _PLANNED = ("deploy", "replace", "restart", "remove", "maintain")

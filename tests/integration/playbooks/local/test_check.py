@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 import trustme
 import yaml
+from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.offers import discards
 
 from etcd_testbed import Cluster
 from tests.integration.modules.test_hashes import change_a_value
@@ -114,5 +115,7 @@ def test_different_data_fails_unless_the_comparison_is_off(etcd_cluster: Cluster
     wrong = etcd_cluster.followers[0]
     change_a_value(etcd_cluster, wrong)
     code, text = check(etcd_cluster)
-    assert (code, f"etcd_cluster_member={wrong.name}" in text) == (FAILED, True)
+    assert (code, f"{wrong.name} differs" in text) == (FAILED, True)
+    # The inventory does not name the members' data directories, so `replace` would refuse.
+    assert not discards(text)
     assert check(etcd_cluster, etcd_cluster_check_hashes=False)[0] == WELL

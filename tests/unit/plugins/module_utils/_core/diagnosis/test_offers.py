@@ -12,7 +12,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.offers
     LATER,
     Objection,
     Offer,
-    discards,
     objection_in,
     offer_in,
     offer_of,
@@ -85,11 +84,10 @@ def test_a_refused_offer_waits_only_for_a_finding_with_a_step(incident, step):
     assert incident.findings(others=[drift], objections=objections)[-1]["next_step"] == step
 
 
-@pytest.mark.parametrize("step", ["Mount it. If it is lost, run quorum.etcd.recover.", "Run quorum.etcd.recover."])
+@pytest.mark.parametrize("step", ["Run quorum.etcd.recover.", "If it is lost, add -e etcd_cluster_accept=data_lost."])
 def test_a_refusal_adds_no_step_that_discards_data(step):
-    found = objection_in(refusal("data_lost", step)).next_step
-    assert found
-    assert not discards(found)
+    assert objection_in(refusal("data_lost", f"Mount it. {step}")).next_step == "Mount it."
+    assert objection_in(refusal("data_lost", step)).next_step.endswith("#data_lost.")
 
 
 @pytest.mark.parametrize("answer", [{}, {"error": {"code": "timeout"}}, refusal("cluster_unsettled")])
