@@ -11,11 +11,12 @@ import typing as t
 
 from ..diagnosis.observation import Observation
 from ..diagnosis.offers import Objection, Offer, objection_in
+from ..diagnosis.stored_data import other_directory
 from ..output.report import refusal_result
 from ..records.discovery import Data
 from ..refusals import refusal as codes
 from ..refusals.advice import FOREIGN, worded
-from ..refusals.refusal import combined
+from ..refusals.refusal import Refusal, combined
 from .addresses import check_own_address
 from .cluster_checks import mixed_group
 from .host_checks import overridden_settings
@@ -32,7 +33,11 @@ def preflight_objection(run: Run, seen: Observation, offer: Offer) -> Objection 
     refusals = [
         refusal for guard, refusal in variable_problems(run) if not (guard & exempt or refusal.is_accepted(accepted))
     ]
-    refusals += mixed_group(run) if offer.playbook in ("deploy", "replace", "restart") else ()
+    if offer.playbook in ("deploy", "replace", "restart"):
+        refusals += mixed_group(run)
+        # The planner finds these too, but only if the inventory lets it query the cluster.
+        moved = (one for host in seen.hosts for one in other_directory(host))
+        refusals += (Refusal(one.code, one.message.rstrip("."), one.next_step) for one in moved)
     if offer.playbook in ("deploy", "replace") and seen.context != FOREIGN:
         refusals += (refusal for one in run.everywhere for refusal in overridden_settings(one))
         refusals += (refusal for one in run.everywhere for refusal in check_own_address(one) if not offer.is_prepared)

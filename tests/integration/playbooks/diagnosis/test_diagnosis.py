@@ -155,7 +155,7 @@ def test_a_changed_inventory_or_a_limit_is_no_damage(site):
     assert failures_in(runs["host_not_inspected"]) == []
     for code, tasks in runs.items():
         assert findings_in(tasks)[0]["code"] == code
-        assert [site.follow(one) for one in findings_in(tasks)] == [[]] * len(findings_in(tasks))
+        assert {command for one in findings_in(tasks) for command in site.follow(one)} <= {"status"}
 
 
 def test_data_that_was_put_back_after_a_failure(site):

@@ -122,8 +122,9 @@ def test_the_preflight_is_asked_too():
     overridden, mixed = Incident(), Incident()
     overridden.of["h2"]["options"]["own"]["overrides"] = [["/etc/drop-in.conf", "ETCD_MAX_WALS", "9"]]
     mixed.discover(instance(), "h2")
-    assert [codes(one) for one in (Incident(), overridden, mixed)] == [
+    assert [codes(one) for one in (Incident(), Incident().other_directory("h2", "wal_dir"), overridden, mixed)] == [
         [None, None],
+        ["wal_dir_changed", None],
         ["settings_overridden", None],
         ["managed_elsewhere", None],
     ]
