@@ -7,8 +7,10 @@ from __future__ import annotations
 import typing as t
 
 from ansible.errors import AnsibleActionFail
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role import adoption, client_checks, cluster_checks
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state import OPTIONS
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.clients import client_checks
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing import adoption
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run import cluster_checks
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.state import OPTIONS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result
 from ansible_collections.quorum.etcd.plugins.plugin_utils._role_values import VALUES
 from ansible_collections.quorum.etcd.plugins.plugin_utils._scope import EACH_HOST, reads

@@ -24,35 +24,41 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal
     combined,
     invalid_variables,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role import addresses
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.adopted_variables import adopted_variables
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.certificates import given_certificate_checks
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.desired import desired_state, discovery_query
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.directories import backup_warnings
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.installation import host_defaults
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.operations import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.adopted_variables import adopted_variables
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.overwritten_unit import reclaim_unit
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.ownership import (
+    check_ownership,
+    unclaimed_data,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.selection import (
+    discovered_variables,
+    host_facts,
+    operates,
+    select_instance,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.takeover import (
+    replaces_unit,
+    takeover_notes,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity.directories import backup_warnings
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.install import addresses
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.install.installation import host_defaults
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.desired import desired_state, discovery_query
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.operations import (
     ADOPT,
     BACKUP,
     CHECK,
     MONITOR,
     OPERATIONS,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.overwritten import reclaim_unit
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.ownership import check_ownership, unclaimed_data
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection import (
-    discovered_variables,
-    host_facts,
-    operates,
-    select_instance,
-)
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.state import (
     EXCLUDED_HOST,
     OPTIONS,
     PREFIX,
     Run,
     outside_limit,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.takeover import replaces_unit, takeover_notes
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.tls.certificates import given_certificate_checks
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
 from ansible_collections.quorum.etcd.plugins.plugin_utils._action import IN_PLAYBOOK, ROLE, Action, Result
 from ansible_collections.quorum.etcd.plugins.plugin_utils._compat import as_data, is_extra_variable

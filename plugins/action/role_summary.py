@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible.errors import AnsibleActionFail
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state import OPTIONS
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.state import OPTIONS
 from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result
 from ansible_collections.quorum.etcd.plugins.plugin_utils._scope import QUERY_HOST, reads
 from ansible_collections.quorum.etcd.plugins.plugin_utils._step import Step

@@ -110,9 +110,9 @@ def cluster_findings(
     """See DOCUMENTATION. Raises AnsibleFilterError for invalid input."""
     # Imported lazily, because an Ansible worker that uses one filter loads all filters in the collection.
     from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.diagnose import diagnose
-    from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.finding import FAILURE, WARNING
     from ansible_collections.quorum.etcd.plugins.module_utils._core.output.status_text import check_text
     from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import FOREIGN, PLAYBOOK
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.state.finding import FAILURE, WARNING
     from ansible_collections.quorum.etcd.plugins.plugin_utils._observation import from_results
 
     context = FOREIGN if foreign else PLAYBOOK

@@ -75,8 +75,8 @@ def status_table(
     """See DOCUMENTATION. Raises AnsibleFilterError unless the input is a result of etcd_cluster_info."""
     # Imported lazily, because an Ansible worker that uses one filter loads all filters in the collection.
     from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.diagnose import diagnose
-    from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.finding import Finding
     from ansible_collections.quorum.etcd.plugins.module_utils._core.output.status_text import status_text
+    from ansible_collections.quorum.etcd.plugins.module_utils._core.state.finding import Finding
     from ansible_collections.quorum.etcd.plugins.plugin_utils._observation import from_results
 
     try:

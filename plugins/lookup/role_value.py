@@ -38,7 +38,7 @@ import typing as t
 
 from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state import OPTIONS, Run
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.state import OPTIONS, Run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._role_values import VALUES
 
 

@@ -17,8 +17,8 @@ from ansible.utils.display import Display
 
 from ..module_utils._core.output.failure_text import brief_result, failure_text
 from ..module_utils._core.refusals import advice
-from ..module_utils._core.role.consents import with_earlier_consents
-from ..module_utils._core.role.state import EXCLUDED_HOST, OPTIONS, is_foreign
+from ..module_utils._core.role.run.consents import with_earlier_consents
+from ..module_utils._core.role.run.state import EXCLUDED_HOST, OPTIONS, is_foreign
 from ._compat import fail_with_text
 from ._excluded import as_excluded_host
 from ._secrecy import conceal_commands, hidden_if_sensitive, without_credentials

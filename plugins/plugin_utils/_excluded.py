@@ -13,7 +13,7 @@ from ansible.errors import AnsibleConnectionFailure
 
 from ..module_utils._core.output.report import refusal_result
 from ..module_utils._core.refusals.refusal import HOST_UNREACHABLE, Refusal
-from ..module_utils._core.role.state import EXCLUDED_HOST, PREFIX, Run
+from ..module_utils._core.role.run.state import EXCLUDED_HOST, PREFIX, Run
 
 Variables = t.Dict[str, t.Any]
 

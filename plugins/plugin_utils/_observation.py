@@ -10,8 +10,8 @@ from __future__ import annotations
 import typing as t
 
 from ..module_utils._core.backup.backups import HostBackups, backups_on
-from ..module_utils._core.diagnosis.finding import Finding
 from ..module_utils._core.diagnosis.observation import Observation, Result
+from ..module_utils._core.state.finding import Finding
 from ..module_utils._operations.host.job_status import controller_backups
 
 

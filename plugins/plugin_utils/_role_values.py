@@ -9,18 +9,12 @@ from __future__ import annotations
 
 import typing as t
 
-from ..module_utils._core.role import (
-    adoption,
-    clients,
-    deployment,
-    files,
-    group,
-    reachability,
-    requests,
-    sequence,
-    signing,
-)
-from ..module_utils._core.role.state import Run
+from ..module_utils._core.role.clients import clients
+from ..module_utils._core.role.existing import adoption
+from ..module_utils._core.role.install import files
+from ..module_utils._core.role.run import conditions, group, reachability, requests, sequence
+from ..module_utils._core.role.run.state import Run
+from ..module_utils._core.role.tls import signing
 from . import _leases
 
 
@@ -44,7 +38,7 @@ VALUES: t.Mapping[str, t.Callable[[Run], t.Any]] = {
     "migration_options": requests.migration_options,
     "moves": sequence.moves,
     "outside_limit": reachability.outside_limit,
-    "plan_is_current": lambda run: deployment.is_first_plan_current(
+    "plan_is_current": lambda run: conditions.is_first_plan_current(
         run, {host: held.previous_run for host in _leases.hosts() for held in [_leases.find(host)] if held}
     ),
     "query_host": group.query_host,

@@ -10,11 +10,11 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass
 
-from ..module_utils._core.role.disposal import planned
-from ..module_utils._core.role.former_hosts import leaving_host
-from ..module_utils._core.role.group import lease_host, query_host
-from ..module_utils._core.role.requests import survivor_host
-from ..module_utils._core.role.state import Run
+from ..module_utils._core.role.data.disposal import planned
+from ..module_utils._core.role.data.former_hosts import leaving_host
+from ..module_utils._core.role.run.group import lease_host, query_host
+from ..module_utils._core.role.run.requests import survivor_host
+from ..module_utils._core.role.run.state import Run
 
 Function = t.TypeVar("Function", bound=t.Callable[..., t.Any])
 

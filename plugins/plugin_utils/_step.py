@@ -16,8 +16,8 @@ from ..module_utils._client.errors import EtcdError
 from ..module_utils._core.output.report import refusal_result
 from ..module_utils._core.refusals.failure import Failure
 from ..module_utils._core.refusals.refusal import Refusal, combined
-from ..module_utils._core.role.group import connection
-from ..module_utils._core.role.state import Run
+from ..module_utils._core.role.run.group import connection
+from ..module_utils._core.role.run.state import Run
 from ..module_utils._module.results import failure as error_result
 from ._action import Action, Result, show
 from ._compat import as_data

@@ -17,9 +17,9 @@ from pathlib import Path
 
 from ..module_utils._core.records.discovery import Data
 from ..module_utils._core.records.options import Options
-from ..module_utils._core.role.directories import Candidates, Place, Survey, member_labels
-from ..module_utils._core.role.operations import ADOPT, operation_of
-from ..module_utils._core.role.selection import describe
+from ..module_utils._core.role.existing.selection import describe
+from ..module_utils._core.role.identity.directories import Candidates, Place, Survey, member_labels
+from ..module_utils._core.role.run.operations import ADOPT, operation_of
 from ..module_utils._core.tls.ca_state import CA_PATHS
 from ..module_utils._formats.pki.x509 import InvalidCertificate, read_certificates
 from ..module_utils._operations.backup.snapshot_records import read_record

@@ -10,7 +10,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.offline import read_data_directory
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.offline import read_data_directory
 
 from etcd_testbed import releases
 from etcd_testbed.catalogue import minor, numbers

@@ -9,7 +9,7 @@ from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import parser
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.desired import desired_state
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.desired import desired_state
 
 LOCAL_HOST = {"etcd_cluster_address": "127.0.0.1", "etcd_cluster_data_dir": "/var/lib/etcd-of-nobody/data"}
 """Variables for a host that is this machine. Without a data directory, discovery selects any etcd that runs here."""

@@ -12,8 +12,8 @@ import pytest
 import yaml
 from ansible_collections.quorum.etcd.plugins.action.role_step import STEPS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import parser
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.operations import OPERATIONS
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state import EXCLUDED_HOST, PREFIX, Run
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.operations import OPERATIONS
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.state import EXCLUDED_HOST, PREFIX, Run
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _scope
 from ansible_collections.quorum.etcd.plugins.plugin_utils._role_values import VALUES
 

@@ -15,7 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.config.settings 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.instance import urls_of
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import converters, entry_points
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.variables import PREFIX, VARIABLES
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.operations import OPERATIONS
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.operations import OPERATIONS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.service.preflight import correction
 from jinja2.nativetypes import NativeEnvironment
 

@@ -11,13 +11,13 @@ import time
 import typing as t
 
 from .._client.errors import EtcdError
-from .._core.diagnosis.finding import Finding
 from .._core.health import consistency
 from .._core.health.concerns import concerns, name_of
 from .._core.health.performance import performance_findings
 from .._core.member.join import EXISTING, initial_cluster, initial_cluster_names
 from .._core.output.report import cluster_data, member_status_data, sorted_members
 from .._core.refusals.advice import MODULE
+from .._core.state.finding import Finding
 from .._core.state.model import Cluster, hex_id
 from .._core.state.quorum import is_healthy_cluster
 from .._core.state.version_skew import versions_data

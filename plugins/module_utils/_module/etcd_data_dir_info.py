@@ -11,7 +11,7 @@ import typing as t
 from dataclasses import asdict
 
 from .._core.state.model import Member, hex_id
-from .._operations.host.replay import read_with_replay
+from .._operations.data.replay import read_with_replay
 from .etcd_module import EtcdModule
 
 Result = t.Dict[str, t.Any]

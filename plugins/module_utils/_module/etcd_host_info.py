@@ -21,8 +21,8 @@ from .._core.state.model import hex_id
 from .._core.tls.trust import TRUST_MARK, bundle_digest
 from .._formats.pki.pem import certificates_only
 from .._operations.cluster.exceptions import Refused
+from .._operations.data.data_dir import has_wal, inspect_data_dir, is_in_use, set_aside, wal_directory
 from .._operations.discovery.host_files import read_text
-from .._operations.host.data_dir import has_wal, inspect_data_dir, is_in_use, set_aside, wal_directory
 from .._operations.host.disks import find_disks
 from .._operations.host.file_facts import CertificateSpec, certificate_due, checksum, expiring, is_usable, text_of
 from .._operations.host.history import read_history
@@ -355,14 +355,14 @@ def _data_dir(path: str, wal_dir: str, is_running: bool) -> Result:
 
 def _database(data_dir: str) -> DatabaseContent | None:
     # Most runs do not need it.
-    from .._operations.host.offline import read_database  # pylint: disable=import-outside-toplevel
+    from .._operations.data.offline import read_database  # pylint: disable=import-outside-toplevel
 
     return read_database(data_dir)
 
 
 def _raft_files(params: t.Mapping[str, t.Any]) -> Result:
     # Only an upgrade needs it.
-    from .._operations.host.raft_files import examine_raft_files  # pylint: disable=import-outside-toplevel
+    from .._operations.data.raft_files import examine_raft_files  # pylint: disable=import-outside-toplevel
 
     found = examine_raft_files(params["data_dir"], params["wal_dir"] or "")
     content = _database(params["data_dir"])

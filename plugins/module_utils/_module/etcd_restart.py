@@ -15,7 +15,7 @@ from .._core.member.identity import Identity
 from .._core.member.plan import STOPPABLE, Goal
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import ApplyFailed
-from .._operations.host.data_dir import inspect_data_dir
+from .._operations.data.data_dir import inspect_data_dir
 from .._operations.member.restart import Timeouts, restart, roll_back, running_member
 from .._operations.service.activation import Activation
 from .._operations.service.dependents import start_dependents

@@ -16,7 +16,7 @@ from .._core.output.report import cluster_data, step_data
 from .._core.state.model import Cluster
 from .._core.state.steps import Step
 from .._operations.admin.maintenance import Outcome
-from .._operations.host.key_usage import usage_reader
+from .._operations.data.key_usage import usage_reader
 from .._operations.lease.lease_file import DIRECTORY
 from .._operations.lease.lease_renewal import LeaseRenewal
 from .results import Result, freed_data, waits_data

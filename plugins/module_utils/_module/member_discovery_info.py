@@ -18,13 +18,13 @@ from .._core.discovery.overrides import overrides_of
 from .._core.discovery.supervisors import SYSTEMD
 from .._formats.pki.pem import certificates_only
 from .._formats.pki.x509 import InvalidCertificate, read_certificate
+from .._operations.data.data_dir import has_stored_keys
 from .._operations.discovery.binaries import binary_paths, instance_programs, unit_programs
 from .._operations.discovery.host_files import HostFiles, read_text
 from .._operations.discovery.observation import observe_host
 from .._operations.discovery.open_data import detached_files
 from .._operations.discovery.schedule import foreign_job_units
 from .._operations.discovery.scripts import find_script
-from .._operations.host.data_dir import has_stored_keys
 from .._operations.host.interfaces import describe_interfaces
 from .._operations.host.local_address import is_local
 from .._operations.host.service import Runner, find_service, read_environment_file

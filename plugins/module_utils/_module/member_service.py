@@ -13,8 +13,8 @@ import typing as t
 from .._client.errors import RESTART_FAILED, EtcdError
 from .._core.refusals.refusal import PATH_UNUSABLE, Refusal
 from .._operations.cluster.exceptions import Refused
+from .._operations.data.rejoin import MemberData
 from .._operations.host.host_files import sync_directory
-from .._operations.host.rejoin import MemberData
 from .._operations.host.service import Runner, find_service
 from .._operations.host.stored_format import replace_file
 from .._operations.restore.paths import resolve_layout

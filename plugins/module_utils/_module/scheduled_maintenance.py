@@ -24,8 +24,8 @@ from .._operations.cluster.exceptions import ApplyFailed, Refused
 from .._operations.cluster.observe import observe
 from .._operations.cluster.unauthenticated import with_metrics
 from .._operations.cluster.waiting import SLOWEST_BYTES_PER_SECOND
+from .._operations.data.key_usage import usage_reader
 from .._operations.host.disks import find_disks
-from .._operations.host.key_usage import usage_reader
 from .._operations.lease import lease_file
 from .job import Job, error_text, job_connection
 

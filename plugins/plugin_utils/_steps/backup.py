@@ -7,8 +7,8 @@
 
 from __future__ import annotations
 
-from ...module_utils._core.role import disposal
-from ...module_utils._core.role.operations import BACKUP
+from ...module_utils._core.role.data import disposal
+from ...module_utils._core.role.run.operations import BACKUP
 from ...module_utils._core.state.versions import may_have_v2_keys
 from .._action import Result
 from .._scope import BACKUP_HOST, writes

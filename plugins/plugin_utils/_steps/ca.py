@@ -12,10 +12,11 @@ import posixpath
 import typing as t
 
 from ...module_utils._core.refusals.refusal import Refusal
-from ...module_utils._core.role import certificates, pending, signing
-from ...module_utils._core.role.adoption import ca_imports
-from ...module_utils._core.role.clients import certificates_to_issue
-from ...module_utils._core.role.directories import check_ca_directory
+from ...module_utils._core.role.clients.clients import certificates_to_issue
+from ...module_utils._core.role.existing.adoption import ca_imports
+from ...module_utils._core.role.identity.directories import check_ca_directory
+from ...module_utils._core.role.run import pending
+from ...module_utils._core.role.tls import certificates, signing
 from ...module_utils._core.tls.ca_state import CAS
 from .._action import Result
 from .._scope import CA_HOST, CA_KEY_HOST, reads, writes

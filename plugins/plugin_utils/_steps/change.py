@@ -14,14 +14,16 @@ import typing as t
 from ...module_utils._core.records.cluster import Status
 from ...module_utils._core.records.desired import File
 from ...module_utils._core.records.discovery import Data
-from ...module_utils._core.role import certificates, files, pending
-from ...module_utils._core.role.changes import history
-from ...module_utils._core.role.cluster_checks import healthy_voters
-from ...module_utils._core.role.etcdctl import due_script
-from ...module_utils._core.role.group import desired_members, query_host
-from ...module_utils._core.role.host_history import keeps_history
-from ...module_utils._core.role.rebuild import joining_members
-from ...module_utils._core.role.state import Run
+from ...module_utils._core.role.data.rebuild import joining_members
+from ...module_utils._core.role.identity.host_history import keeps_history
+from ...module_utils._core.role.install import files
+from ...module_utils._core.role.install.etcdctl import due_script
+from ...module_utils._core.role.report.changes import history
+from ...module_utils._core.role.run import pending
+from ...module_utils._core.role.run.cluster_checks import healthy_voters
+from ...module_utils._core.role.run.group import desired_members, query_host
+from ...module_utils._core.role.run.state import Run
+from ...module_utils._core.role.tls import certificates
 from .. import _leases
 from .._action import Result
 from .._scope import EACH_HOST, MOVE_HOST, reads, writes

@@ -8,9 +8,9 @@
 from __future__ import annotations
 
 from ...module_utils._core.options.clients import passwords
-from ...module_utils._core.role import client_checks, clients
-from ...module_utils._core.role.deployment import authenticates
-from ...module_utils._core.role.operations import REMOVE
+from ...module_utils._core.role.clients import client_checks, clients
+from ...module_utils._core.role.run.conditions import authenticates
+from ...module_utils._core.role.run.operations import REMOVE
 from .._action import Result
 from .._scope import CLIENT, CONTROLLER, MOVE_QUERY_HOST, QUERY_HOST, reads, writes
 from .._step import Call, Step

@@ -11,9 +11,9 @@ import typing as t
 
 from ...module_utils._core.records.cluster import Status
 from ...module_utils._core.refusals.advice import PLAYBOOK
-from ...module_utils._core.role.evidence import query_options
-from ...module_utils._core.role.group import desired_members
-from ...module_utils._core.role.hashing import reason_not_to_hash
+from ...module_utils._core.role.report.evidence import query_options
+from ...module_utils._core.role.report.hashing import reason_not_to_hash
+from ...module_utils._core.role.run.group import desired_members
 from .._action import Result
 from .._step import Call, Step, tolerated
 

@@ -16,21 +16,21 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ...module_utils._core.diagnosis import failures
 from ...module_utils._core.diagnosis.copies import hosts_to_compare
 from ...module_utils._core.diagnosis.diagnose import Diagnosis, diagnose
-from ...module_utils._core.diagnosis.finding import FAILURE, Finding
 from ...module_utils._core.diagnosis.observation import Observation
 from ...module_utils._core.diagnosis.offers import Objections, Offer, offer_of
 from ...module_utils._core.output.status_text import check_text, status_text
 from ...module_utils._core.records.hosts import Observed
 from ...module_utils._core.refusals.advice import worded
-from ...module_utils._core.role import offers
-from ...module_utils._core.role.client_checks import client_findings
-from ...module_utils._core.role.drift import drift_findings, plaintext_findings
-from ...module_utils._core.role.evidence import observation, query_options
-from ...module_utils._core.role.group import connection, query_host
-from ...module_utils._core.role.host_checks import credential_findings, dependent_findings
-from ...module_utils._core.role.identity_report import clusters_text, context_of, identity_findings
-from ...module_utils._core.role.root_password import with_login_step
-from ...module_utils._core.role.state import Run
+from ...module_utils._core.role.clients.client_checks import client_findings
+from ...module_utils._core.role.clients.root_password import with_login_step
+from ...module_utils._core.role.identity.identity_report import clusters_text, context_of, identity_findings
+from ...module_utils._core.role.report import offers
+from ...module_utils._core.role.report.drift_findings import drift_findings, plaintext_findings
+from ...module_utils._core.role.report.evidence import observation, query_options
+from ...module_utils._core.role.run.group import connection, query_host
+from ...module_utils._core.role.run.host_prerequisites import credential_findings, dependent_findings
+from ...module_utils._core.role.run.state import Run
+from ...module_utils._core.state.finding import FAILURE, Finding
 from .._action import Result
 from .._observation import all_backups
 from .._scope import CONTROLLER, QUERY_HOST, reads

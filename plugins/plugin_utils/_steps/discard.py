@@ -11,7 +11,7 @@ import time
 import typing as t
 
 from ...module_utils._core.records.disposal import Disposal, MemberData
-from ...module_utils._core.role import disposal, revision
+from ...module_utils._core.role.data import disposal, revision
 from .._step import Call, Step
 from . import copies
 from .change import data_paths

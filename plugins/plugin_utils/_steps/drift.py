@@ -17,13 +17,13 @@ from ...module_utils._core.records.hosts import Observed
 from ...module_utils._core.records.steps import Difference
 from ...module_utils._core.refusals import refusal as codes
 from ...module_utils._core.refusals.refusal import Refusal
-from ...module_utils._core.role import comparison, differences
-from ...module_utils._core.role.clients import client_accounts
-from ...module_utils._core.role.host_checks import host_preflight
-from ...module_utils._core.role.identity import host_problems, verify
-from ...module_utils._core.role.ownership import check_job_units
-from ...module_utils._core.role.pending import opens_firewall
-from ...module_utils._core.role.state import Run
+from ...module_utils._core.role.clients.clients import client_accounts
+from ...module_utils._core.role.existing.ownership import check_job_units
+from ...module_utils._core.role.identity.identity import host_problems, verify
+from ...module_utils._core.role.report import check_comparison, differences
+from ...module_utils._core.role.run.host_prerequisites import host_preflight
+from ...module_utils._core.role.run.pending import opens_firewall
+from ...module_utils._core.role.run.state import Run
 from .._action import Result
 from .._scope import EACH_HOST, QUERY_HOST, reads
 from .._step import Call, End, Step
@@ -38,13 +38,13 @@ def _result(found: t.Iterable[Difference], **fields: t.Any) -> Result:
 
 @reads(EACH_HOST)
 def compare_host(step: Step) -> Result:
-    step.when(comparison.has_member(step.run), "this host is reachable and has a member's data")
-    run = comparison.as_plan(step.run)
+    step.when(check_comparison.has_member(step.run), "this host is reachable and has a member's data")
+    run = check_comparison.as_plan(step.run)
     try:
-        reason = comparison.reason_not_to_compare(run)
+        reason = check_comparison.reason_not_to_compare(run)
         return _protections(step, run, reason) if reason else _everything(step, run)
     except AnsibleConnectionFailure as error:
-        return _result(comparison.missing_protections(run), unknown=str(error))
+        return _result(check_comparison.missing_protections(run), unknown=str(error))
     except AnsibleError as error:
         # For example, a given certificate is not on this controller.
         obstacle = "Correct what has prevented the comparison, and run quorum.etcd.check again."
@@ -54,12 +54,12 @@ def compare_host(step: Step) -> Result:
 
 
 def _protections(step: Step, run: Run, reason: str) -> Result:
-    settings = {flag: value for flag, value in run.desired["settings"].items() if flag in comparison.TLS_FLAGS}
+    settings = {flag: value for flag, value in run.desired["settings"].items() if flag in check_comparison.TLS_FLAGS}
     if settings and run.options["tls"]:
         args = {"service": run.options["service"], "program": run.desired["binary"], "settings": settings}
         found = step.probe(Call("etcd_host_info", {**change.member_data(run), **args}, required=False))
         run = run.updated(observed={**run.observed, "host": found.get("host", run.observed["host"])})
-    return _result(comparison.missing_protections(run), unknown=reason)
+    return _result(check_comparison.missing_protections(run), unknown=reason)
 
 
 def _everything(step: Step, run: Run) -> Result:
@@ -67,7 +67,7 @@ def _everything(step: Step, run: Run) -> Result:
     if not run.desired["is_foreign"]:
         paths = (run.options["ca_cert"], run.options["peer_ca_cert"]) if run.desired["given_certificates"] else ()
         bundles = [step.lookup("quorum.etcd.pem", path, kind="bundle") for path in paths]
-        run = comparison.with_inspection(run, t.cast(Observed, step.probe(hosts.inspection(run))), bundles)
+        run = check_comparison.with_inspection(run, t.cast(Observed, step.probe(hosts.inspection(run))), bundles)
         problems += [verify(run, host_problems(run)), *host_preflight(run, lambda: hosts.settings_problems(run))]
     obstacles = [
         f"First solve {one.code}: {one.message}. " + one.next_step if isinstance(one, Refusal) else one
@@ -75,7 +75,7 @@ def _everything(step: Step, run: Run) -> Result:
         if isinstance(one, (str, Refusal))
     ]
     with step.rendering(run):
-        found = comparison.all_differences(run, identity.read)
+        found = check_comparison.all_differences(run, identity.read)
     for job in differences.outdated_jobs(run, found):
         with step.secret():
             stored = step.probe(Call("ansible.legacy.slurp", {"src": job["config_file"]}))["content"]

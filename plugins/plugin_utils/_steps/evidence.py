@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import time
 
-from ...module_utils._core.role.evidence import configuration_files, evidence_request
+from ...module_utils._core.role.report.evidence import configuration_files, evidence_request
 from .._action import Result
 from .._step import Call, Step
 

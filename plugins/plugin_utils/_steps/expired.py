@@ -9,8 +9,8 @@ from __future__ import annotations
 
 import base64
 
-from ...module_utils._core.role import adoption, expired
-from ...module_utils._core.role.startable import check_disks_of
+from ...module_utils._core.role.existing import adoption, expired
+from ...module_utils._core.role.existing.startable import check_disks_of
 from .._action import Result
 from .._scope import CA_HOST, EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, Step

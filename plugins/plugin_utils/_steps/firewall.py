@@ -7,8 +7,8 @@
 
 from __future__ import annotations
 
-from ...module_utils._core.role.operations import RECOVER
-from ...module_utils._core.role.pending import opens_firewall
+from ...module_utils._core.role.run.operations import RECOVER
+from ...module_utils._core.role.run.pending import opens_firewall
 from .._action import Result
 from .._scope import EACH_HOST, writes
 from .._step import End, Step

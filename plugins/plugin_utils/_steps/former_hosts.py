@@ -14,9 +14,10 @@ from ansible.errors import AnsibleError
 from ...module_utils._core.records.discovery import Data, Discovery
 from ...module_utils._core.refusals.advice import PLAYBOOK, wording
 from ...module_utils._core.refusals.refusal import CA_LOST, UNTRUSTED_CERTIFICATE
-from ...module_utils._core.role import former_hosts, jobs
-from ...module_utils._core.role.group import query_host
-from ...module_utils._core.role.state import Run
+from ...module_utils._core.role.data import former_hosts
+from ...module_utils._core.role.install import jobs
+from ...module_utils._core.role.run.group import query_host
+from ...module_utils._core.role.run.state import Run
 from ...module_utils._module.etcd_certificate_plan import plan_for_hosts
 from ...module_utils._operations.cluster.exceptions import Refused
 from ...module_utils._operations.service.staged_files import previous_path, staged_path

@@ -13,13 +13,15 @@ from ...filter.option_problems import option_problems
 from ...module_utils._core.records.discovery import Data
 from ...module_utils._core.records.hosts import Observed
 from ...module_utils._core.refusals.refusal import Refusal
-from ...module_utils._core.role import addresses, certificates, cluster_checks, files, jobs, pending, signing
-from ...module_utils._core.role.differences import host_differences
-from ...module_utils._core.role.group import first_host, needs_raft_files
-from ...module_utils._core.role.host_history import history_file
-from ...module_utils._core.role.identity import ca_problems, host_problems, verify
-from ...module_utils._core.role.operations import CHECK, DEPLOY, PLAN, STATUS
-from ...module_utils._core.role.state import Run
+from ...module_utils._core.role.identity.host_history import history_file
+from ...module_utils._core.role.identity.identity import ca_problems, host_problems, verify
+from ...module_utils._core.role.install import addresses, files, jobs
+from ...module_utils._core.role.report.differences import host_differences
+from ...module_utils._core.role.run import cluster_checks, pending
+from ...module_utils._core.role.run.group import first_host, needs_raft_files
+from ...module_utils._core.role.run.operations import CHECK, DEPLOY, PLAN, STATUS
+from ...module_utils._core.role.run.state import Run
+from ...module_utils._core.role.tls import certificates, signing
 from .. import _leases
 from .._action import Result
 from .._scope import EACH_HOST, reads, writes

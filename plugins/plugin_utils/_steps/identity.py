@@ -11,8 +11,9 @@ import typing as t
 
 from ...module_utils._client.errors import PUBLIC_CODES, EtcdError
 from ...module_utils._core.refusals.refusal import Refusal
-from ...module_utils._core.role import cluster_checks, host_history, identity
-from ...module_utils._core.role.operations import Guard
+from ...module_utils._core.role.identity import host_history, identity
+from ...module_utils._core.role.run import cluster_checks
+from ...module_utils._core.role.run.operations import Guard
 from ...module_utils._core.service.jobs import STATE_DIR
 from ...module_utils._core.tls.trust import Chain
 from ...module_utils._module.etcd_certificate_plan import read_chain

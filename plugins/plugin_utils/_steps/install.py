@@ -9,9 +9,10 @@ from __future__ import annotations
 
 import posixpath
 
-from ...module_utils._core.role import installation, pending
-from ...module_utils._core.role.group import lacks_binaries
-from ...module_utils._core.role.host_checks import download_failure, host_preflight, missing_binary
+from ...module_utils._core.role.install import installation
+from ...module_utils._core.role.run import pending
+from ...module_utils._core.role.run.group import lacks_binaries
+from ...module_utils._core.role.run.host_prerequisites import download_failure, host_preflight, missing_binary
 from .. import _leases
 from .._action import Result
 from .._scope import CONTROLLER, EACH_HOST, writes

@@ -10,12 +10,12 @@ from __future__ import annotations
 from ...module_utils._core.deploy.authentication import ROOT
 from ...module_utils._core.records.desired import Job
 from ...module_utils._core.refusals.failure import JOB_FAILED, Failure
-from ...module_utils._core.role import jobs
-from ...module_utils._core.role.deployment import has_unverified_login
-from ...module_utils._core.role.job_configs import textfile
-from ...module_utils._core.role.pending import changes_version
-from ...module_utils._core.role.root_password import PASSWORD_ERRORS
-from ...module_utils._core.role.state import Run
+from ...module_utils._core.role.clients.root_password import PASSWORD_ERRORS
+from ...module_utils._core.role.install import jobs
+from ...module_utils._core.role.install.job_configs import textfile
+from ...module_utils._core.role.run.conditions import has_unverified_login
+from ...module_utils._core.role.run.pending import changes_version
+from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.service.jobs import METRICS
 from .._action import Result
 from .._scope import EACH_HOST, writes

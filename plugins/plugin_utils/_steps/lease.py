@@ -10,7 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._core.deploy.run_lease import is_fresh
-from ...module_utils._core.role.pending import has_dependents
+from ...module_utils._core.role.run.pending import has_dependents
 from .. import _leases
 from .._action import Result
 from .._holder import this_run

@@ -12,11 +12,11 @@ import typing as t
 from urllib.parse import urlsplit
 
 from ...module_utils._core.refusals.failure import VERIFICATION_FAILED, Failure
-from ...module_utils._core.role import pending
-from ...module_utils._core.role.files import first_start_file
-from ...module_utils._core.role.group import other_host, query_host
-from ...module_utils._core.role.operations import REMOVE
-from ...module_utils._core.role.state import Run
+from ...module_utils._core.role.install.files import first_start_file
+from ...module_utils._core.role.run import pending
+from ...module_utils._core.role.run.group import other_host, query_host
+from ...module_utils._core.role.run.operations import REMOVE
+from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.state.versions import same_release
 from .._action import Result
 from .._progress import INTERVAL_SECONDS, report

@@ -9,10 +9,10 @@ from __future__ import annotations
 
 from ...module_utils._core.refusals.failure import VERIFICATION_FAILED, Failure
 from ...module_utils._core.refusals.refusal import Refusal
-from ...module_utils._core.role.host_checks import binary_version, disk_space, download_failure
-from ...module_utils._core.role.installation import hold_command
-from ...module_utils._core.role.neighbors import package_unit
-from ...module_utils._core.role.operations import DOWNGRADE
+from ...module_utils._core.role.existing.neighbors import package_unit
+from ...module_utils._core.role.install.installation import hold_command
+from ...module_utils._core.role.run.host_prerequisites import binary_version, disk_space, download_failure
+from ...module_utils._core.role.run.operations import DOWNGRADE
 from .._step import Call, Step
 from . import change
 

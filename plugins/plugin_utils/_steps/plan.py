@@ -13,15 +13,17 @@ from ...filter.restore_token import restore_token
 from ...module_utils._core.records.disposal import Disposal
 from ...module_utils._core.records.steps import Planned
 from ...module_utils._core.refusals.refusal import WOULD_REPLACE_DATA, Refusal
-from ...module_utils._core.role import deployment, differences, disposal, former_hosts, restoration, revision
-from ...module_utils._core.role.certificates import host_file_checks
-from ...module_utils._core.role.clients import client_accounts, unreachable_clients
-from ...module_utils._core.role.cluster_checks import plan_scope, silent_members, unfinished_plan
-from ...module_utils._core.role.operations import DEPLOY, DOWNGRADE, PLAN
-from ...module_utils._core.role.pending import has_quorum
-from ...module_utils._core.role.requests import plan_request
-from ...module_utils._core.role.root_password import needs_all_timers
-from ...module_utils._core.role.state import Run
+from ...module_utils._core.role.clients.clients import client_accounts, unreachable_clients
+from ...module_utils._core.role.clients.root_password import needs_all_timers
+from ...module_utils._core.role.data import disposal, former_hosts, restoration, revision
+from ...module_utils._core.role.report import differences
+from ...module_utils._core.role.run import conditions
+from ...module_utils._core.role.run.cluster_checks import plan_scope, silent_members, unfinished_plan
+from ...module_utils._core.role.run.operations import DEPLOY, DOWNGRADE, PLAN
+from ...module_utils._core.role.run.pending import has_quorum
+from ...module_utils._core.role.run.requests import plan_request
+from ...module_utils._core.role.run.state import Run
+from ...module_utils._core.role.tls.certificates import host_file_checks
 from ...module_utils._core.rollout.limit import needs_all_hosts
 from ...module_utils._core.state.model import hex_id
 from ...module_utils._core.state.peer_urls import normalise
@@ -100,7 +102,7 @@ def cluster(step: Step, may_defer_checks: bool = True, may_reset: bool = False) 
         return {"resets_password": True, **_CUT_OFF}
     plan = _query(step)
     run = run.updated(plan=plan)
-    is_deferred = may_defer_checks and deployment.checks_host_certificates(run)
+    is_deferred = may_defer_checks and conditions.checks_host_certificates(run)
     if not is_deferred:
         try:
             _check(step, run)
@@ -110,14 +112,14 @@ def cluster(step: Step, may_defer_checks: bool = True, may_reset: bool = False) 
             raise End({**end.result, **step.show(plan["text"])}) from None
     plan.update(_losses(step, run))
     run = run.updated(plan={**plan, "changed": step.changed})
-    return {**plan, **deployment.conditions(run), "is_cut_off": False, "is_checked": not is_deferred}
+    return {**plan, **conditions.conditions(run), "is_cut_off": False, "is_checked": not is_deferred}
 
 
 @reads(QUERY_HOST)
 def first(step: Step) -> Result:
     """Most deployments have nothing to do, so they plan before they take the lease."""
     step.when(
-        deployment.can_plan_first(step.run),
+        conditions.can_plan_first(step.run),
         "the hosts need no preparation, and there is no limit",
         keep={"has_work": True},
     )
@@ -127,7 +129,7 @@ def first(step: Step) -> Result:
 @reads(CONTROLLER)
 def update_conditions(step: Step) -> Result:
     """After a change that leaves the moves as they are."""
-    return {**step.run.plan, **deployment.conditions(step.run)}
+    return {**step.run.plan, **conditions.conditions(step.run)}
 
 
 @reads(QUERY_HOST)
@@ -141,7 +143,7 @@ def _check(step: Step, run: Run) -> None:
     step.require([*former_hosts.check_former(run), *plan_scope(run)])
     step.verify(silent_members(run))
     # Detects a lockout before any change. A cluster that does not respond is new, or is checked once it has started.
-    if deployment.authenticates(run) and has_quorum(run.plan):
+    if conditions.authenticates(run) and has_quorum(run.plan):
         result = step.call(clients.authentication(step))
         if result["password_changed"] and run.excluded:
             step.require([needs_all_timers()])

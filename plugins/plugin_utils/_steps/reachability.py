@@ -8,9 +8,9 @@
 from __future__ import annotations
 
 from ...module_utils._core.records.cluster import Member
-from ...module_utils._core.role import reachability
-from ...module_utils._core.role.group import connection
-from ...module_utils._core.role.state import unique
+from ...module_utils._core.role.run import reachability
+from ...module_utils._core.role.run.group import connection
+from ...module_utils._core.role.run.state import unique
 from .._action import Result
 from .._scope import CONTROLLER, reads
 from .._step import Call, Step

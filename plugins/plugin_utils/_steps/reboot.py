@@ -8,8 +8,8 @@
 from __future__ import annotations
 
 from ...module_utils._core.refusals.failure import RESTART_FAILED, Failure
-from ...module_utils._core.role.neighbors import running_units
-from ...module_utils._core.role.pending import has_dependents
+from ...module_utils._core.role.existing.neighbors import running_units
+from ...module_utils._core.role.run.pending import has_dependents
 from .._action import Result
 from .._scope import MOVE_HOST, writes
 from .._step import Call, Step

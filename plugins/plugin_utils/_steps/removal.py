@@ -7,10 +7,10 @@
 
 from __future__ import annotations
 
-from ...module_utils._core.role import disposal
-from ...module_utils._core.role.cluster_checks import removed_member
-from ...module_utils._core.role.removal import leaving_member
-from ...module_utils._core.role.state import Run
+from ...module_utils._core.role.data import disposal
+from ...module_utils._core.role.data.removal import leaving_member
+from ...module_utils._core.role.run.cluster_checks import removed_member
+from ...module_utils._core.role.run.state import Run
 from .._action import Result
 from .._scope import EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, Step

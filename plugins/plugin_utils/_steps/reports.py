@@ -12,10 +12,12 @@ import typing as t
 
 from ...filter.prometheus_targets import prometheus_targets
 from ...module_utils._core.records.cluster import Membership
-from ...module_utils._core.role import certificates, changes, cluster_checks
-from ...module_utils._core.role.identity_report import clusters_text
-from ...module_utils._core.role.operations import UNINSTALL
-from ...module_utils._core.role.summary import known_state, summary, summary_text
+from ...module_utils._core.role.identity.identity_report import clusters_text
+from ...module_utils._core.role.report import changes
+from ...module_utils._core.role.report.summary import known_state, summary, summary_text
+from ...module_utils._core.role.run import cluster_checks
+from ...module_utils._core.role.run.operations import UNINSTALL
+from ...module_utils._core.role.tls import certificates
 from .._action import Result
 from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, Step, tolerated

@@ -15,13 +15,14 @@ from ...module_utils._core.backup.recovery import START
 from ...module_utils._core.records.cluster import Membership
 from ...module_utils._core.records.snapshots import Restored
 from ...module_utils._core.refusals.refusal import INVALID_VARIABLE, QUORUM_ALIVE, Refusal
-from ...module_utils._core.role import deployment, disposal, host_checks, restoration, revision
-from ...module_utils._core.role.files import recovery_marker
-from ...module_utils._core.role.group import first_host
-from ...module_utils._core.role.operations import BACKUP, RECOVER
-from ...module_utils._core.role.requests import recovery_hosts
-from ...module_utils._core.role.root_password import is_reset_confirmed
-from ...module_utils._core.role.state import Run
+from ...module_utils._core.role.clients.root_password import is_reset_confirmed
+from ...module_utils._core.role.data import disposal, restoration, revision
+from ...module_utils._core.role.install.files import recovery_marker
+from ...module_utils._core.role.run import conditions, host_prerequisites
+from ...module_utils._core.role.run.group import first_host
+from ...module_utils._core.role.run.operations import BACKUP, RECOVER
+from ...module_utils._core.role.run.requests import recovery_hosts
+from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.service.jobs import STATE_DIR
 from ...module_utils._operations.backup.snapshot_input import open_snapshot
 from ...module_utils._operations.backup.snapshot_records import record_warnings, snapshot_data
@@ -90,14 +91,14 @@ def _activation_call(run: Run, staged: Restored) -> Call:
 
 def _require_space(step: Step, needed: int) -> None:
     directory = step.run.options["data_dir"]
-    step.require(host_checks.disk_space(step.run, directory, needed, step.free_bytes(directory)))
+    step.require(host_prerequisites.disk_space(step.run, directory, needed, step.free_bytes(directory)))
 
 
 @writes(EACH_HOST)
 def stage(step: Step) -> Result:
     run, path = step.run, step.run.desired["snapshot_copy"]
     copy = step.call(Call("ansible.legacy.stat", {"path": path, "get_checksum": False}))["stat"]
-    _require_space(step, host_checks.restore_bytes(run, copy.get("size")))
+    _require_space(step, host_prerequisites.restore_bytes(run, copy.get("size")))
     args = {"src": run.snapshot["snapshot"]["path"], "dest": path, "owner": "root", "group": "root", "mode": "0600"}
     with step.secret():
         step.call(Call("host_copy", args))
@@ -178,7 +179,7 @@ def verify(step: Step) -> Result:
     if run.staged_data["was_in_place"]:
         step.remove(run.desired["snapshot_copy"])
     found = step.call(Call("etcd_data_dir_info", data_paths(run)))["directory"]
-    step.verify(host_checks.restored_data(run, found, run.activated))
+    step.verify(host_prerequisites.restored_data(run, found, run.activated))
     return {}
 
 
@@ -240,7 +241,7 @@ def resume_recovery(step: Step) -> Result:
     query = step.etcd("etcd_cluster_info", expires_within_days=0)
     status = step.probe(query._replace(required=run.recovery["action"] != START))
     planned = restoration.plan_without_moves(run, t.cast(Membership, status))
-    return {**planned, **deployment.conditions(run.updated(plan=planned))}
+    return {**planned, **conditions.conditions(run.updated(plan=planned))}
 
 
 @writes(EACH_HOST)
@@ -271,7 +272,7 @@ def save_survivor(step: Step, is_trial: bool = False) -> Result:
 def require_recovery_space(step: Step) -> Result:
     """`stage` checks the space only after the members are stopped."""
     step.when(any(host["running"] for host in step.run.hosts), "a member is still running")
-    _require_space(step, host_checks.restore_bytes(step.run))
+    _require_space(step, host_prerequisites.restore_bytes(step.run))
     return {}
 
 

@@ -11,9 +11,9 @@ import os
 import time
 
 from ...module_utils._core.records.snapshots import Contents
-from ...module_utils._core.role import restoration
-from ...module_utils._core.role.disposal import Found
-from ...module_utils._operations.host.member_data import stored_key_count
+from ...module_utils._core.role.data import restoration
+from ...module_utils._core.role.data.disposal import Found
+from ...module_utils._operations.data.member_data import stored_key_count
 from ...module_utils._operations.restore.root_password import find_match, stored_hash
 from .._action import Result
 from .._step import Call, Step

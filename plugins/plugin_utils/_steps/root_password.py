@@ -9,9 +9,11 @@ from __future__ import annotations
 
 from ...module_utils._client.errors import AUTH_FAILED
 from ...module_utils._core.deploy.authentication import ROOT
-from ...module_utils._core.role import certificates, jobs, root_password
-from ...module_utils._core.role.changes import has_changed_password
-from ...module_utils._core.role.deployment import has_unverified_login
+from ...module_utils._core.role.clients import root_password
+from ...module_utils._core.role.install import jobs
+from ...module_utils._core.role.report.changes import has_changed_password
+from ...module_utils._core.role.run.conditions import has_unverified_login
+from ...module_utils._core.role.tls import certificates
 from .._action import Result
 from .._scope import CA_HOST, EACH_HOST, QUERY_HOST, writes
 from .._step import Call, Step

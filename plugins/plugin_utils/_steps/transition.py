@@ -9,10 +9,11 @@ from __future__ import annotations
 
 import re
 
-from ...module_utils._core.role import adoption, rotation
-from ...module_utils._core.role.client_checks import reachable_clients
-from ...module_utils._core.role.cluster_checks import started_members
-from ...module_utils._core.role.group import connection
+from ...module_utils._core.role.clients.client_checks import reachable_clients
+from ...module_utils._core.role.existing import adoption
+from ...module_utils._core.role.run.cluster_checks import started_members
+from ...module_utils._core.role.run.group import connection
+from ...module_utils._core.role.tls import rotation
 from .._action import Result
 from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, Step

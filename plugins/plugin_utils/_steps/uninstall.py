@@ -8,9 +8,10 @@
 from __future__ import annotations
 
 from ...module_utils._core.discovery.units import ROLE_HEADER
-from ...module_utils._core.role import disposal, jobs, uninstall
-from ...module_utils._core.role.distributions import family_of, with_packages
-from ...module_utils._core.role.pending import needs_resuming
+from ...module_utils._core.role.data import disposal, uninstall
+from ...module_utils._core.role.install import jobs
+from ...module_utils._core.role.install.distributions import family_of, with_packages
+from ...module_utils._core.role.run.pending import needs_resuming
 from ...module_utils._core.service.jobs import STATE_DIR
 from .._action import Result
 from .._scope import EACH_HOST, QUERY_HOST, reads, writes

@@ -16,8 +16,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts impo
     UNREADABLE,
     DataDir,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.data_dir import inspect_data_dir
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.raft_files import examine_raft_files
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.data_dir import inspect_data_dir
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.raft_files import examine_raft_files
 
 from etcd_testbed import Cluster
 from etcd_testbed.member import MemberExited

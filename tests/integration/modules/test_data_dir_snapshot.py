@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recovery import SurvivingData, assess
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.offline import read_data_directory
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.offline import read_data_directory
 
 from etcd_testbed import Cluster, Member, releases
 from etcd_testbed.writer import Writer

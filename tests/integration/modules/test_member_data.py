@@ -11,13 +11,13 @@ from pathlib import Path
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recovery import SurvivingData
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.recovery_text import recovery_text
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.member_data import (
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.member_data import (
     describe_data,
     keep_data,
     revisions_set_aside,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.offline import read_data_directory
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.rejoin import MemberData
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.offline import read_data_directory
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.rejoin import MemberData
 
 from tests.integration.modules.restoring import BUMP, refusal, restored, small_snapshot
 from tests.integration.modules.test_raft_files import ask_v2

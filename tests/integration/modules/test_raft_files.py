@@ -17,7 +17,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import RaftFiles
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.raft_files import examine_raft_files
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.raft_files import examine_raft_files
 
 from etcd_testbed import Cluster, Member, releases, waiting
 from etcd_testbed.member import MemberExited

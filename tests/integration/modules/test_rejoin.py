@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.rejoin import MemberData
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.rejoin import MemberData
 
 from etcd_testbed import Cluster, waiting
 from tests.support.tested_releases import ETCD_3_5, ETCD_3_6, ETCD_3_7

@@ -23,7 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.databas
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstrap_files import WAL_NAME
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.offline import read_data_directory
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.offline import read_data_directory
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import restore as operation
 
 from etcd_testbed import Cluster, Member, releases

@@ -8,8 +8,8 @@ from urllib.error import HTTPError
 from urllib.request import Request, urlopen
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.member_data import stored_key_count
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.offline import read_data_directory
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.member_data import stored_key_count
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.offline import read_data_directory
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import root_password
 
 from etcd_testbed import Cluster, waiting

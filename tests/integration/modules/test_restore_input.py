@@ -11,7 +11,7 @@ import tracemalloc
 import zipfile
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.offline import (
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.offline import (
     read_data_directory,
     read_database,
 )

@@ -10,8 +10,8 @@ from pathlib import Path
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.deployment import deploy
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import Host, Overrides, PriorConfig
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.data_dir import inspect_data_dir
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.offline import (
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.data_dir import inspect_data_dir
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.offline import (
     read_data_directory,
     read_database,
 )

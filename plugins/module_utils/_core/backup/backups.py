@@ -9,10 +9,10 @@ from __future__ import annotations
 
 import typing as t
 
-from ..diagnosis.finding import Finding
 from ..refusals import terms
 from ..refusals.advice import advise
 from ..refusals.refusal import FORMAT_TOO_NEW, RECORD_UNREADABLE
+from ..state.finding import Finding
 from ..state.peer_urls import addresses
 from ..state.sizes import size_text
 

@@ -13,8 +13,8 @@ from ..discovery.renewal import renewal_advice
 from ..records.evidence import CertificateFile
 from ..refusals import terms
 from ..refusals.advice import PLAYBOOK, wording
+from ..state.finding import Finding
 from ..tls.expiry import expiring_on, expiry_lines
-from .finding import Finding
 from .observation import MemberHost, Observation
 
 _MESSAGES = {

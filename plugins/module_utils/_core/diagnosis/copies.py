@@ -12,9 +12,9 @@ import typing as t
 from ..health.consistency import DIFFERS, sides_text, undecided
 from ..health.sides import founders, sides_of, wrong_copies
 from ..refusals.advice import Text
+from ..state.finding import Finding
 from ..state.hosts import DATA
 from . import exits
-from .finding import Finding
 from .observation import Copy, MemberHost, Observation
 
 

@@ -13,11 +13,11 @@ from ..backup.backups import backup_findings
 from ..health.concerns import known_faults
 from ..health.consistency import DIFFERS
 from ..health.job_findings import job_concerns
+from ..state.finding import FAILURE, Finding, finding_of
 from ..state.model import LOGIN_ERRORS
 from ..state.quorum import Quorum
 from . import network
 from .certificates import expiring_certificates, unusable_certificates
-from .finding import FAILURE, Finding, finding_of
 from .members import member_findings
 from .membership import blocked_membership, with_membership
 from .observation import Observation

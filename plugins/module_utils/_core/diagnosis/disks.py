@@ -10,8 +10,8 @@ from __future__ import annotations
 import typing as t
 
 from ..refusals import refusal as codes
+from ..state.finding import Finding
 from ..state.sizes import size_text
-from .finding import Finding
 
 if t.TYPE_CHECKING:
     from ..records.hosts import Disk, Observed

@@ -10,9 +10,9 @@ from __future__ import annotations
 import typing as t
 
 from ..refusals.advice import joined
+from ..state.finding import Finding
 from .diagnose import Diagnosis
 from .exits import exit_of
-from .finding import Finding
 from .members import STOPPED
 from .offers import Offer, offer_in
 

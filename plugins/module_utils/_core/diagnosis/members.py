@@ -12,12 +12,12 @@ import typing as t
 
 from ..refusals.advice import Text, joined
 from ..service.etcd_log import LOCKED
+from ..state.finding import FAILURE, Finding
 from ..state.hosts import DATA, UNREADABLE
 from ..state.peer_urls import addresses
 from . import exits, stored_data
 from .copies import disagreement
 from .disks import disk_findings
-from .finding import FAILURE, Finding
 from .observation import MemberHost, Observation
 from .repairs import Repairs
 

@@ -11,8 +11,8 @@ import typing as t
 
 from ..refusals import terms
 from ..refusals.advice import FOREIGN, Advice, advise
+from ..state.finding import Finding
 from ..state.steps import ADD_LEARNER, ADD_VOTER, REMOVE, UPDATE_PEER_URLS
-from .finding import Finding
 from .observation import Observation
 
 _UPDATE = Advice("Run quorum.etcd.deploy.", foreign="Correct that, or run etcdctl member update.")

@@ -11,8 +11,8 @@ import typing as t
 from urllib.parse import urlsplit
 
 from ..refusals.advice import Advice
+from ..state.finding import Finding
 from . import exits
-from .finding import Finding
 from .observation import MemberHost, Observation
 
 TLS_STEP = Advice(

@@ -17,8 +17,8 @@ from ..records.discovery import Instance
 from ..records.evidence import Evidence, KnownMember
 from ..records.hosts import DataDir, Observed
 from ..refusals.advice import PLAYBOOK
+from ..state.finding import Finding
 from ..state.model import CORRUPT
-from .finding import Finding
 from .offers import Objections
 
 Result = t.Mapping[str, t.Any]

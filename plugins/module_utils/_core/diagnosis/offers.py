@@ -14,7 +14,7 @@ import typing as t
 
 from ..refusals import refusal as codes
 from ..refusals.advice import Text, wording
-from .finding import FAILURE, Finding
+from ..state.finding import FAILURE, Finding
 
 LATER = "Resolve the other findings first, then run quorum.etcd.status again."
 _COMMAND = re.compile(r"quorum\.etcd\.(\w+)((?: -e etcd_cluster_\w+=(?:'[^']*'|[^\s'()]*[\w-]))*)")

@@ -13,9 +13,9 @@ import typing as t
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import FOREIGN, Advice, Text, advise, joined
+from ..state.finding import Finding
 from ..state.hosts import ABSENT, DATA, EMPTY
 from ..state.quorum import Quorum
-from .finding import Finding
 from .observation import MemberHost, Observation
 from .offers import LATER, offer_of
 

@@ -14,9 +14,9 @@ from ..deploy.host_checks import check_dirs_unchanged
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import Advice, advise
+from ..state.finding import Finding
 from ..state.hosts import ABSENT, DATA, EMPTY, INCOMPLETE, DataDir, Host, Overrides, PriorConfig
 from . import exits
-from .finding import Finding
 from .observation import MemberHost, Observation
 
 MOVED = (codes.DATA_DIR_CHANGED, codes.WAL_DIR_CHANGED)

@@ -9,13 +9,13 @@ from __future__ import annotations
 
 import typing as t
 
-from ..diagnosis.finding import Finding
 from ..refusals import terms
 from ..refusals.advice import Advice, Text, advise
 from ..refusals.duplicates import check_endpoints_distinct
 from ..refusals.peer_urls import describe_unreachable, unreachable_remedy
 from ..refusals.quorum import describe_disconnected
 from ..refusals.refusal import Refusal
+from ..state.finding import Finding
 from ..state.model import BROKEN, NOSPACE, REJECTIONS, Cluster, Member, Status, hex_id
 from ..state.quorum import (
     ALARMED,

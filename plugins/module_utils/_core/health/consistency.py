@@ -10,9 +10,9 @@ from __future__ import annotations
 import itertools
 import typing as t
 
-from ..diagnosis.finding import Finding
 from ..refusals import terms
 from ..refusals.advice import Advice, Text, advise
+from ..state.finding import Finding
 from ..state.model import Cluster, Status
 from .concerns import name_of
 from .sides import founders, sides_of, wrong_copies

@@ -9,8 +9,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ..diagnosis.finding import Finding
 from ..service.jobs import KINDS, METRICS
+from ..state.finding import Finding
 
 Status = t.Mapping[str, t.Any]
 

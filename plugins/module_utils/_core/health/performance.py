@@ -12,8 +12,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ..diagnosis.finding import Finding
 from ..refusals.advice import Advice, advise
+from ..state.finding import Finding
 from ..state.model import Cluster, EndpointMetrics, Histogram, hex_id
 from .concerns import name_of
 

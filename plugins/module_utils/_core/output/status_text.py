@@ -11,9 +11,9 @@ import textwrap
 import typing as t
 
 from ..backup.backups import backup_summary
-from ..diagnosis.finding import FAILURE, Finding
 from ..diagnosis.observation import Observation
 from ..refusals.advice import wording
+from ..state.finding import FAILURE, Finding
 from ..state.sizes import size_text
 from .lines import labeled, wrap
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The desired state of a host, in the parts from which role/desired.py assembles it."""
+"""The desired state of a host, in the parts from which role/run/desired.py assembles it."""
 
 from __future__ import annotations
 

@@ -18,7 +18,7 @@ from ..._core.backup import restore_checks, snapshot_refusals
 from ..._core.backup.snapshots import Snapshot
 from ..._formats.bbolt import archives
 from ..cluster.exceptions import Refused
-from ..host.data_dir import is_locked
+from ..data.data_dir import is_locked
 from ..host.scratch import NoSpace, scratch_directory
 from .verification import path_error, read_snapshot
 

@@ -20,7 +20,7 @@ from ..._formats.bbolt.database_content import read_content
 from ..._formats.bbolt.database_pages import DamagedPage
 from ..._formats.bbolt.database_records import verify_database
 from ..cluster.exceptions import Refused
-from ..host.offline import to_members
+from ..data.offline import to_members
 from .snapshot_records import read_record
 
 # etcd appends the SHA-256 of the database, whose size is a multiple of this (server/etcdserver/api/v3rpc/maintenance.go

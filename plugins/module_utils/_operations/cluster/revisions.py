@@ -11,9 +11,9 @@ import time
 import typing as t
 
 from ..._client.queries import query_each
-from ..._core.diagnosis.finding import Finding
 from ..._core.health import consistency
 from ..._core.health.concerns import name_of
+from ..._core.state.finding import Finding
 from ..._core.state.model import Cluster, Status
 from .endpoint_pool import EndpointPool
 

@@ -15,7 +15,7 @@ from ..._core.discovery.files import Files
 from ..._core.discovery.instance import Host
 from ..._core.discovery.origins import DISTRIBUTIONS
 from ..._core.discovery.pods import may_run_etcd
-from ..host.data_dir import is_in_use
+from ..data.data_dir import is_in_use
 from ..host.service import Runner
 from .configuration import etcd_units, manifests
 from .host_files import read_text

@@ -12,7 +12,7 @@ import os
 import re
 import time
 
-from ..host.data_dir import wal_directory
+from ..data.data_dir import wal_directory
 from ..host.service import read_proc
 
 _DATA_FILE = re.compile(r".*/(db|[0-9a-f]{16}-[0-9a-f]{16}[.]wal)( [(]deleted[)])?")

@@ -16,8 +16,8 @@ from ..._core.records.evidence import Evidence, KnownMember
 from ..._core.service.etcd_log import complaints, exit_reason
 from ..._core.state.model import Member, hex_id
 from ..._core.state.peer_urls import addresses
-from ..host.data_dir import has_wal, is_in_use, wal_directory
-from ..host.offline import read_data_directory, read_database, to_members
+from ..data.data_dir import has_wal, is_in_use, wal_directory
+from ..data.offline import read_data_directory, read_database, to_members
 from ..host.service import Runner, Service
 from . import files, logs, ports, process
 

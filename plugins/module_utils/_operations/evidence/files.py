@@ -18,7 +18,7 @@ import typing as t
 from ..._core.discovery.origins import CLIENT_CERTIFICATES
 from ..._core.records.evidence import CertificateFile
 from ..._formats.pki.x509 import InvalidCertificate, read_certificates
-from ..host.data_dir import wal_directory
+from ..data.data_dir import wal_directory
 from ..host.file_facts import pair_problem, read_bytes
 from .logs import time_text
 

@@ -13,7 +13,7 @@ import os
 import time
 import typing as t
 
-from .data_dir import is_in_use, is_locked, wal_directory
+from ..data.data_dir import is_in_use, is_locked, wal_directory
 
 if t.TYPE_CHECKING:
     from ..._core.records.hosts import Disk

@@ -14,9 +14,9 @@ import typing as t
 
 from ..._core.state.model import hex_id
 from ..cluster.exceptions import Refused
+from ..data.data_dir import KEPT_INFIX, real_directories, wal_cluster_id
+from ..data.offline import read_database
 from ..discovery.host_files import read_text
-from .data_dir import KEPT_INFIX, real_directories, wal_cluster_id
-from .offline import read_database
 from .stored_format import Fields, StoredFormat, field
 
 HISTORY = StoredFormat(

@@ -17,7 +17,7 @@ from dataclasses import dataclass, field
 from ..._core.config.architecture import UNSUPPORTED_ARCH
 from ..._core.config.environment import environment_of
 from ..._core.config.sources import parse_environment_file, process_settings
-from .data_dir import wal_directory
+from ..data.data_dir import wal_directory
 
 # Runs a command and returns its exit code, stdout and stderr.
 Runner = t.Callable[[t.List[str]], t.Tuple[int, str, str]]

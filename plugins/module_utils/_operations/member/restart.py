@@ -24,7 +24,7 @@ from ..cluster.liveness import advance_log
 from ..cluster.observe import observe
 from ..cluster.startup import wait_for_response
 from ..cluster.waiting import Clock
-from ..host.data_dir import inspect_data_dir
+from ..data.data_dir import inspect_data_dir
 from ..host.service import Runner, find_service, process_data_paths
 from .apply import Outcome, apply
 

@@ -20,9 +20,9 @@ from ..._formats.bbolt.database import newest_meta
 from ..._formats.bbolt.database_changes import Transaction, empty_database
 from ..._formats.raft.bootstrap_files import WAL_NAME, NewCluster, initial_snapshot, members_bucket, raft_state
 from ..._formats.raft.continuation import Continuation, ReplayWriter
-from ..host.data_dir import wal_directory
-from ..host.offline import database_path
-from ..host.raft_files import Unreadable, read_entries
+from ..data.data_dir import wal_directory
+from ..data.offline import database_path
+from ..data.raft_files import Unreadable, read_entries
 from .writer import WAL_SEGMENT_BYTES
 
 # Once in the WAL, and once in database pages that may be half empty.

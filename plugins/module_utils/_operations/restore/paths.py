@@ -15,7 +15,7 @@ from ..._core.refusals import terms
 from ..._core.refusals.advice import Text, advise
 from ..._core.refusals.refusal import PATH_UNUSABLE, Refusal
 from ..cluster.exceptions import Refused
-from ..host.data_dir import STAGED_SUFFIX, has_wal, real_directories
+from ..data.data_dir import STAGED_SUFFIX, has_wal, real_directories
 
 _DATA_DIR, _WAL_DIR = terms.option("data_dir"), terms.option("wal_dir")
 

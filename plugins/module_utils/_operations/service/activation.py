@@ -245,7 +245,7 @@ class Activation:
                 return ""
             binary = change.program
         # Only a rollback needs the database readers, which are slow to compile.
-        from ..host.offline import read_database  # pylint: disable=import-outside-toplevel
+        from ..data.offline import read_database  # pylint: disable=import-outside-toplevel
 
         database = read_database(change.data_dir)
         local = (database.storage_version, database.cluster_version) if database else ()

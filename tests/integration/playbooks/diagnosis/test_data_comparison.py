@@ -7,7 +7,7 @@ import inspect
 import shlex
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.hashing import MAX_HASHED_BYTES
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.hashing import MAX_HASHED_BYTES
 
 from tests.integration.modules.test_revisions import set_consistent_index
 from tests.integration.playbooks.deployment import deployed

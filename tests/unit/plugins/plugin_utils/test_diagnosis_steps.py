@@ -6,13 +6,13 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role import disposal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data import disposal
 from ansible_collections.quorum.etcd.plugins.plugin_utils._scope import QUERY_HOST, reads
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import diagnosis, discard
 
 from tests.unit.plugins.module_utils._core.diagnosis.incidents import NO_RESPONSE, Incident
 from tests.unit.plugins.module_utils._core.diagnosis.test_copies import HELD
-from tests.unit.plugins.module_utils._core.role.test_disposal import data
+from tests.unit.plugins.module_utils._core.role.data.test_disposal import data
 from tests.unit.plugins.plugin_utils.test_step_calls import LOST, Recorder
 
 REFUSED = {"failed": True, "refusal": {"code": "no_quorum", "message": "no quorum", "next_step": "Start them."}}

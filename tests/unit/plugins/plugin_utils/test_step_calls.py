@@ -13,8 +13,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.output.failure_t
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import failure
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import PLAYBOOK, worded
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal, invalid_variables
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.certificates import NO_CA
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.sequence import moves
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.sequence import moves
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.tls.certificates import NO_CA
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _leases
 from ansible_collections.quorum.etcd.plugins.plugin_utils._scope import EACH_HOST, reads, writes
 from ansible_collections.quorum.etcd.plugins.plugin_utils._step import Call, End, Step
@@ -28,9 +28,9 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import (
     restore,
 )
 
+from tests.unit.plugins.module_utils._core.role.clients.test_clients import RAW, with_clients
 from tests.unit.plugins.module_utils._core.role.instances import instance
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, change, move
-from tests.unit.plugins.module_utils._core.role.test_clients import RAW, with_clients
 
 WRITES = writes(EACH_HOST)
 LOST = {"failed": True, "msg": "lost"}

@@ -18,7 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.config.settings 
     deprecations,
     problems,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.desired import PRESETS
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.desired import PRESETS
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.diagnose import diagnose
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.evidence import observation
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.evidence import observation
 
 from tests.unit.plugins.module_utils._core.role.instances import instance
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, member

@@ -11,9 +11,9 @@ import re
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.diagnose import diagnose
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.status_text import check_text, status_text
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.evidence import evidence_request
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.host_checks import credential_findings
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.operations import OPERATIONS
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.evidence import evidence_request
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.host_prerequisites import credential_findings
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.operations import OPERATIONS
 
 from tests.unit.plugins.module_utils._core.diagnosis.incidents import (
     CRC,

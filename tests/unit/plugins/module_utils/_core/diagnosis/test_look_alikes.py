@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.offers import discards
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.evidence import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.evidence import (
     configuration_files,
     evidence_request,
     query_options,

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.failures import discarding_offer
-from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.finding import Finding
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.offers import (
     LATER,
     Objection,
@@ -16,11 +15,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.offers
     offer_in,
     offer_of,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.offers import (
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.offers import (
     objection,
     preflight_objection,
     question,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.finding import Finding
 
 from tests.unit.plugins.module_utils._core.diagnosis.incidents import IN_USE, Incident
 from tests.unit.plugins.module_utils._core.role.instances import instance

@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.finding import WARNINGS
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.finding import WARNINGS
 
 ROOT = Path(__file__).resolve().parents[6]
 TEXT = (ROOT / "docs/reference/findings.md").read_text()

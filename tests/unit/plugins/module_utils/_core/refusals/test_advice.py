@@ -15,8 +15,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.options.parser i
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.lines import wrap
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import advice, terms
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import Advice, advise, joined, worded
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.operations import OPERATIONS
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.state import is_foreign
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.operations import OPERATIONS
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.state import is_foreign
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Member
 
 from tests.support.next_steps import arguments_in

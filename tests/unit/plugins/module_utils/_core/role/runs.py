@@ -11,16 +11,19 @@ from pathlib import Path
 import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.host_network import HostNetwork
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.sources import Sources
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role import state
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.addresses import describe_addressing
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.adopted_variables import adopted_variables
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.certificates import NO_CERTIFICATES
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.desired import desired_state
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.etcdctl import script_text
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.files import inspected_directories, inspected_files
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.host_history import NO_RECORD
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.selection import discovered_variables
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.summary import known_state, summary
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.adopted_variables import adopted_variables
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.selection import discovered_variables
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity.host_history import NO_RECORD
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.install.addresses import describe_addressing
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.install.etcdctl import script_text
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.install.files import (
+    inspected_directories,
+    inspected_files,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.summary import known_state, summary
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run import state
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.desired import desired_state
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.tls.certificates import NO_CERTIFICATES
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.ca_state import CA_PATHS
 
 ROLE = Path(__file__).resolve().parents[6] / "roles" / "etcd_cluster"

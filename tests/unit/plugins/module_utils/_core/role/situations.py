@@ -4,8 +4,8 @@
 """Groups with a past. A CA is a hexadecimal word, and a certificate is the word of its issuer after `by`."""
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role import identity
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.host_history import due_record
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity import identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity.host_history import due_record
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import Signed
 
 from .runs import HOSTS, PKI

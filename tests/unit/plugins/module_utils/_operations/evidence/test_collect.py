@@ -15,7 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.evidence i
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.evidence.collect import Subject, collect_evidence
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service import Service
 
-from tests.unit.plugins.module_utils._operations.host import test_offline as offline
+from tests.unit.plugins.module_utils._operations.data import test_offline as offline
 
 REQUEST = {
     **dict.fromkeys(("manifest", "clients_beside"), ""),

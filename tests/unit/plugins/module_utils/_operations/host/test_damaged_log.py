@@ -8,11 +8,11 @@ from __future__ import annotations
 import fcntl
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host import offline, raft_files
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data import offline, raft_files
 
 from tests.unit.plugins.module_utils._formats.log_bytes import PUT
 
-from .test_offline import FIRST, THIRD, Disk, store
+from ..data.test_offline import FIRST, THIRD, Disk, store
 
 LAST = 36
 

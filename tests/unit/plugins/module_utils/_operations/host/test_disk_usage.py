@@ -6,8 +6,8 @@
 import fcntl
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.key_usage import read_key_usage
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.disks import find_disks, remove_leftovers
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.key_usage import read_key_usage
 
 from tests.unit.plugins.module_utils._formats.database_tree import DatabaseTree, put_record
 

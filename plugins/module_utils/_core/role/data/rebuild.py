@@ -1,0 +1,87 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Rules for a member whose data is lost, and for its rebuild on another tool's cluster."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...discovery.instance import urls_of
+from ...records.desired import Desired
+from ...records.hosts import DataDir, Host
+from ...refusals import refusal as codes
+from ...refusals.refusal import Refusal
+from ...state.hosts import INCOMPLETE
+from ...state.peer_urls import addresses
+from ..run.operations import REPLACE
+from ..run.state import Run
+
+
+def rebuilds_foreign(run: Run) -> bool:
+    return run.operation is REPLACE and run.desired["is_foreign"]
+
+
+def data_location(desired: Desired) -> str:
+    return " and ".join(path for path in desired["data_paths"] if not path.endswith(".new"))
+
+
+def usable_data(run: Run, host: Host) -> DataDir:
+    """The host's data directory. Files that the running member does not write to are not its data."""
+    detached = run.of_member(host["name"]).options["detached"]
+    if not detached:
+        return host["data_dir"]
+    reason = f"etcd is running on files that were deleted, moved or replaced: {', '.join(detached)}"
+    return {**host["data_dir"], "state": INCOMPLETE, "reason": reason}
+
+
+def check_same_host(run: Run) -> t.Iterator[Refusal]:
+    """Only the other tool can configure another host."""
+    name = run.options.get("member")
+    if rebuilds_foreign(run) and name not in run.host_of:
+        members = ", ".join(f"{member} (on {host})" for member, host in sorted(run.host_of.items()))
+        yield Refusal(
+            codes.MANAGED_ELSEWHERE,
+            f"another tool manages the cluster, so a member can be rebuilt only on its own host, and no host of the "
+            f"group has the member {name}",
+            f"Set etcd_cluster_member to one of {members}. If the host is gone, run quorum.etcd.remove -e "
+            f"etcd_cluster_member={name}, then add a new host with that tool.",
+        )
+
+
+def mixed_group_steps(run: Run, others: t.Iterable[str]) -> t.Iterator[str]:
+    """What to do instead of `replace` if another tool manages all but these hosts. `adopt` needs all data."""
+    if run.operation is not REPLACE:
+        return
+    if any(run.options_of[host]["is_deployed"] for host in others):
+        yield (
+            "If a member has lost its data during the adoption, quorum.etcd.deploy rebuilds it and adopts the rest: "
+            "add -e etcd_cluster_accept=data_lost -e etcd_cluster_wipe_stale_data=true."
+        )
+    else:
+        yield (
+            f"To move the member to a new host, run quorum.etcd.remove -e etcd_cluster_member="
+            f"{run.options['member']}, then add the host with that tool."
+        )
+
+
+def joining_members(run: Run) -> list[str]:
+    """The members that start with new data."""
+    return [move["member"]["name"] for move in run.plan["sequence"] if move["action"] == "start"]
+
+
+def rebuild_notes(run: Run, name: str) -> t.Iterator[str]:
+    """For the plan. A member without data knows the leader's address only from the leader's own setting."""
+    if not (rebuilds_foreign(run) and name == run.options["member"]):
+        return
+    desired = run.of_member(name).desired
+    yield f"- the data in {data_location(desired)} is discarded; the unit {desired['unit']} is not changed"
+    for other in (host for host in run.hosts if host["name"] != name):
+        configured = urls_of(run.of_member(other["name"]).options["instance"]["settings"])["peer_urls"]
+        if not addresses(configured) & addresses(other["peer_urls"]):
+            yield (
+                f"! it must reach {other['name']} at {', '.join(configured)} (initial-advertise-peer-urls) if that is "
+                "the leader; otherwise move leadership with quorum.etcd.etcd_leader first"
+            )

@@ -1,0 +1,172 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The checks of `uninstall`, and what it deletes and keeps on a host."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...discovery.launch import normal_path
+from ...records.discovery import Data
+from ...records.snapshots import LoggedMember
+from ...refusals import refusal as codes
+from ...refusals import terms
+from ...refusals.advice import advise
+from ...refusals.refusal import Refusal
+from ...service.jobs import STATE_DIR
+from ..existing.neighbors import must_keep
+from ..identity.host_history import history_file
+from ..install.etcdctl import script_path
+from ..install.files import needrestart_file, recovery_marker, uninstall_markers
+from ..run.state import Run
+from .revision import host_file
+
+# etcd is first, because a deployment that finds it installs nothing.
+_BINARIES = ("etcd", "etcdctl", "etcdutl")
+
+
+def is_installed(run: Run) -> bool:
+    """Also after a first deployment that did not get as far as the unit."""
+    return run.options["is_deployed"] or run.observed["host"]["past"]["unfinished"]
+
+
+def has_begun(run: Run) -> bool:
+    return run.observed["files"][run.desired["uninstalled_file"]] is not None
+
+
+def is_concerned(run: Run) -> bool:
+    """On any other host, the paths of the inventory may belong to something else."""
+    return is_installed(run) or has_begun(run)
+
+
+def has_unsaved_data(run: Run) -> bool:
+    """Whether the host has data that no earlier run has checked and backed up."""
+    return (
+        is_installed(run)
+        and not has_begun(run)
+        and run.observed["host"]["data_dir"]["state"] not in ("absent", "empty")
+    )
+
+
+def check_request(run: Run) -> t.Iterator[Refusal]:
+    name, given = run.options["name"], run.options["forget"]
+    if given != name:
+        yield Refusal(
+            codes.UNINSTALL_UNCONFIRMED,
+            f"this would stop the cluster {name} and remove it from {', '.join(run.reachable)}",
+            advise("To confirm that, use {}{}.", terms.setting("forget", name), f", not {given}" if given else ""),
+        )
+    for one in filter(is_concerned, run.everywhere):
+        past = one.observed["host"]["past"]
+        configured = [normal_path(path) for path in (past["data_dir"], past["wal_dir"]) if path]
+        expected = [normal_path(path) for path in (one.options["data_dir"], one.desired["wal_dir"])]
+        if configured != expected[: len(configured)]:
+            yield Refusal(
+                codes.DATA_DIR_CHANGED,
+                f"{one.desired['settings_file']} on {one.host} is for the data in {' and '.join(configured)}",
+                "Set etcd_cluster_config_dir, etcd_cluster_data_dir and etcd_cluster_wal_dir as for the deployment.",
+            )
+
+
+def _members(run: Run) -> t.Sequence[LoggedMember] | None:
+    """The live list, or else that of the newest data. None if it is unknown."""
+    if run.status.get("has_quorum"):
+        return run.status["members"]
+    found = [one.data_dir["directory"] for one in run.everywhere if has_unsaved_data(one)]
+    known = sorted((one for one in found if one["members"]), key=lambda one: one["last_index"] or 0)
+    return known[-1]["members"] if known else None if found else []
+
+
+def check_cluster(run: Run) -> t.Iterator[Refusal]:
+    members = _members(run)
+    if members is None:
+        yield Refusal(
+            codes.DATA_DAMAGED,
+            "the cluster has no quorum and no data directory can be read, so it is unknown whether the group has all "
+            "members",
+            "Move the data directories away, and run this again.",
+        )
+    hosts = [one.observed["host"] for one in run.everywhere if is_concerned(one)]
+    missing = [
+        member["name"] or member["id"]
+        for member in members or ()
+        if not any(
+            member["id"] == one["data_dir"]["member_id"] or member["peer_urls"] == one["peer_urls"] for one in hosts
+        )
+    ]
+    if missing:
+        yield Refusal(
+            codes.NEEDS_ALL_HOSTS,
+            f"the group {run.options['group']} has no host for {', '.join(sorted(missing))}, which would remain",
+            "Add the hosts of all members to the group. To take out one member, run quorum.etcd.remove.",
+        )
+    if takes_backup(run) and not run.status.get("members"):
+        cause = run.status.get("msg", "No member is running.")
+        yield Refusal(
+            codes.NO_QUORUM,
+            f"etcd_cluster_backup_before_change is true, but the cluster cannot be backed up. {cause}".rstrip("."),
+            "Start it with quorum.etcd.deploy, or continue without a backup: "
+            "-e etcd_cluster_backup_before_change=false.",
+        )
+
+
+def takes_backup(run: Run) -> bool:
+    """A cluster with quorum may have accepted writes since the backup of an interrupted run."""
+    is_due = run.status.get("has_quorum") or any(map(has_unsaved_data, run.everywhere))
+    return bool(run.options["backup_before_change"] and is_due)
+
+
+def is_shared(run: Run, binary: str) -> bool:
+    """Whether another etcd on the host may use it, or would be stopped by the removal of its package."""
+    return must_keep(run, binary)
+
+
+def owns_binaries(run: Run) -> bool:
+    options, binary = run.options, run.desired["binary"]
+    is_provided = options["install_from"] != "present" and options["unit_binary"] in ("", binary)
+    return is_installed(run) and is_provided and not is_shared(run, binary)
+
+
+def binaries(run: Run) -> list[str]:
+    return [*(f"{run.options['program_dir']}/{name}" for name in _BINARIES), run.desired["staging_dir"]]
+
+
+def data_removal(run: Run) -> Data:
+    """The options of host_cleanup. The data that was set aside is kept, like a backup."""
+    return {
+        "paths": [*run.desired["data_paths"], run.desired["snapshot_copy"], history_file(run)],
+        "if_empty": run.desired["disks"],
+    }
+
+
+def file_removal(run: Run) -> Data:
+    """The options of host_cleanup. Only known names are deleted: the CAs or a client's files may be beside them."""
+    options, desired = run.options, run.desired
+    paths = [
+        *filter(None, [script_path(run)]),
+        needrestart_file(run),
+        host_file(run),
+        recovery_marker(run),
+        *desired["leaf_files"],
+        *desired["bundle_files"],
+        f"{STATE_DIR}/{options['service']}.dependents.json",
+        *(desired["change_record"], desired["first_start_file"], desired["settings_file"], desired["unfinished_file"]),
+        # Last, because it shows that work remains.
+        *([desired["unit_file"]] if options["is_deployed"] else []),
+    ]
+    kept = [
+        options["backup_host_dir"],
+        f"{desired['unit_file']}.d",
+        f"{desired['unit_file']}.replaced",
+        *uninstall_markers(run),
+        *run.observed["set_aside"],
+    ]
+    return {
+        "units": [f"{options['service']}.service"] if options["is_deployed"] else [],
+        "paths": paths if is_installed(run) else [],
+        "if_empty": [desired["pki"], options["config_dir"]],
+        "kept": [*kept, *([] if options["wipe_stale_data"] else [*desired["disks"], history_file(run)])],
+    }

@@ -1,0 +1,86 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The settings with which each job runs."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...records.discovery import Data
+from ...refusals import refusal as codes
+from ...service.jobs import BACKUP, MAINTAIN, METRICS
+from ..run.group import installed_credentials, stored_connection
+from ..run.state import Run
+
+# These describe the cluster. Other codes are accepted for one incident, and must not last.
+_LASTING_CODES = (codes.WOULD_STOP_WRITES, codes.QUOTA_UNKNOWN, codes.VERSION_BUG)
+
+
+def backup_config(run: Run) -> Data:
+    """The configuration of the scheduled backup."""
+    options, pki, client = run.options, run.desired["pki"], stored_connection(run, run.host)
+    client["request_timeout"] = max(client["request_timeout"], 30)
+    # An adoption connects with the files of the previous tool.
+    if run.desired["manages_tls"] and "host_ca_cert" not in options["explicit"]:
+        client["ca_cert"] = f"{pki}/ca.crt"
+    if run.desired["manages_tls"] and "password" in client:
+        # With authentication, the gateway rejects a common name, which a server certificate may have. The client
+        # certificate has none, and the unit passes its key on standard input.
+        client.update(client_cert=f"{pki}/client.crt", client_key="-")
+    elif run.desired["manages_tls"]:
+        client.update(client_cert=f"{pki}/server.crt", client_key=f"{pki}/server.key")
+    return {
+        "keep": options["backup_keep"],
+        "keep_days": options["backup_keep_days"],
+        "connection": client,
+        "stall_timeout": options["stall_timeout"],
+        "rehearse_with": run.desired["binary"] if options["backup_rehearse"] else "",
+        "member_paths": run.desired["disks"],
+        "offsite_command": options["backup_host_offsite_command"],
+        "offsite_timeout": options["backup_offsite_timeout"],
+    }
+
+
+def _as_root(run: Run) -> Data:
+    client = {**stored_connection(run, run.host), **installed_credentials(run)}
+    return {"connection": client, "member": run.member_name, "service": run.options["service"]}
+
+
+def _maintain_config(run: Run) -> Data:
+    options = run.options
+    return {
+        **_as_root(run),
+        "data_dir": options["data_dir"],
+        "compact": options["compact"],
+        "defrag_threshold": options["defrag_threshold"],
+        "defrag_min_size": options["defrag_min_size"],
+        "wait_timeout": options["wait_timeout"],
+        "accept": [code for code in _LASTING_CODES if code in options["accept"]],
+    }
+
+
+def textfile(run: Run) -> str:
+    return f"{run.options['textfile_dir'].rstrip('/')}/quorum-etcd-{run.options['service']}.prom"
+
+
+def _metrics_config(run: Run) -> Data:
+    others = (run.desired["jobs"][name] for name in (BACKUP, MAINTAIN))
+    return {
+        **_as_root(run),
+        "cluster": run.options["name"],
+        "textfile_dir": run.options["textfile_dir"],
+        "file": textfile(run),
+        "certificates": run.desired["certificate_files"],
+        "renew_before_days": run.options["renew_before_days"],
+        "jobs": {job["name"]: {"timer": job["timer_file"], "config": job["config_file"]} for job in others},
+    }
+
+
+CONFIGS: t.Mapping[str, t.Callable[[Run], Data]] = {
+    BACKUP: backup_config,
+    MAINTAIN: _maintain_config,
+    METRICS: _metrics_config,
+}

@@ -1,0 +1,194 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The files of a host's jobs, and the jobs that a run installs or removes."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+
+from ...discovery.units import ROLE_HEADER
+from ...records.desired import Job
+from ...records.discovery import Data
+from ...records.hosts import Timer
+from ...records.options import Options
+from ...service.jobs import BACKUP, KINDS, METRICS, STATE_DIR, TIMER_STAMP
+from ..run.operations import Operation
+from ..run.state import Run
+from .job_configs import CONFIGS
+
+
+def desired_job(options: Options, name: str) -> Job:
+    """Only the backup runs the user's commands. The others need root for the lease and the other jobs' files."""
+    unit, value = f"{options['service']}-{name}", str(options.get(KINDS[name].variable, ""))
+    directory = options["backup_host_dir"] if name == BACKUP else f"{STATE_DIR}/{unit}"
+    return {
+        "name": name,
+        "title": KINDS[name].title,
+        "unit": unit,
+        "calendar": value and ("minutely" if name == METRICS else value),
+        "works_on_member": name != METRICS,
+        "user": options["system_user"] if name == BACKUP else "root",
+        "group": options["system_group"] if name == BACKUP else "root",
+        "directory": directory,
+        "writable": [directory, value] if name == METRICS else [directory],
+        "unit_file": f"/etc/systemd/system/{unit}.service",
+        "timer_file": f"/etc/systemd/system/{unit}.timer",
+        "program_file": f"{options['config_dir']}/{name}.pyz",
+        "config_file": f"{options['config_dir']}/{name}.conf",
+        "conflicts": [
+            path for path in options["backup_units"] if path.endswith((f"/{unit}.service", f"/{unit}.timer"))
+        ],
+    }
+
+
+def managed_jobs(options: Options, operation: Operation, is_foreign: bool) -> list[str]:
+    """Another tool's cluster has no `deploy`. The playbooks that stand in for it must not remove a job by omission."""
+    if is_foreign:
+        kinds = (item for item in KINDS.items() if operation.name in item[1].entry_points)
+        return [name for name, kind in kinds if kind.variable in options["explicit"]]
+    return list(KINDS) if operation.deploys or not operation.on_foreign else []
+
+
+def inspection(run: Run) -> Data:
+    """The options of etcd_host_info. Another tool's timer may have the name of a job."""
+    own = {name: job for name, job in run.desired["jobs"].items() if job["timer_file"] not in job["conflicts"]}
+    backup = own.pop(BACKUP, None)
+    return {
+        "backup_timer": backup["timer_file"] if backup else None,
+        "backup_dir": run.options["backup_host_dir"],
+        "jobs": [
+            {"name": name, "timer": job["timer_file"], "directory": job["directory"]} for name, job in own.items()
+        ],
+    }
+
+
+def timer_of(run: Run, job: Job) -> Timer | None:
+    return run.observed["backups"] if job["name"] == BACKUP else run.observed["jobs"].get(job["name"])
+
+
+def has_jobs(run: Run) -> bool:
+    return any(job["calendar"] or timer_of(run, job) for job in run.desired["jobs"].values())
+
+
+def installed(run: Run) -> list[Job]:
+    with_timer = (job for job in run.desired["jobs"].values() if timer_of(run, job))
+    return [job for job in with_timer if run.observed["files"][job["config_file"]]]
+
+
+def public_files(run: Run, job: Job) -> list[Data]:
+    unit, timer = next(one["texts"] for one in run.job_units if one["name"] == job["name"])
+    return [
+        {"path": job["program_file"], "program": run.job_program},
+        {"path": job["unit_file"], "content": unit},
+        {"path": job["timer_file"], "content": timer},
+    ]
+
+
+def config_text(run: Run, job: Job) -> str:
+    """It is written last, and contains a checksum of the other files."""
+    shared = {"job": job["name"], "directory": job["directory"], "files": _checksum(json.dumps(public_files(run, job)))}
+    text = json.dumps({**CONFIGS[job["name"]](run), **shared}, indent=4, sort_keys=True)
+    return f"{ROLE_HEADER}, which overwrites changes.\n{text}\n"
+
+
+def password_in(text: str) -> str | None:
+    """The root password in a text of `config_text`. None if that is unreadable, and empty if it has none."""
+    try:
+        return str(json.loads(text[text.index("{") :])["connection"].get("password", ""))
+    except (ValueError, KeyError, AttributeError):
+        return None
+
+
+def _checksum(text: str) -> str:
+    return hashlib.sha256(text.encode()).hexdigest()
+
+
+def managed(run: Run) -> list[Job]:
+    return [run.desired["jobs"][name] for name in run.desired["managed_jobs"]]
+
+
+def to_install(run: Run) -> list[Job]:
+    """Also those whose last run has failed, so that they are tested again."""
+    return [job for job in managed(run) if job["calendar"] and not _is_current(run, job)]
+
+
+def is_dormant(run: Run, job: Job) -> bool:
+    """Whether the timer waits for a stopped member. A deployment starts its members before it installs timers."""
+    follows_member = job["works_on_member"] and run.desired["unit"]
+    return bool(follows_member and run.desired["is_foreign"] and not run.observed["host"]["running"])
+
+
+def job_files(job: Job) -> list[str]:
+    return [job["config_file"], job["program_file"], job["unit_file"], job["timer_file"]]
+
+
+def is_missing(run: Run, job: Job) -> bool:
+    return not (timer_of(run, job) and all(run.observed["files"][path] for path in job_files(job)))
+
+
+def has_current_files(run: Run, job: Job) -> bool:
+    texts = {one["path"]: one["content"] for one in public_files(run, job) if "content" in one}
+    texts[job["config_file"]] = config_text(run, job)
+    return all(run.observed["files"][path] == _checksum(text) for path, text in texts.items())
+
+
+def _is_current(run: Run, job: Job) -> bool:
+    timer = timer_of(run, job)
+    if not timer or timer["starts_member"]:
+        return False
+    if not (timer["enabled"] if is_dormant(run, job) else timer["active"] and timer["working"]):
+        return False
+    return not is_missing(run, job) and has_current_files(run, job)
+
+
+def to_correct(run: Run) -> list[tuple[Job, Timer]]:
+    """The timers of earlier releases, which start etcd. This needs none of their variables."""
+    found = ((job, timer_of(run, job)) for job in run.desired["jobs"].values())
+    return [(job, timer) for job, timer in found if timer and timer["starts_member"]]
+
+
+def timer_correction(job: Job) -> Data:
+    """The options of ansible.builtin.replace that give a timer the dependencies of job.timer.j2."""
+    return {"path": job["timer_file"], "regexp": "^BindsTo=(.*)$", "replace": r"PartOf=\1\nStopWhenUnneeded=yes"}
+
+
+def rehearsal_correction(run: Run, is_switched: bool) -> Data | None:
+    """The options of ansible.builtin.replace that make a backup rehearse with its member's binary, if it rehearses.
+
+    A version change applies no other variable of a job. An interrupted one may have switched the member already.
+    """
+    job, desired = run.desired["jobs"][BACKUP], run.desired
+    if not (desired["version"] and job in installed(run)) or (desired["former_binary"] and not is_switched):
+        return None
+    return _config_edit(job, "rehearse_with", desired["binary"])
+
+
+def password_edits(run: Run) -> list[Data]:
+    """The options of ansible.builtin.replace that give the root password to each job that stores one."""
+    return [_config_edit(job, "password", run.root_password) for job in installed(run) if run.root_password]
+
+
+def _config_edit(job: Job, name: str, value: str) -> Data:
+    """Replaces a string that is not empty."""
+    replacement = json.dumps(value).replace("\\", "\\\\")
+    return {"path": job["config_file"], "regexp": f'(?<="{name}": )".+"', "replace": replacement}
+
+
+def to_remove(run: Run) -> list[Job]:
+    return [job for job in managed(run) if timer_of(run, job) and not job["calendar"]]
+
+
+def written_textfile(run: Run, job: Job) -> str:
+    """Only the metrics export records one."""
+    return str((run.observed["jobs"].get(job["name"]) or {}).get("file", ""))
+
+
+def removal(run: Run, job: Job) -> Data:
+    """The options of host_cleanup. Backups are kept. The timer is last, because it shows that work remains."""
+    state = [] if job["name"] == BACKUP else [*filter(None, [written_textfile(run, job)]), job["directory"]]
+    timer = f"{job['unit']}.timer"
+    return {"units": [timer, f"{job['unit']}.service"], "paths": [*state, TIMER_STAMP.format(timer), *job_files(job)]}

@@ -1,0 +1,102 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The summary with which a playbook ends, as data and as text."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...output.lines import labeled
+from ...records.cluster import Membership
+from ...records.steps import Summary
+from ...state.quorum import Quorum
+from ..clients.endpoints import voter_endpoints
+from ..install.etcdctl import script_path
+from ..run.group import query_host
+from ..run.operations import ADOPT, BACKUP, RECOVER, REMOVE, RESTART, UNINSTALL, UPGRADE
+from ..run.state import Run, label, unique
+from ..tls.signing import keyless
+from .changes import applied, changes
+from .outcomes import CHANGE, NEXT_STEP, notes, preview_notes
+from .uninstall_summary import affected, remains
+
+
+def known_state(run: Run) -> Membership | None:
+    """The last result that describes the cluster, if no change has followed it."""
+    operation = run.operation
+    if operation.deploys and operation is not RECOVER and run.maybe_plan:
+        history = run.of(query_host(run)).history
+        return (history.get("status") if history else None) if run.plan["plan"] else run.plan
+    if operation is RESTART and run.plan["restart"]:
+        return run.of_member(run.plan["restart"][-1]).restart
+    if operation is REMOVE:
+        return run.removal
+    return run.verified if operation is UPGRADE else None
+
+
+def _to_back_up(run: Run) -> t.Iterator[str]:
+    options, desired = run.options, run.desired
+    if desired["private_ca"] and not (run.maybe_checked and keyless(run)):
+        host = f" on {desired['ca_host']}" if desired["ca_is_remote"] else ""
+        yield from [f"The CA keys: {options['ca_dir']}{host}"] if options.get("ca_dir") else ()
+    if run.operation is ADOPT and run.saved and run.saved["files"]:
+        yield f"The variables: {', '.join(run.saved['files'])}"
+    if run.operation is BACKUP:
+        yield f"The snapshots: {options['backup_dir']}"
+    elif options.get("backup_schedule"):
+        yield f"The snapshots: {options['backup_host_dir']} on the hosts"
+    else:
+        yield "The data: run quorum.etcd.backup, or schedule backups."
+
+
+def _etcdctl(run: Run) -> list[str]:
+    """The command, once a script was installed. sudo may not search the script's directory."""
+    installed = [run.of_member(name) for action, name in applied(run) if action == "install_script"]
+    hosts = {path: [one.host for one in installed if script_path(one) == path] for path in map(script_path, installed)}
+    return [f"sudo {path} member list (on {', '.join(unique(names))})" for path, names in hosts.items()]
+
+
+def summary(run: Run, state: Membership | None) -> Summary:
+    """`state` describes the cluster at the end. Check mode and other previews have only next steps."""
+    left: Summary = {"remains": remains(run), "affected": affected(run)} if run.operation is UNINSTALL else {}
+    if run.desired["read_only"]:
+        return {**left, "next_steps": preview_notes(run)}
+    own, members = list(notes(run)), state.get("members", []) if state else []
+    return {
+        "name": run.options.get("name", ""),
+        "playbook": run.operation.playbook,
+        "changes": [*changes(run), *(text for kind, text in own if kind == CHANGE)],
+        "quorum": state.get("quorum") if state else None,
+        "unhealthy": [label(member) for member in members if not member["healthy"]],
+        "endpoints": voter_endpoints(run, members),
+        "etcdctl": _etcdctl(run),
+        "back_up": [] if left else list(_to_back_up(run)),
+        **left,
+        "next_steps": [text for kind, text in own if kind == NEXT_STEP],
+    }
+
+
+def summary_text(data: Summary) -> str:
+    last = {"Remains": data.get("remains", []), "Affected": data.get("affected", []), "Next": data["next_steps"]}
+    if "changes" not in data:
+        return "\n".join(labeled(last))
+    if "remains" in data:
+        return "\n".join(labeled({"Changes": data["changes"] or ["The cluster is not installed."], **last}))
+    quorum = data["quorum"]
+    health = (
+        str(Quorum(quorum["voters"], quorum["healthy"], quorum["fault_tolerance"]))
+        if quorum
+        else "Unknown. Run quorum.etcd.status."
+    )
+    sections = {
+        "Changes": data["changes"] or ["No member was changed."],
+        "Health": [health, *([f"Unhealthy: {', '.join(data['unhealthy'])}"] if data["unhealthy"] else ())],
+        "Endpoints": [",".join(data["endpoints"])] if data["endpoints"] else [],
+        "etcdctl": data["etcdctl"],
+        "Back up": data["back_up"] if data["changes"] else [],
+        **last,
+    }
+    return "\n".join(labeled(sections))

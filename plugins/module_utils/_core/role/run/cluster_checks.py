@@ -1,0 +1,306 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Reasons to stop a run that concern the whole cluster."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...records.cluster import Member, MemberIdentity, Status
+from ...refusals import refusal as codes
+from ...refusals import terms
+from ...refusals.advice import Text, advise, joined
+from ...refusals.failure import RESTART_FAILED, VERIFICATION_FAILED, Failure
+from ...refusals.refusal import Refusal, from_problems
+from ...tls.certificates import ROTATE_FIRST
+from ..clients.client_checks import unattended_clients
+from ..data.rebuild import check_same_host, mixed_group_steps, rebuilds_foreign
+from ..existing.neighbors import check_neighbors
+from ..existing.startable import check_disks, check_units
+from ..identity.identity_advice import neighbor_step
+from ..tls.signing import check_signing, keyless, lacks_keys, unusable_ca_dir
+from . import limit
+from .group import first_host, query_host
+from .host_prerequisites import client_certificate, host_preflight
+from .operations import ADOPT, MIGRATE_TLS, REBOOT, REPLACE, RESTART, ROTATE_CERTIFICATES
+from .state import Run, find_named, label
+
+_DEPLOY_PLAINTEXT = "Run quorum.etcd.deploy with -e etcd_cluster_tls=false -e etcd_cluster_allow_plaintext=true first."
+_COMPLETE_GROUP = (
+    "Finish an interrupted quorum.etcd.adopt, install etcd on new hosts with that tool, or remove them from the group. "
+    "If its unit is masked there, run systemctl unmask."
+)
+
+
+def tls_options(run: Run) -> t.Iterator[Refusal]:
+    rotates = run.operation is ROTATE_CERTIFICATES
+    if rotates and not run.options["tls"]:
+        yield Refusal(
+            codes.INVALID_VARIABLE,
+            "etcd_cluster_tls is false, so there are no certificates to renew",
+            "To enable TLS, set it to true in the inventory, and run quorum.etcd.migrate_tls.",
+        )
+    elif not run.options["tls"]:
+        step = "Set it to true in the inventory, and run the playbook again."
+        yield Refusal(codes.INVALID_VARIABLE, "etcd_cluster_tls is false", step)
+    elif rotates and run.desired["host_certificates"]:
+        yield Refusal(
+            codes.INVALID_VARIABLE,
+            "etcd_cluster_certificates is host, so the role writes no certificates",
+            "Renew them with the tool that maintains them. If a CA bundle has changed, run quorum.etcd.deploy.",
+        )
+    elif rotates and run.desired["given_certificates"] and run.options["rotate_ca"]:
+        yield Refusal(
+            codes.INVALID_VARIABLE,
+            "the role can replace only private CAs, and etcd_cluster_certificates is given",
+            "Unset etcd_cluster_rotate_ca. Replace the CAs in three runs, as described in docs/guides/tls.md.",
+        )
+
+
+def monitoring_targets(run: Run) -> t.Iterator[Refusal]:
+    if not run.options["monitoring_dir"]:
+        yield Refusal(
+            codes.INVALID_VARIABLE,
+            "etcd_cluster_monitoring_dir has no default, because the inventory is not a single file or directory",
+            "Set etcd_cluster_monitoring_dir to a directory on the controller.",
+        )
+    missing = [host for host in run.group if host not in run.play_hosts]
+    if missing:
+        yield Refusal(
+            codes.NEEDS_ALL_HOSTS,
+            f"this run excludes {', '.join(missing)} of the group {run.options['group']}, which Prometheus would "
+            "no longer scrape",
+            "Run the playbook without --limit.",
+        )
+
+
+def reachable_hosts(run: Run) -> t.Iterator[Refusal]:
+    if not run.hosts:
+        message = f"no host in the group {run.options['group']} is reachable"
+        yield Refusal(codes.HOST_UNREACHABLE, message, "Check the network and Ansible's login, and run this again.")
+    else:
+        yield from client_certificate(query_host(run), run.options_of[query_host(run)])
+
+
+def preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> list[Refusal]:
+    """The first host reports the problems of the cluster. Those of the hosts may only be their consequences."""
+    problems = list(cluster_preflight(run))
+    if problems:
+        return problems if run.host == first_host(run) else []
+    return list(host_preflight(run, settings_problems))
+
+
+def cluster_preflight(run: Run) -> t.Iterator[Refusal]:
+    desired, certificates = run.desired, run.certificate_plan
+    yield from check_units(run)
+    for refusal in mixed_group(run):
+        yield refusal
+        return
+    yield from check_same_host(run)
+    yield from limit.check_hosts(run)
+    if desired["manages_certificates"] and desired["private_ca"]:
+        yield from _private_cas(run)
+    elif not desired["manages_certificates"] and certificates["ca_problem"]:
+        problem = certificates["ca_problem"].replace(f" {ROTATE_FIRST}", "")
+        yield from from_problems(codes.UNUSABLE_CERTIFICATE, [problem], ROTATE_FIRST)
+    unknown = [name for name in run.options["members"] if name not in run.host_of]
+    if unknown and run.operation.selects_members:
+        yield Refusal(
+            codes.INVALID_VARIABLE,
+            f"etcd_cluster_members names {', '.join(unknown)}, but the members of the group "
+            f"{run.options['group']} are {', '.join(sorted(run.host_of))}",
+            "Correct the names in etcd_cluster_members.",
+        )
+
+
+def mixed_group(run: Run) -> t.Iterator[Refusal]:
+    foreign = [host for host in run.reachable if run.options_of[host]["desired"]["is_foreign"]]
+    others = [host for host in run.reachable if host not in foreign]
+    if foreign and others:
+        steps = [neighbor_step(run)] if neighbor_step(run) else mixed_group_steps(run, others)
+        yield Refusal(
+            codes.MANAGED_ELSEWHERE,
+            f"another tool manages etcd on {', '.join(foreign)}, but not on {', '.join(others)}",
+            " ".join([_COMPLETE_GROUP, *steps]),
+        )
+
+
+def _private_cas(run: Run) -> t.Iterator[Refusal]:
+    found = keyless(run)
+    if found:
+        yield from check_signing(run, found)
+    elif lacks_keys(run) and run.ca["exists"]:
+        # No host has certificates yet.
+        step = "If the keys are lost, set etcd_cluster_ca_dir to a new directory. The role creates new CAs there."
+        problems = run.ca["problems"] or [f"{run.options['ca_dir']} lacks a usable CA key"]
+        yield from from_problems(codes.CA_LOST, problems, step)
+    elif lacks_keys(run):
+        yield from unusable_ca_dir(run.ca["problems"])
+
+
+def started_members(run: Run, members: t.Sequence[Member]) -> t.Iterator[Refusal]:
+    started = [member["name"] for member in members if member["client_urls"]]
+    for name in (name for name in run.host_of if name not in started):
+        yield Refusal(codes.INVENTORY_DIFFERS, f"{name} is not a started member", _DEPLOY_PLAINTEXT)
+
+
+def silent_members(run: Run) -> Failure | None:
+    """The second plan follows the start of the members."""
+    if not run.second_pass or run.plan["complete"]:
+        return None
+    step = f"Check their logs (journalctl --unit {run.options['service']}), and run the playbook again."
+    return Failure(RESTART_FAILED, "The members were started but do not respond", step)
+
+
+def plan_scope(run: Run) -> t.Iterator[Refusal]:
+    """The plan must contain only what the entry point is meant to do."""
+    plan, operation = run.plan, run.operation
+    actions = {move["action"] for move in plan["plan"]}
+    if plan["bootstrap"] and codes.UNCLAIMED_DATA not in run.options["accept"]:
+        yield from _unclaimed_data(run)
+    yield from check_disks(run)
+    yield from check_neighbors(run)
+    yield from unattended_clients(run)
+    yield from limit.check_client_urls(run)
+    if silent_members(run):
+        return
+    # A stopped member is a symptom, which gets a diagnosis.
+    differs = codes.MEMBER_UNHEALTHY if plan["start"] else codes.INVENTORY_DIFFERS
+    if operation is REPLACE:
+        yield from _replacement(run)
+    elif operation is REBOOT:
+        yield from _reboot(run, actions)
+    elif operation is MIGRATE_TLS and actions - {"restart", "update_peer_urls"}:
+        yield Refusal(differs, "the cluster differs from the inventory in more than TLS", _DEPLOY_PLAINTEXT)
+    elif operation is ADOPT or (operation is RESTART and run.desired["is_foreign"]):
+        yield from _only_existing_members(run)
+    elif operation in (RESTART, ROTATE_CERTIFICATES) and actions - {"restart"}:
+        step = "Run quorum.etcd.deploy, which also restarts members whose settings have changed."
+        yield Refusal(differs, "the cluster differs from the inventory", step)
+    elif run.desired["renew"] == "ca" and plan["unlisted"]:
+        yield Refusal(
+            codes.INVENTORY_DIFFERS,
+            f"{', '.join(map(label, plan['unlisted']))} has no host in the group and would not get the new CAs",
+            advise("Add its host, or remove the member ({}).", _removals(plan["unlisted"])),
+        )
+
+
+def _removals(members: t.Iterable[MemberIdentity]) -> Text:
+    return joined("; ", (terms.playbook("remove", member=one["name"] or f"0x{one['id']}") for one in members))
+
+
+def _reboot(run: Run, actions: set[str]) -> t.Iterator[Refusal]:
+    if actions - {"restart"}:
+        yield Refusal(
+            codes.MEMBER_UNHEALTHY,
+            f"every host of the group {run.options['group']} must have a running voting member",
+            "Check them with quorum.etcd.status, and start or repair the members first.",
+        )
+    names: dict[str, str] = {}
+    for name, host in run.host_of.items():
+        other = names.setdefault(run.options_of[host]["address"], name)
+        if other != name:
+            message = f"{other} and {name} have the same address, so a reboot would stop both"
+            yield Refusal(codes.WOULD_AFFECT_OTHER_ETCD, message, "Use quorum.etcd.restart.", binding=True)
+
+
+def _unclaimed_data(run: Run) -> t.Iterator[Refusal]:
+    found = [f"{path} on {host}" for host, options in run.options_of.items() for path in options["other_data"]]
+    if found:
+        yield Refusal(
+            codes.UNCLAIMED_DATA,
+            f"a new, empty cluster would be created beside the data of another one: {', '.join(found)}",
+            "To keep using that data, start its etcd and run quorum.etcd.adopt, or set etcd_cluster_data_dir to it. "
+            "To leave it unused, use " + terms.accept(codes.UNCLAIMED_DATA) + ".",
+        )
+
+
+def _only_existing_members(run: Run) -> t.Iterator[Refusal]:
+    """Members with data may be restarted, or started if they are stopped."""
+    plan = run.plan
+    # etcd ignores a changed peer URL in its configuration, which only a single member survives.
+    updates = run.operation is ADOPT and (len(plan["members"]) == 1 or "peer_urls" in run.options["explicit"])
+    allowed = ("restart", "update_peer_urls") if updates else ("restart",)
+    names = {label(move["member"]) for move in plan["sequence"] if move["action"] not in allowed} | {*plan["bootstrap"]}
+    if names:
+        yield _mismatch(sorted(names))
+
+
+def _mismatch(names: t.Iterable[str]) -> Refusal:
+    return Refusal(
+        codes.INVENTORY_DIFFERS,
+        f"the member list does not match the hosts of the group: {', '.join(names)}",
+        "Add, remove or update these members with the tool that manages the cluster or with quorum.etcd.etcd_member, "
+        "or correct the group.",
+    )
+
+
+def _replacement(run: Run) -> t.Iterator[Refusal]:
+    plan, name = run.plan, run.options["member"]
+    # A member with a host joins again: its data is lost, which the user has accepted, or it is a misplaced learner.
+    removed = [move["member"] for move in plan["plan"] if move["action"] == "remove"]
+    others = [member for member in removed if member["name"] not in (name, *run.host_of)]
+    moved = [move["member"]["name"] for move in plan["plan"] if move["action"] == "update_peer_urls"]
+    if rebuilds_foreign(run) and moved:
+        yield _mismatch(moved)
+    if rebuilds_foreign(run) and plan["bootstrap"]:
+        yield Refusal(
+            codes.DATA_LOST,
+            f"no member has data from which {name} could be rebuilt",
+            "Mount the disk if it is not mounted. Otherwise restore a snapshot with quorum.etcd.restore.",
+        )
+    if others:
+        yield Refusal(
+            codes.INVENTORY_DIFFERS,
+            f"this would also remove {', '.join(map(label, others))}",
+            advise(
+                "Add the hosts of all other members to the group, or remove these members first ({}).",
+                _removals(others),
+            ),
+        )
+    # An existing member that is only started again is not in the sequence.
+    joins = plan["bootstrap"] or any(move["action"] in ("start", "promote") for move in plan["sequence"])
+    if plan["complete"] and not joins:
+        yield Refusal(
+            codes.INVENTORY_DIFFERS,
+            f"the group {run.options['group']} has no new host to replace {name}",
+            advise(
+                "Add one to the group. If an earlier run has already added the new member, run {}.",
+                terms.playbook("remove", member=name),
+            ),
+        )
+
+
+def removed_member(run: Run, members: t.Sequence[Member]) -> t.Iterator[Refusal]:
+    """The host's member may be unnamed because it never started, or may run under another name."""
+    name = run.options["member"]
+    host = find_named(run.hosts, name)
+    for member in members:
+        if host and (member["id"] == host["data_dir"]["member_id"] or member["peer_urls"] == host["peer_urls"]):
+            yield Refusal(
+                codes.AMBIGUOUS_IDENTITY,
+                f"the cluster has no member {name}, but the host of that name belongs to the member "
+                f"{member['name'] or 'without a name'} ({member['id']}). Nothing was stopped",
+                advise(
+                    "Correct etcd_cluster_member_name, or remove the member by its ID ({}).",
+                    terms.playbook("remove", member=f"0x{member['id']}"),
+                ),
+            )
+
+
+def healthy_voters(run: Run, status: Status) -> Failure | None:
+    """Every host must have a healthy voting member. Members without a host may remain."""
+    unfinished = {move["action"] for move in status["plan"]} - {"remove", "move_leader"}
+    unhealthy = any(not member["healthy"] for member in status["members"] if member["name"] in run.host_of)
+    if status["has_quorum"] and not (unfinished or unhealthy):
+        return None
+    concerns = " ".join(concern["message"] for concern in status["concerns"])
+    return unfinished_plan(concerns)
+
+
+def unfinished_plan(evidence: str) -> Failure:
+    message = f"The plan was applied, but the cluster does not match it: {evidence}".rstrip(":. \n")
+    return Failure(VERIFICATION_FAILED, message, "Check the members with quorum.etcd.status, and run this again.")

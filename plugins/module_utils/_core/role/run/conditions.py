@@ -1,0 +1,75 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Derives the conditions of later tasks from a plan."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...records.steps import Conditions
+from ..clients.clients import has_clients
+from ..clients.root_password import is_reset_requested
+from ..install import jobs
+from .group import lacks_binaries
+from .operations import RECOVER
+from .pending import certificates_are_due, has_quorum, installation, needs_staging
+from .state import Run
+
+
+def can_plan_first(run: Run) -> bool:
+    """Whether `deploy` can plan before it takes the lease."""
+    if is_reset_requested(run):
+        return False
+    certificates = run.certificate_plan
+    return not (run.checked["preparations"] or run.excluded or certificates["unusable"] or certificates["cut_off"])
+
+
+def is_first_plan_current(run: Run, previous_runs: t.Mapping[str, str]) -> bool:
+    """Discovery has read the last holder of each lease. If this run has followed it, nothing changed in between."""
+    last_runs = {host: one["last_run"] and one["last_run"]["run_id"] for host, one in run.options_of.items()}
+    return run.maybe_plan is not None and (run.check_mode or previous_runs == last_runs)
+
+
+def authenticates(run: Run) -> bool:
+    return bool(run.desired["manages_authentication"] and run.root_password)
+
+
+def has_unverified_login(run: Run) -> bool:
+    """Whether the timers could get a login that etcd rejects.
+
+    The run's own queries may have used the previous password, or none: older versions respond to anybody. A restore
+    verifies the password in the data that it stages, and a repeated one stages none.
+    """
+    if authenticates(run) or (run.operation.restores and run.plan["restore"]):
+        return False
+    return bool(run.root_password or (not run.desired["is_foreign"] and jobs.installed(run)))
+
+
+def checks_host_certificates(run: Run) -> bool:
+    """Something else maintains these files, so they may have changed since the member started."""
+    return bool(run.plan["plan"]) and any(one.desired["host_certificates"] for one in run.everywhere)
+
+
+def conditions(run: Run) -> Conditions:
+    plan, work = run.plan, [installation(one) for one in run.everywhere]
+    plans_clients = has_clients(run) and (run.operation.plans_clients or run.whole_rotation)
+    has_schedule = any(map(jobs.has_jobs, run.everywhere))
+    has_features = authenticates(run) or has_clients(run)
+    return {
+        "has_work": bool(plan["changed"] or any(one.checked["differences"] for one in run.everywhere)),
+        "has_quorum": has_quorum(plan),
+        "has_moves": bool(plan["plan"]) and not run.check_mode,
+        "has_due_certificates": certificates_are_due(run),
+        "plans_clients": plans_clients,
+        "needs_review": plans_clients or checks_host_certificates(run),
+        "needs_certificates": any(one.protect_ca or one.create_ca or one.issue_certificates for one in work),
+        # Whether a new member can join, or read a snapshot, depends on the version that is installed.
+        "needs_version": lacks_binaries(run)
+        and not run.check_mode
+        and bool(plan["cluster_id"] or run.operation is RECOVER),
+        "needs_staging": any(map(needs_staging, run.everywhere)),
+        "needs_completion": bool(has_schedule or (has_features and not run.check_mode)),
+    }

@@ -1,0 +1,206 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Reasons to stop a run that concern one host."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from ...config.architecture import UNSUPPORTED_ARCH
+from ...config.environment import environment_of
+from ...discovery.renewal import blocking_files, renewal_advice
+from ...records.options import Options
+from ...records.snapshots import Directory, Restored
+from ...refusals import refusal as codes
+from ...refusals.failure import VERIFICATION_FAILED, Failure
+from ...refusals.refusal import Refusal, invalid_variables
+from ...state.finding import Finding
+from ...state.sizes import size_text
+from ...state.versions import same_release
+from ..existing.adoption import check_trusted_cas, instances_of
+from ..install.addresses import check_own_address
+from ..install.installation import check_source
+from .group import unusable_files
+from .state import Run
+
+# etcd preallocates the current and the next WAL file.
+_WAL_BYTES = 2 * 64_000_000
+# A module that cannot move a file into place does not always report the cause.
+_DISK_FULL = re.compile("No space left|Errno 28|enough free space|(Failed to|Could not) replace")
+# The role's file for the first start overrides these, and a member with data ignores them.
+_NEVER_IN_EFFECT = ("ETCD_INITIAL_CLUSTER", "ETCD_INITIAL_CLUSTER_TOKEN")
+_NAME_CLIENT_CERTIFICATE = "If the hosts have one, set etcd_cluster_host_client_cert and etcd_cluster_host_client_key."
+_VERSION_REMEDIES = {
+    "package": "Set etcd_cluster_packages to the packages of that version.",
+    "present": "Install that version there, or set etcd_cluster_install_from so that the role installs it.",
+}
+
+
+def client_certificate(host: str, options: Options) -> t.Iterator[Refusal]:
+    if options["desired"]["lacks_client_certificate"]:
+        instance = options["instance"]
+        step = renewal_advice([instance]) if blocking_files(instance) else _NAME_CLIENT_CERTIFICATE
+        message = f"etcd requires a client certificate, and no valid one was found on {host}"
+        yield Refusal(codes.UNUSABLE_CERTIFICATE, message, step)
+
+
+def host_preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> t.Iterator[Refusal]:
+    """`settings_problems` checks etcd_cluster_settings against the installed version."""
+    observed = run.observed
+    yield from _missing_unit(run)
+    if run.desired["is_foreign"]:
+        yield from client_certificate(run.host, run.options)
+        yield from _foreign_files(run)
+        return
+    yield from check_trusted_cas(run)
+    # A restore is not held up by a setting, and verifies those that it starts the members with.
+    yield from overridden_settings(run) if run.desired["manages_authentication"] else ()
+    yield from check_own_address(run) if run.desired["deploys"] else ()
+    yield from check_source(run) if run.desired["installs"] else ()
+    # etcd silently ignores unknown settings. A version change has checked them against its target.
+    if run.options["settings"] and observed["version"] and not run.desired["version"]:
+        yield from invalid_variables(settings_problems())
+    if run.desired["manages_certificates"] or not observed["host"]["running"]:
+        return
+    # Open connections outlive their certificates.
+    for path in unusable_files(run):
+        if not path.endswith("/client.crt"):
+            yield Refusal(
+                codes.UNUSABLE_CERTIFICATE,
+                f"{path} on {run.host} has expired or does not match its key, so the member could not rejoin "
+                "after a restart",
+                "Run quorum.etcd.deploy to replace it. With etcd_cluster_certificates=given, provide a new "
+                "certificate first.",
+            )
+
+
+def _missing_unit(run: Run) -> t.Iterator[Refusal]:
+    """systemd keeps the process of a unit whose file is gone, for example because a mask has replaced it."""
+    service, is_foreign = run.observed["service"], run.desired["is_foreign"]
+    is_lost = run.desired["unit"] and run.observed["host"]["running"] and not (service["known"] or service["masked"])
+    if is_lost and (is_foreign or not run.operation.manages_certificates):
+        message = f"the unit {run.desired['unit']} on {run.host} has no file, so etcd could not start again"
+        if is_foreign:
+            yield Refusal(codes.MANAGED_ELSEWHERE, message, "Restore the file, and run systemctl daemon-reload.")
+        else:
+            yield Refusal(codes.INVENTORY_DIFFERS, message, "Run quorum.etcd.deploy first.")
+
+
+def overridden_settings(run: Run) -> t.Iterator[Refusal]:
+    options, desired = run.options, run.desired
+    wanted = environment_of(desired["settings"], run.observed["version"] or options.get("version", ""))
+    found = [
+        f"{path} sets {name}"
+        for path, name, value in (options["instance"] or options["own"]).get("overrides", ())
+        if (name not in (*wanted, *_NEVER_IN_EFFECT) if value is None else value != wanted.get(name))
+        if name != UNSUPPORTED_ARCH
+    ]
+    if found:
+        yield Refusal(
+            codes.SETTINGS_OVERRIDDEN,
+            f"etcd on {run.host} would not run with the settings of the inventory: {'; '.join(found)}",
+            "Remove these lines and run systemctl daemon-reload. Put the settings that you need into "
+            "etcd_cluster_settings or, before an adoption, into the unit file.",
+        )
+
+
+def _foreign_files(run: Run) -> t.Iterator[Refusal]:
+    """The role installs nothing for another tool's member, so everything that a start needs must be there."""
+    for one in run.observed["expiring"]:
+        if one["days"] < 0 and not one["ca"]:
+            yield Refusal(
+                codes.UNUSABLE_CERTIFICATE,
+                f"{one['path']} on {run.host} has expired, so the member could not rejoin after a restart",
+                renewal_advice(list(instances_of(run).values())),
+            )
+    if run.desired["restores"] and not (run.observed["version"] or run.desired["image"]):
+        yield missing_binary(run)
+
+
+def missing_binary(run: Run) -> Refusal:
+    own = (
+        "Install it there, correct etcd_cluster_program_dir, or set etcd_cluster_install_from so that the role "
+        "installs it."
+    )
+    step = "Set etcd_cluster_program_dir." if run.desired["is_foreign"] else own
+    return Refusal(codes.BINARY_UNAVAILABLE, f"there is no etcd at {run.desired['binary']} on {run.host}", step)
+
+
+def credential_findings(run: Run) -> list[Finding]:
+    """One host with a client certificate is enough to query the cluster."""
+    if not all(one.desired["lacks_client_certificate"] for one in run.everywhere):
+        return []
+    message = "etcd requires a client certificate, and no valid one was found on the hosts."
+    return [Finding("client_certificate_missing", message, _NAME_CLIENT_CERTIFICATE)]
+
+
+def dependent_findings(run: Run) -> list[Finding]:
+    """The units that an interrupted or failed run may have left stopped."""
+    return [
+        Finding(
+            "dependents_stopped",
+            f"A run has stopped etcd on {host}, and has not verified that {', '.join(found['service']['dependents'])} "
+            "started again.",
+            "Unless it is still in progress, run quorum.etcd.maintain, which starts them.",
+            found["host"]["name"],
+        )
+        for host, found in run.reachable.items()
+        if found["service"]["dependents_recorded"]
+    ]
+
+
+def binary_version(run: Run, binary: str, version: str | None) -> t.Iterator[Refusal]:
+    wanted = run.desired["version"]
+    if not same_release(version or "", wanted):
+        found = f"etcd {version}" if version else "not an etcd binary"
+        message = f"{binary} is {found}, but etcd {wanted} was requested"
+        yield Refusal(codes.BINARY_UNAVAILABLE, message, _VERSION_REMEDIES[run.options["install_from"]])
+
+
+def disk_space(run: Run, path: str, needed: int, free: int) -> t.Iterator[Refusal]:
+    if free < needed:
+        yield Refusal(
+            codes.TOO_LITTLE_ROOM,
+            f"not enough disk space in {path} on {run.host}: {size_text(needed)} needed, {size_text(free)} free",
+            "Free some space without deleting etcd's data, and run the playbook again.",
+        )
+
+
+def restore_bytes(run: Run, copy_size: int | None = None) -> int:
+    """The copy of the snapshot and the restored data exist together. An interrupted run may have left the copy."""
+    size = run.snapshot["snapshot"]["size"]
+    return 0 if copy_size == size else (2 if copy_size is None else 1) * size + _WAL_BYTES
+
+
+def download_failure(run: Run, cause: str, free: int | None) -> Refusal:
+    if _DISK_FULL.search(cause) and free is not None:
+        cause += f" ({run.options['program_dir']} has {size_text(free)} free.)"
+    elif "no available installation candidate" in cause:
+        cause += " (An apt pin probably forbids this version. Check apt-cache policy and /etc/apt/preferences.d.)"
+    return Refusal(
+        codes.BINARY_UNAVAILABLE,
+        f"cannot stage the etcd binaries on {run.host}. No member was restarted. {cause}".rstrip("."),
+        "Fix that cause or correct etcd_cluster_packages, and run the playbook again.",
+    )
+
+
+def restored_data(run: Run, found: Directory, restored: Restored) -> Failure | None:
+    """Members of the old cluster that remain in the data directory would reappear in a later upgrade."""
+    ids = sorted(member["id"] for member in found["stored_members"])
+    expected = sorted(member["id"] for member in restored["members"])
+    is_same = (found["cluster_id"], ids) == (restored["cluster_id"], expected)
+    if is_same and not found["stored_removed"] and found["revision"] >= restored["revision"]:
+        return None
+    return Failure(
+        VERIFICATION_FAILED,
+        f"The data of {run.member_name} does not match the restore. Expected cluster {restored['cluster_id']} "
+        f"with members {', '.join(expected)} at revision {restored['revision']} or later. Found cluster "
+        f"{found['cluster_id']} with members {', '.join(ids)} (removed: "
+        f"{', '.join(found['stored_removed']) or 'none'}) at revision {found['revision']}. "
+        f"{' '.join(found['damaged'])}".rstrip(". "),
+        f"Check the disk, and that etcd starts on {run.options['data_dir']}. Then run quorum.etcd.status.",
+    )

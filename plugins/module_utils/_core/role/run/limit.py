@@ -1,0 +1,38 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The changes that a run with --limit refuses, apart from the moves of its plan."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...refusals.refusal import INVALID_VARIABLE, Refusal
+from ...rollout.limit import needs_all_hosts
+from ..clients.endpoints import transition
+from .pending import has_unfinished_change
+from .state import Run
+
+
+def check_hosts(run: Run) -> t.Iterator[Refusal]:
+    for other in map(run.of, run.excluded):
+        if has_unfinished_change(other):
+            yield needs_all_hosts(f"a change was interrupted on {other.host}, and must be finished first")
+        if run.operation.selects_members and other.member_name in run.options["members"]:
+            message = f"etcd_cluster_members names {other.member_name}, but --limit excludes its host"
+            yield Refusal(INVALID_VARIABLE, message, "Use either etcd_cluster_members or --limit.")
+    # The plan refuses a new host.
+    members = [host["name"] for host in run.hosts if host["data_dir"]["state"] == "data"]
+    due = [host["name"] for host in run.certificate_plan["hosts"] if host["due"] and host["name"] in members]
+    if run.excluded and run.desired["manages_certificates"] and due:
+        yield needs_all_hosts(f"the certificates of {', '.join(due)} change, and every member must accept them")
+
+
+def check_client_urls(run: Run) -> t.Iterator[Refusal]:
+    if not run.excluded or run.operation.selects_members:
+        return
+    changes = (name for one in run.everywhere for name in one.observed["host"]["changes"])
+    if "advertise-client-urls" in changes or transition(run).closing:
+        yield needs_all_hosts("the client URLs change, which the clients and the other hosts use")

@@ -1,0 +1,155 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The role's entry points, each declared once."""
+
+from __future__ import annotations
+
+import enum
+import typing as t
+
+from ...records.options import Options
+
+
+class Guard(enum.Flag):
+    """What the identification requires of the group."""
+
+    NONE = 0
+    # No other cluster runs, and no member runs twice.
+    ONE_CLUSTER = enum.auto()
+    # No stopped host has the data of another cluster.
+    STOPPED_CLUSTERS = enum.auto()
+    # The hosts have the name that etcd_cluster_name sets, or its default if it is not set.
+    NAME = enum.auto()
+    DEFAULT_NAME = enum.auto()
+    # The members accept the login and the TLS handshake.
+    LOGIN = enum.auto()
+    # The controller's CAs are not older than those of the hosts.
+    CAS = enum.auto()
+    # The history of each host can be read.
+    HISTORY = enum.auto()
+    # The run has loaded the variables of the deployment.
+    VARIABLES = enum.auto()
+
+
+class Operation(t.NamedTuple):
+    """`name` is the entry point."""
+
+    name: str
+    # The guards that do not stop it.
+    exempt: Guard = Guard.NONE
+    # It does harm without these variables, although it is exempt from Guard.VARIABLES.
+    relies_on: tuple[str, ...] = ()
+    # It only shows the cluster or a plan, as any operation does in check mode.
+    is_preview: bool = False
+    # It changes nothing on the members, so an etcd that discovery does not understand is only a warning.
+    only_reads: bool = False
+    # It works on another tool's cluster, and leaves that tool's configuration as it is.
+    on_foreign: bool = False
+    # It also works on the etcd that a Kubernetes distribution runs.
+    on_distribution: bool = False
+    # On another tool's cluster, it stops or starts members.
+    stops_members: bool = False
+    starts_members: bool = False
+    # It makes the hosts' files match the inventory.
+    deploys: bool = False
+    # It plans for hosts without a member, which may need an address.
+    adds_members: bool = False
+    # It plans for hosts that lack etcd, or the requested version of it.
+    installs: bool = False
+    changes_version: bool = False
+    # It creates a new cluster from a snapshot, which has its own users and authentication state.
+    restores: bool = False
+    manages_authentication: bool = False
+    manages_certificates: bool = True
+    # Its plan lists the certificates that are due.
+    shows_certificates: bool = False
+    # It restarts the members in etcd_cluster_members.
+    selects_members: bool = False
+    # Its plan shows and checks what changes for the clients.
+    plans_clients: bool = False
+    # With --limit, it inspects the other hosts of the group by delegation, and does not change them.
+    supports_limit: bool = False
+
+    @property
+    def playbook(self) -> str:
+        return "deploy" if self.name == "main" else self.name
+
+
+# For an operation that changes nothing and stores no backup.
+_REPORTS_ONLY = ~Guard.NONE
+# For one that installs neither the CAs nor the name.
+_INSTALLS_NOTHING = Guard.CAS | Guard.DEFAULT_NAME
+# For one that also needs only the running members.
+_USES_API = _INSTALLS_NOTHING | Guard.STOPPED_CLUSTERS
+_RETENTION = ("backup_keep", "backup_keep_days")
+
+_DEPLOYMENT = Operation("", deploys=True, installs=True, manages_authentication=True)
+_REPORT = Operation("", only_reads=True, on_foreign=True, on_distribution=True)
+_RESTART = Operation(
+    "",
+    exempt=_INSTALLS_NOTHING,
+    on_foreign=True,
+    stops_members=True,
+    starts_members=True,
+    manages_certificates=False,
+    selects_members=True,
+    supports_limit=True,
+)
+_RESTORE = _DEPLOYMENT._replace(
+    # It keeps the data of every host.
+    exempt=Guard.STOPPED_CLUSTERS,
+    on_foreign=True,
+    stops_members=True,
+    starts_members=True,
+    adds_members=True,
+    restores=True,
+    manages_authentication=False,
+    shows_certificates=True,
+)
+_VERSION_CHANGE = Operation("", exempt=Guard.CAS, installs=True, changes_version=True, manages_certificates=False)
+
+DEPLOY = _DEPLOYMENT._replace(
+    name="main", adds_members=True, shows_certificates=True, plans_clients=True, supports_limit=True
+)
+PLAN = DEPLOY._replace(name="plan", is_preview=True)
+ADOPT = _DEPLOYMENT._replace(name="adopt", shows_certificates=True)
+MIGRATE_TLS = _DEPLOYMENT._replace(name="migrate_tls")
+REPLACE = _DEPLOYMENT._replace(
+    name="replace", on_foreign=True, stops_members=True, starts_members=True, adds_members=True, plans_clients=True
+)
+STATUS = _REPORT._replace(name="status", exempt=_REPORTS_ONLY, is_preview=True)
+CHECK = _REPORT._replace(name="check", exempt=_REPORTS_ONLY)
+BACKUP = _REPORT._replace(name="backup", exempt=_USES_API | Guard.HISTORY | Guard.VARIABLES, relies_on=_RETENTION)
+MONITOR = _REPORT._replace(name="monitor", exempt=_REPORTS_ONLY, on_distribution=False)
+MAINTAIN = Operation(
+    "maintain", exempt=_USES_API | Guard.VARIABLES, relies_on=("compact",), on_foreign=True, on_distribution=True
+)
+RESTART = _RESTART._replace(name="restart")
+REBOOT = _RESTART._replace(name="reboot", on_distribution=True)
+REMOVE = Operation(
+    "remove",
+    exempt=Guard.CAS | Guard.STOPPED_CLUSTERS | Guard.VARIABLES,
+    relies_on=("clients",),
+    on_foreign=True,
+    stops_members=True,
+)
+RESTORE = _RESTORE._replace(name="restore")
+RECOVER = _RESTORE._replace(name="recover")
+UPGRADE = _VERSION_CHANGE._replace(name="upgrade", supports_limit=True)
+DOWNGRADE = _VERSION_CHANGE._replace(name="downgrade")
+ROTATE_CERTIFICATES = Operation("rotate_certificates")
+UNINSTALL = Operation("uninstall", exempt=Guard.CAS | Guard.VARIABLES, relies_on=_RETENTION, manages_certificates=False)
+
+_ALL = (
+    *(DEPLOY, PLAN, ADOPT, MIGRATE_TLS, REPLACE, STATUS, CHECK, BACKUP, MAINTAIN, REBOOT, MONITOR),
+    *(RESTART, REMOVE, RESTORE, RECOVER, UPGRADE, DOWNGRADE, ROTATE_CERTIFICATES, UNINSTALL),
+)
+# By entry point, including the deprecated `preview`.
+OPERATIONS: t.Mapping[str, Operation] = {**{one.name: one for one in _ALL}, "preview": PLAN}
+
+
+def operation_of(options: Options) -> Operation:
+    return OPERATIONS[options["desired"]["entry_point"]]

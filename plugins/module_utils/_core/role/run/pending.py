@@ -1,0 +1,194 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The work that is pending on a host."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...records.cluster import Plan
+from ...state.versions import same_release
+from ...tls.trust import TRUST_MARK
+from ..data.rebuild import rebuilds_foreign
+from ..install.addresses import needs_address
+from ..tls.certificates import keys_need_restart, keys_to_encrypt, planned_certificates
+from .group import needs_raft_files
+from .operations import ROTATE_CERTIFICATES
+from .state import Run
+
+
+def _is_configured(run: Run) -> bool:
+    return run.observed["files"][run.desired["settings_file"]] is not None
+
+
+def changed_parts(run: Run) -> list[str]:
+    """The kinds of files that the current change manages, apart from binaries."""
+    if run.desired["is_foreign"]:
+        return []
+    if run.certificates_only:
+        return ["certificates"]
+    if run.desired["manages_certificates"]:
+        return ["certificates", "settings", "unit"]
+    # Another etcd version, even one installed by hand, may know the settings under other names.
+    has_new_binary = run.desired["version"] or "etcd" in run.observed["host"]["outdated"]
+    parts = ["settings", "unit"] if run.desired["former_binary"] else ["settings"]
+    return parts if has_new_binary and _is_configured(run) else []
+
+
+def stages_certificates(run: Run) -> bool:
+    """Check mode issues no certificates."""
+    return run.desired["manages_certificates"] and not run.check_mode
+
+
+def changes_version(run: Run) -> bool:
+    return run.member_name in (*run.plan.get("upgrade", ()), *run.plan.get("downgrade", ()))
+
+
+def has_target_version(run: Run) -> bool:
+    return same_release(run.observed["version"] or "", run.desired["version"])
+
+
+def needs_download(run: Run) -> bool:
+    is_managed = run.options["install_from"] != "present"
+    return is_managed and changes_version(run) and not has_target_version(run) and not run.check_mode
+
+
+class Installation(t.NamedTuple):
+    """What a member needs before it can be configured."""
+
+    resume: bool
+    protect_ca: bool
+    create_account: bool
+    create_directories: bool
+    create_ca: bool
+    issue_certificates: bool
+    binaries: bool
+
+
+def installation(run: Run) -> Installation:
+    desired, observed, applies = run.desired, run.observed, not run.check_mode
+    unheld = observed["system"]["not_held"] if run.options["hold_packages"] else []
+    # On a new host, check mode shows only the plan.
+    manages_accounts = (applies or _is_configured(run)) and not desired["is_foreign"]
+    is_vacant = observed["host"]["data_dir"]["state"] in ("absent", "empty")
+    issues = applies and desired["private_ca"]
+    return Installation(
+        resume=bool(unheld or observed["access"][desired["staging_dir"]]),
+        protect_ca=desired["private_ca"] and bool(run.ca["exposed"] or keys_to_encrypt(run)),
+        create_account=manages_accounts and not (observed["system"]["user"] and observed["system"]["group"]),
+        create_directories=applies and is_vacant and not rebuilds_foreign(run),
+        create_ca=issues and not run.ca["exists"] and certificates_are_due(run),
+        issue_certificates=issues and planned_certificates(run)["renews"],
+        binaries=not (observed["version"] or desired["is_foreign"]),
+    )
+
+
+def certificates_are_due(run: Run) -> bool:
+    return any(host["due"] for host in run.certificate_plan["hosts"])
+
+
+def is_restarted(run: Run) -> bool:
+    return not run.certificates_only and (run.member_name in run.plan["restart"] or changes_version(run))
+
+
+def needs_trial(run: Run) -> bool:
+    """Whether to test the start of a member whose files this run does not change."""
+    is_planned = run.maybe_plan and run.member_name in run.plan["restart"]
+    return bool(is_planned) and not run.observed["service"].get("unchanged_since_start")
+
+
+def needs_staging(run: Run) -> bool:
+    if run.desired["is_foreign"] or (run.check_mode and not _is_configured(run)):
+        return False
+    if run.operation.changes_version:
+        return changes_version(run) and not run.check_mode
+    return run.operation.manages_certificates or (is_restarted(run) and bool(changed_parts(run) or needs_trial(run)))
+
+
+def can_test(run: Run) -> bool:
+    """Whether a temporary etcd can test the staged files. Check mode has only what is on the host already."""
+    observed = run.observed
+    if not run.check_mode:
+        return _is_configured(run) or "settings" in changed_parts(run)
+    is_installed = bool(observed["version"] and observed["system"]["user"] and observed["system"]["group"])
+    return _is_configured(run) and is_installed and not planned_certificates(run)["due"]
+
+
+def needs_commit(run: Run) -> bool:
+    """Whether files are still staged after the moves. A restart or a renewal commits the change itself."""
+    if run.check_mode or not (run.change and run.change["pending"]) or is_restarted(run):
+        return False
+    only_leaves = set(run.change["changed_paths"]) <= set(run.desired["leaf_files"])
+    return not (only_leaves and run.member_name in rolling_renewals(run))
+
+
+def needs_enabling(run: Run) -> bool:
+    """A bootstrap enables the unit of a member that was not running."""
+    service, moves = run.observed["service"], run.plan["plan"] if run.maybe_plan else []
+    if any(move["action"] == "bootstrap" for move in moves) and not run.observed["host"]["running"]:
+        return False
+    has_unit = _is_configured(run) or (not run.check_mode and run.observed["host"]["running"])
+    return bool(run.desired["deploys"] and has_unit and (not service["enabled"] or service["need_daemon_reload"]))
+
+
+def rolling_renewals(run: Run) -> list[str]:
+    """The members that switch to new certificates one at a time. One that is down or isolated cannot verify them."""
+    rolling = run.certificate_plan["rolling"] if stages_certificates(run) else []
+    rolling = [name for name in rolling if not keys_need_restart(run.of_member(name))]
+    # A rotation has waited for all members, including those that were unhealthy when it was planned.
+    all_healthy = run.operation is ROTATE_CERTIFICATES
+    return [name for name in rolling if all_healthy or name in run.plan["connected"]]
+
+
+def unused_tls_files(run: Run) -> list[str]:
+    """The staged files that can become live at once, because the running member does not depend on them.
+
+    etcd reads its certificates for each connection, but its CA bundles only when it starts.
+    """
+    host, planned = run.observed["host"], planned_certificates(run)
+    if not (stages_certificates(run) and host["running"]):
+        return []
+    if planned["renews"] and run.member_name not in rolling_renewals(run) and not keys_need_restart(run):
+        return [*run.desired["bundle_files"], *run.desired["leaf_files"]]
+    return run.desired["bundle_files"] if planned["installs_ca"] and TRUST_MARK not in host["outdated"] else []
+
+
+def has_quorum(plan: Plan) -> bool:
+    return plan["quorum"] is not None and plan["quorum"]["healthy"] >= plan["quorum"]["size"]
+
+
+def has_unfinished_change(run: Run) -> bool:
+    return run.observed["files"][run.desired["change_record"]] is not None
+
+
+def needs_resuming(run: Run) -> bool:
+    return has_unfinished_change(run) and not run.desired["read_only"]
+
+
+def lacks_raft_files(run: Run) -> bool:
+    return needs_raft_files(run) and run.observed["host"]["raft_files"] is None
+
+
+def opens_firewall(run: Run) -> bool:
+    return bool(run.desired["deploys"] and run.options["manage_firewall"])
+
+
+def preparations(run: Run) -> list[str]:
+    """What must be done on the hosts between their inspection and the plan."""
+    tests: dict[str, t.Callable[[Run], t.Any]] = {
+        "another run holds the lease": lambda one: one.options["last_run"] and one.options["last_run"]["held"],
+        "a change was interrupted": needs_resuming,
+        "the address must be selected": needs_address,
+        "the WAL must be read": lacks_raft_files,
+        "the firewall must be opened": opens_firewall,
+    }
+    return [f"{one.host}: {reason}" for one in run.everywhere for reason, test in tests.items() if test(one)]
+
+
+def has_dependents(run: Run) -> bool:
+    """Whether units that depend on this host's etcd may have to be started again."""
+    service = run.observed["service"]
+    return bool(service["dependents"] or service["dependents_recorded"]) and not run.desired["read_only"]

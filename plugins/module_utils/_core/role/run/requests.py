@@ -1,0 +1,112 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The input that each entry point gives to the planning modules."""
+
+from __future__ import annotations
+
+import re
+
+from ...config.sources import changed_settings
+from ...records.discovery import Data
+from ...records.hosts import Host
+from ..data.rebuild import rebuild_notes, usable_data
+from ..existing.neighbors import neighbor_notes
+from .operations import DOWNGRADE, MIGRATE_TLS, REBOOT, RECOVER, REPLACE, UPGRADE
+from .state import Run, unique
+
+
+def plan_request(run: Run) -> Data:
+    """The options of etcd_cluster_plan apart from its connection and its restore token."""
+    options, operation, is_first = run.options, run.operation, not run.second_pass
+    rebuilds = operation is REPLACE and options["member"] in run.host_of
+    # After `uninstall` has wiped the data, the CAs are no sign of a lost cluster.
+    was_wiped = any(one.observed["files"][one.desired["wiped_file"]] for one in run.everywhere)
+    return {
+        "hosts": planned_hosts(run),
+        "limit": [one.member_name for one in run.everywhere] if run.excluded else None,
+        "cluster_name": options["name"],
+        "wipe_stale_data": options["wipe_stale_data"],
+        "upgrade_to": run.desired["version"] if operation is UPGRADE else None,
+        "downgrade_to": run.desired["version"] if operation is DOWNGRADE else None,
+        "restore_from": run.snapshot["snapshot"] if run.desired["restores"] else None,
+        "assume_stopped": operation is RECOVER,
+        "remove_unlisted": not rebuilds if operation is REPLACE else options["remove_unlisted"],
+        "rebuild": options["member"] if rebuilds else None,
+        "certificates": run.certificate_plan["due"] if is_first and operation.shows_certificates else [],
+        "ca_dir": options["ca_dir"] if run.desired["private_ca"] and run.ca["exists"] and not was_wiped else None,
+        # Consent to a recovery gives up the rest of the old cluster.
+        "forget": options["name"] if operation is RECOVER else options["forget"],
+        "take_snapshots": is_first and operation is UPGRADE and options["upgrade_take_snapshots"],
+        "serve_both": operation is MIGRATE_TLS and _current_scheme(run) == "http:",
+    }
+
+
+def planned_hosts(run: Run) -> list[Data]:
+    """The hosts, with the restarts that the entry point requests and the settings that it changes."""
+    if run.whole_rotation:
+        return [_with_notes(run, host) for host in run.certificate_plan["planned_hosts"]]
+    hosts = [{**_with_notes(run, host), "changes": _changes(run, host)} for host in run.hosts]
+    if not run.operation.selects_members:
+        return hosts
+    reason = "reboot" if run.operation is REBOOT else "requested"
+    names = run.options["members"] or run.host_of
+    return [
+        *({**host, "outdated": [reason]} for host in hosts if host["name"] in names),
+        *({**host, "outdated": []} for host in hosts if host["name"] not in names),
+    ]
+
+
+def _with_notes(run: Run, host: Host) -> Data:
+    """Adds what discovery knows about its data, and what else changes when its member is stopped or started."""
+    own = run.of_member(host["name"])
+    units = (*own.observed["service"]["dependents"], *own.options["instance"].get("companions", ()))
+    stops = (f"~ {unit} stops with etcd, and is started again" for unit in units)
+    notes = [*rebuild_notes(run, host["name"]), *stops, *neighbor_notes(own), *own.options["takeover"]]
+    return {**host, "data_dir": usable_data(run, host), "notes": notes}
+
+
+def _changes(run: Run, host: Host) -> dict[str, list[str | None]]:
+    options = run.of_member(host["name"]).options
+    instance, desired = options["instance"], options["desired"]
+    if instance and not desired["manages_certificates"]:
+        # The other tool's configuration may have been edited since the member started.
+        return changed_settings(instance["settings"], instance["next_settings"] or instance["settings"])
+    return host["changes"] if desired["manages_certificates"] or desired["version"] else {}
+
+
+def recovery_hosts(run: Run) -> list[Data]:
+    return [
+        {"name": host["name"], "running": host["running"], "state": host["data_dir"]["state"], "directory": found}
+        for host, found in zip(run.hosts, (one.data_dir["directory"] for one in run.everywhere))
+    ]
+
+
+def survivor_host(run: Run) -> str:
+    return run.host_of[run.recovery["survivor"]]
+
+
+def _current_scheme(run: Run, of_peers: bool = False) -> str:
+    member = next(one for one in run.before_migration["members"] if one["name"] == run.member_name)
+    urls = member["peer_urls"] if of_peers else member["client_urls"]
+    return "https:" if all(url.startswith("https:") for url in urls) else "http:"
+
+
+def migration_options(run: Run) -> Data:
+    """The options that a stage of the TLS migration overrides. A member that uses https already keeps it."""
+    final, client = run.before_migration["final_options"][run.host], _current_scheme(run)
+    peer = "https:" if run.migration_stage == "peers" else _current_scheme(run, of_peers=True)
+
+    def urls(https: list[str], scheme: str) -> list[str]:
+        return [re.sub("(?i)^https:", scheme, url) for url in https]
+
+    return {
+        "allow_plaintext": True,
+        "address": final["address"],
+        "peer_urls": urls(final["peer_urls"], peer),
+        "listen_peer_urls": urls(final["listen_peer_urls"], peer),
+        "client_urls": urls(final["client_urls"], client),
+        "listen_client_urls": unique([*final["listen_client_urls"], *urls(final["listen_client_urls"], client)]),
+    }

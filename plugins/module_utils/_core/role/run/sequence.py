@@ -1,0 +1,90 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The moves of a plan, in order. Every host must get the same list."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...records.cluster import MemberIdentity
+from ...records.steps import Turn
+from ..clients.clients import has_clients
+from ..clients.endpoints import endpoints_after
+from ..data.rebuild import joining_members, rebuilds_foreign
+from ..data.removal import can_stop_first
+from .operations import REBOOT, RECOVER
+from .pending import rolling_renewals, unused_tls_files
+from .state import Run, find_named
+
+_TASK_FILES = {
+    **dict.fromkeys(("bootstrap", "start_all", "start_existing"), "start"),
+    **dict.fromkeys(("upgrade", "downgrade", "take_snapshot"), "restart"),
+    "start": "join",
+}
+
+
+def moves(run: Run) -> list[Turn]:
+    """Each move names a file of tasks/moves. `plan_again` makes the moves of a new plan."""
+    planned = [] if run.check_mode or run.certificates_only else planned_moves(run)
+    first = [_step(run, "activate_tls")] if any(map(unused_tls_files, run.everywhere)) else []
+    first += [_step(run, "renew_certificates", name) for name in rolling_renewals(run)]
+    # Stopped members reveal the membership only once they run. All Raft snapshots precede the first upgrade.
+    early = [move for move in planned if move["action"] == "take_snapshot" or not run.plan["complete"]]
+    return first + ([*early, _step(run, "plan_again")] if early else planned)
+
+
+def planned_moves(run: Run) -> list[Turn]:
+    plan = run.plan
+    actions = [
+        action for action, names in (("bootstrap", plan["bootstrap"]), ("start_existing", plan["start"])) if names
+    ]
+    if plan["restore"]:
+        actions += ["save_survivor"] if run.operation is RECOVER else []
+        actions += ["restore", "start_all", "verify_restore"]
+    return [*(_step(run, action) for action in actions), *_sequence(run)]
+
+
+def _sequence(run: Run) -> t.Iterator[Turn]:
+    """Clients stop using a running member before it is removed, which would fail their open requests."""
+    sequence = run.plan["sequence"]
+    healthy = [member["id"] for member in run.plan["members"] if member["healthy"]]
+    is_foreign = rebuilds_foreign(run)
+    yield from (_step(run, "fence", name) for name in joining_members(run) if is_foreign)
+    for index, move in enumerate(sequence):
+        # Another tool's member keeps its data until the join replaces it.
+        if move["action"] == "wipe" and is_foreign:
+            continue
+        if move["action"] == "remove" and move["member"]["id"] in healthy and has_clients(run):
+            yield {**_step(run, "update_clients"), "endpoints": endpoints_after(run, sequence[: index + 1])}
+        if run.excluded:
+            yield _step(run, "renew_leases")
+        yield _member_move(run, move["action"], move["member"])
+
+
+def _step(run: Run, action: str, name: str = "") -> Turn:
+    return {
+        "action": action,
+        "file": "reboot" if (run.operation, action) == (REBOOT, "restart") else _TASK_FILES.get(action, action),
+        "name": name,
+        "host": run.host_of.get(name, ""),
+        "label": f"{action} {name}".strip(),
+    }
+
+
+def _member_move(run: Run, action: str, member: MemberIdentity) -> Turn:
+    plan, name = run.plan, member["name"] or ""
+    updated = [move["member"]["id"] for move in plan["sequence"] if move["action"] == "update_peer_urls"]
+    turn: Turn = {
+        **_step(run, action, name),
+        "label": f"{action} {name or ' '.join(member['peer_urls'])}".strip(),
+        "id": member["id"],
+        "peer_urls": member["peer_urls"],
+        "has_new_peer_urls": member["id"] in updated,
+        "is_restarted": name in (*plan["restart"], *plan["start"]),
+        "stops_first": action == "remove" and can_stop_first(run, plan["members"], member),
+    }
+    snapshot = find_named(plan["snapshots"], name)
+    return {**turn, "snapshot": snapshot} if snapshot else turn

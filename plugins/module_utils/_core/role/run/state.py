@@ -1,0 +1,332 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The state of a run, which is the input of the role's rules. No other file reads Ansible's variables by name."""
+
+from __future__ import annotations
+
+import typing as t
+from functools import cached_property
+
+from ...records.authentication import Enabled
+from ...records.certificates import Ca, HostCertificates, Issued
+from ...records.clients import Update
+from ...records.cluster import Added, Member, MemberIdentity, Membership, Plan, RaftSnapshot, Status
+from ...records.desired import Desired
+from ...records.discovery import Data
+from ...records.disposal import Disposal
+from ...records.hosts import Change, Host, Observed
+from ...records.options import Options
+from ...records.snapshots import Backup, Contents, DataDirInfo, Recovery, Restored
+from ...records.steps import (
+    CaImport,
+    CaKeys,
+    Checked,
+    ClientStates,
+    Comparison,
+    Downloads,
+    Firewall,
+    GroupCertificates,
+    History,
+    Migration,
+    Outcome,
+    Planned,
+    Retired,
+    Saved,
+    Scheduled,
+    Turn,
+    Uninstalled,
+    Wiped,
+)
+from ..identity.directories import with_directories
+from .operations import ADOPT, Operation, operation_of
+
+T = t.TypeVar("T")
+_Named = t.TypeVar("_Named", Member, Host, HostCertificates, RaftSnapshot)
+
+PREFIX = "etcd_cluster__"
+OPTIONS = f"{PREFIX}options"
+EXCLUDED_HOST = f"{PREFIX}excluded_host"
+
+
+class MissingState(LookupError):
+    """A rule has read a result before the task that provides it."""
+
+
+class _Value(t.Generic[T]):
+    """An attribute of Run that is read once, from the variable of its name."""
+
+    def __init__(self, key: str = "", *, shared: bool = False, name: str = "") -> None:
+        """A result without `key` is that of a skipped or failed task. A `shared` one is the same on all hosts."""
+        self.key, self.shared, self.name = key, shared, name
+
+    def __set_name__(self, _owner: type, attribute: str) -> None:
+        self.attribute, self.name = attribute, self.name or attribute
+
+    def find(self, run: Run) -> T | None:
+        value = run.read(self.name, self.shared)
+        return t.cast("T | None", value if value is None or not self.key or self.key in value else None)
+
+
+class _Required(_Value[T]):
+    def __get__(self, run: Run, _owner: type) -> T:
+        value = self.find(run)
+        if value is None:
+            raise MissingState(f"{PREFIX}{self.name} is not available on {run.host}")
+        return t.cast(T, vars(run).setdefault(self.attribute, value))
+
+
+class _Optional(_Value[T]):
+    def __get__(self, run: Run, _owner: type) -> T | None:
+        return t.cast("T | None", vars(run).setdefault(self.attribute, self.find(run)))
+
+
+class _Flag(_Value[bool]):
+    def __get__(self, run: Run, _owner: type) -> bool:
+        return bool(run.read(self.name, shared=True))
+
+
+class Run:
+    """What a run knows on one host. `of` gives the same for another host of the group."""
+
+    # The registered results. Those named `maybe_` are None until their task has run.
+    host_options = _Required[Options]("desired", name="options")
+    maybe_options = _Optional[Options]("desired", name="options")
+    observed = _Required[Observed]("host")
+    maybe_observed = _Optional[Observed]("host", name="observed")
+    checked = _Required[Checked]("certificates")
+    maybe_checked = _Optional[Checked]("certificates", name="checked")
+    ca = _Required[Ca]("exists", shared=True)
+    plan = _Required[Planned]("plan", shared=True)
+    maybe_plan = _Optional[Planned]("plan", shared=True, name="plan")
+    # Registered instead of a plan, which needs a login.
+    planned_reset = _Optional[Outcome]("resets_password", shared=True, name="plan")
+    verified = _Optional[Plan]("plan", shared=True)
+    # Without members if the cluster cannot be queried.
+    status = _Required[Status](shared=True)
+    history = _Optional[History]("reported")
+    downloads = _Required[Downloads]("archives", shared=True)
+    issued = _Required[Issued]("certificates")
+    root_certificate = _Required[Issued]("certificates", shared=True)
+    enabled = _Optional[Enabled](shared=True)
+    change = _Optional[Change]("staged")
+    started = _Optional[Outcome]("staged")
+    joining = _Required[Added]("environment")
+    update = _Required[Data]()
+    restart = _Optional[Membership]("version")
+    removal = _Required[Membership]("members", shared=True)
+    wiped = _Optional[Wiped]("deleted")
+    retired = _Optional[Retired]("remaining", shared=True)
+    # Only `remove` and `uninstall` register it. The other operations have it in their plan.
+    disposal = _Optional[Disposal]("fates", shared=True)
+    uninstalled = _Optional[Uninstalled]("remaining")
+    backup_run = _Required[Backup](shared=True)
+    snapshot = _Required[Backup]("snapshot", shared=True)
+    snapshot_contents = _Required[Contents]("root_login", shared=True, name="snapshot")
+    staged_data = _Required[Restored]("was_in_place")
+    restored = _Optional[Restored]("cluster_id")
+    activated = _Required[Restored]("cluster_id", name="restored")
+    data_dir = _Required[DataDirInfo]("directory")
+    recovery = _Required[Recovery]("action", shared=True)
+    before_migration = _Required[Migration]("members", shared=True)
+    saved = _Optional[Saved]("files", shared=True)
+    imported_keys = _Optional[CaKeys]("results", shared=True)
+    expired = _Optional[Data]("renewals", shared=True)
+    client_states = _Optional[ClientStates]("results", shared=True)
+    client_plan = _Optional[Outcome]("handover", shared=True)
+    client_results = _Optional[ClientStates]("results", shared=True)
+    compared = _Optional[Comparison]("differences")
+    compared_access = _Optional[Comparison]("differences", shared=True)
+    firewall = _Optional[Firewall]("ports")
+    handshakes = _Optional[Data]()
+    scheduled = _Optional[Scheduled]("jobs")
+    unscheduled = _Optional[Scheduled]("jobs")
+    # The results for the hosts outside --limit, on which nothing can be registered.
+    excluded_options = _Optional[Data]("results", shared=True)
+    excluded_observed = _Optional[Data]("results", shared=True)
+    # The summary needs only to know whether these have changed.
+    ca_created = _Optional[Outcome](shared=True)
+    password_reset = _Optional[Outcome](shared=True)
+    alarms = _Optional[Outcome](shared=True)
+    defrag = _Optional[Outcome](shared=True)
+    cancelled = _Optional[Outcome](shared=True)
+    maybe_backup_run = _Optional[Backup](shared=True, name="backup_run")
+
+    # The current items of loops.
+    move = _Required[Turn](shared=True)
+    maybe_move = _Optional[Turn](shared=True, name="move")
+    # While the clients are only inspected, it has only the keys of a Target.
+    client = _Required[Update](shared=True)
+    ca_import = _Required[CaImport](shared=True)
+    leased_host = _Required[str](shared=True)
+    migration_stage = _Required[str](shared=True)
+
+    # Set by a task for the file that it includes.
+    certificates_only = _Flag()
+    second_pass = _Flag()
+    whole_rotation = _Flag()
+    handover = _Flag()
+    draining = _Flag()
+    unreachable = _Optional[t.List[str]](shared=True)
+
+    # The variables in vars/main. Only the task's own host has them.
+    root_password = _Required[str](shared=True)
+    previous_root_password = _Required[str](shared=True)
+    ca_passphrase = _Required[str](shared=True)
+    raw_clients = _Required[t.Any](shared=True)
+    inventory_dirs = _Required[t.List[str]]()
+    inventory_paths = _Required[t.Dict[str, str]]()
+    former_ca_dirs = _Required[t.List[str]]()
+    environment = _Required[t.Dict[str, str]]()
+    settings_text = _Required[str]()
+    needrestart_text = _Required[str]()
+    unit_text = _Required[str]()
+    job_program = _Required[str]()
+    job_units = _Required[t.List[Data]]()
+    given_certificates = _Required[t.List[str]]()
+    given_keys = _Required[t.List[str]]()
+
+    def __init__(self, variables: t.Mapping[str, t.Any], evaluate: t.Callable[[t.Any], t.Any]) -> None:
+        """`variables` are those of a task, and `evaluate` expands their templates."""
+        self._variables = self._own = variables
+        self._evaluate = evaluate
+        self.host: str = variables["inventory_hostname"]
+        self._runs = {self.host: self}
+        # The variables that `updated` has replaced.
+        self.updates: Data = {}
+
+    def read(self, name: str, shared: bool) -> t.Any:
+        value = (self._variables if shared else self._own).get(PREFIX + name)
+        # Within a loop, the variable that the task registers may be an expression for the previous item's result.
+        return value if value is None or isinstance(value, dict) else self._evaluate(value)
+
+    def of(self, host: str) -> Run:
+        if host not in self._runs:
+            other = self._runs[host] = Run(self._variables, self._evaluate)
+            other.host, other._runs = host, self._runs
+            other._own = self.excluded.get(host) or self._variables["hostvars"][host]
+        return self._runs[host]
+
+    @cached_property
+    def excluded(self) -> dict[str, Data]:
+        """The hosts outside --limit, each with the variables that it would have registered."""
+        options, observed = (
+            {one[EXCLUDED_HOST]: one for one in (loop["results"] if loop else ())}
+            for loop in (self.excluded_options, self.excluded_observed)
+        )
+        return {host: {OPTIONS: options[host], f"{PREFIX}observed": observed.get(host)} for host in options}
+
+    def of_member(self, name: str) -> Run:
+        return self.of(self.host_of[name])
+
+    def updated(self, **results: t.Any) -> Run:
+        """The state of the task's host once these results are registered."""
+        updates = {**self.updates, **{PREFIX + name: one for name, one in results.items()}}
+        run = Run({**self._variables, **updates}, self._evaluate)
+        run.updates = updates
+        return run
+
+    @cached_property
+    def options(self) -> Options:
+        """The options of the host, with the CA and backup directories that all hosts together identify."""
+        own = self.host_options
+        return with_directories(own, self.options_of.values()) if own.get("survey") else own
+
+    @property
+    def desired(self) -> Desired:
+        return self.options["desired"]
+
+    @property
+    def check_mode(self) -> bool:
+        return self.desired["check_mode"]
+
+    @property
+    def operation(self) -> Operation:
+        return operation_of(self.options)
+
+    @property
+    def member_name(self) -> str:
+        return self.options["member_name"]
+
+    @property
+    def certificate_plan(self) -> GroupCertificates:
+        return self.checked["certificates"]
+
+    @property
+    def groups(self) -> t.Mapping[str, t.Sequence[str]]:
+        return t.cast("dict[str, list[str]]", self._variables["groups"])
+
+    @property
+    def play_hosts(self) -> list[str]:
+        return list(self._variables["ansible_play_hosts_all"])
+
+    @property
+    def group(self) -> list[str]:
+        """The inventory hostnames of the cluster's group."""
+        return list(self.groups.get(self.host_options["group"], ()))
+
+    @property
+    def other_hosts(self) -> list[str]:
+        """The inventory's hosts outside the group. A run with --limit must not connect to them."""
+        hosts, group = () if "ansible_limit" in self._variables else self.groups.get("all", ()), self.group
+        return [host for host in hosts if host not in group]
+
+    @property
+    def outside_limit(self) -> list[str]:
+        return outside_limit(self._variables, self.operation, self.options["group"])
+
+    @cached_property
+    def options_of(self) -> dict[str, Options]:
+        """The options of each host. `recover` has none for unreachable hosts."""
+        return {host: options for host in self.group for options in [self.of(host).maybe_options] if options}
+
+    @cached_property
+    def reachable(self) -> dict[str, Observed]:
+        """The result of etcd_host_info for each host that responded."""
+        return {host: found for host in self.options_of for found in [self.of(host).maybe_observed] if found}
+
+    @property
+    def everywhere(self) -> list[Run]:
+        """The state of each reachable host that the run may change."""
+        return [self.of(host) for host in self.reachable if host not in self.excluded]
+
+    @cached_property
+    def hosts(self) -> list[Host]:
+        """The reachable hosts in the form that etcd_cluster_plan takes."""
+        return [result["host"] for result in self.reachable.values()]
+
+    @cached_property
+    def host_of(self) -> dict[str, str]:
+        """Inventory hostnames by member name."""
+        return {result["host"]["name"]: host for host, result in self.reachable.items()}
+
+
+def outside_limit(variables: t.Mapping[str, t.Any], operation: Operation, group: str) -> list[str]:
+    """The hosts of the group that --limit keeps out of the play, if the operation supports that."""
+    hosts = variables["groups"].get(group, ()) if operation.supports_limit and "ansible_limit" in variables else ()
+    return [host for host in hosts if host not in variables["ansible_play_hosts_all"]]
+
+
+def is_foreign(options: Options | None) -> bool:
+    """Whether another tool manages the host's member, which is so until an adoption has finished."""
+    if options is None or "desired" not in options:
+        return False
+    return options["desired"]["is_foreign"] or (operation_of(options) is ADOPT and bool(options["instance"]))
+
+
+def find_named(items: t.Iterable[_Named], name: str) -> _Named | None:
+    return next((item for item in items if item["name"] == name), None)
+
+
+def label(member: MemberIdentity) -> str:
+    return member["name"] or member["id"]
+
+
+def unique(items: t.Iterable[str]) -> list[str]:
+    """Removes duplicate host names or URLs, ignoring case."""
+    first: dict[str, str] = {}
+    for item in items:
+        first.setdefault(item.lower(), item)
+    return list(first.values())

@@ -1,0 +1,76 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The stages of `rotate_certificates`. The CA directory shows the stage, so an interrupted rotation resumes."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...tls.ca_state import SETTLED, SIGNING, TAKING_OVER, TRUSTED
+from ..clients.clients import client_updates, has_clients, trusts_old_ca, unreachable_clients
+from ..report.changes import applied
+from ..run.state import Run
+from .signing import keyless
+
+
+def _only_clients_remain(run: Run) -> bool:
+    """Whether an earlier rotation was interrupted after the members had finished it."""
+    is_settled = run.ca["stage"] == SETTLED and run.certificate_plan["has_arrived"]
+    # The clients also lack a CA that this run has extended.
+    has_begun = any(action == "trust" for action, _name in applied(run))
+    return bool(run.options["rotate_ca"] and is_settled and trusts_old_ca(run) and not (has_begun or keyless(run)))
+
+
+class Stages(t.NamedTuple):
+    """The stages to run, in order. Members and clients complete each one before the next one begins."""
+
+    create_ca: bool = False
+    roll_out: bool = False
+    switch_ca: bool = False
+    renew: bool = False
+    replace_ca: bool = False
+
+
+def rotation_stages(run: Run) -> Stages:
+    # A rotation whose keys are lost begins again.
+    options, stage = run.options, SETTLED if keyless(run) else run.ca["stage"]
+    if run.check_mode:
+        return Stages()
+    if not options["rotate_ca"]:
+        # Given certificates may come with new CAs. These, like an extended private CA, need a rolling restart.
+        restarts = bool(run.desired["given_certificates"] or run.plan["plan"])
+        return Stages(roll_out=restarts, renew=not restarts)
+    if stage == TAKING_OVER:
+        return Stages(replace_ca=True)
+    begins = stage == SETTLED and run.certificate_plan["has_arrived"] and not _only_clients_remain(run)
+    switches = (begins or stage == TRUSTED) and not options["pause_rotation"]
+    drops_old = (switches or stage == SIGNING) and not (options["keep_old_ca"] or options["pause_rotation"])
+    return Stages(begins, roll_out=True, switch_ca=switches, renew=switches, replace_ca=drops_old)
+
+
+def replacement_text(run: Run) -> str:
+    """What a run does before it can query the cluster, and so before its plan."""
+    plan = run.certificate_plan
+    restart = ", and restart together with the others"
+    lines = (
+        f"    ~ {name}  replace the certificates{restart * (name in plan['restart_together'])}"
+        for name in plan["unusable"]
+    )
+    return "\n".join(["Unusable certificates are replaced first:", *lines])
+
+
+def rotation_text(run: Run) -> str:
+    """What a rotation would change; empty for nothing."""
+    plan = run.certificate_plan
+    if _only_clients_remain(run):
+        return "The clients would finish an earlier rotation. No new CAs would be created."
+    lost = f"The lost CAs would be read from the hosts, and replaced with new ones in {run.options['ca_dir']}."
+    lines = [lost if keyless(run) else "", plan["cut_off"] + plan["text"]]
+    if has_clients(run) and (plan["text"] or client_updates(run)):
+        lines.append("The clients would follow each stage, one host at a time.")
+    if run.options["rotate_ca"] and unreachable_clients(run):
+        lines.append(f"The rotation would stop before it locks out {', '.join(unreachable_clients(run))}.")
+    return "\n".join(filter(None, lines))

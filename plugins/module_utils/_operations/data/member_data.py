@@ -1,0 +1,104 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Describes data that a run is about to discard, and sets it aside."""
+
+from __future__ import annotations
+
+import glob
+import os
+import shutil
+import typing as t
+
+from ..._core.state.model import hex_id
+from ..._core.state.versions import may_have_v2_keys
+from ..._formats.bbolt.database import InvalidDatabase
+from ..._formats.bbolt.database_pages import DamagedPage
+from ..._formats.bbolt.key_count import count_keys
+from ..host.host_files import sync_directory
+from .data_dir import inspect_data_dir, is_locked, real_directories
+from .offline import database_path, read_database, read_database_file
+from .raft_files import read_v2_keys
+
+
+def describe_data(data_dir: str, wal_dir: str) -> dict[str, t.Any]:
+    """etcd may be running. Values that cannot be read are None."""
+    found, content = inspect_data_dir(data_dir, wal_dir), read_database(data_dir)
+    reads_v2 = not found.is_vacant and may_have_v2_keys(content.cluster_version if content else None)
+    keys = read_v2_keys(data_dir, wal_dir) if reads_v2 else ()
+    database = database_path(data_dir)
+    return {
+        "directories": [] if found.is_vacant else _directories(data_dir, wal_dir),
+        "cluster_id": hex_id(found.cluster_id) if found.cluster_id else None,
+        "member_id": hex_id(found.member_id) if found.member_id else None,
+        "member_ids": [hex_id(one.member_id) for one in (content.members if content else None) or ()],
+        "revision": content.revision if content else None,
+        "compacted_revision": content.compacted_revision if content else None,
+        "raft_index": content.consistent_index if content else None,
+        "authentication": content.auth_enabled if content else None,
+        "modified": os.path.getmtime(database) if os.path.exists(database) else None,
+        "size": os.path.getsize(database) if os.path.exists(database) else None,
+        "v2_keys": None if keys is None else list(keys),
+    }
+
+
+def stored_key_count(database: str) -> int | None:
+    """None if the database is damaged, or etcd is changing it."""
+    try:
+        with open(database, "rb") as file:
+            return None if is_locked(database) else count_keys(lambda at, size: os.pread(file.fileno(), size, at))
+    except (OSError, InvalidDatabase, DamagedPage):
+        return None
+
+
+def revisions_set_aside(data_dir: str) -> list[int]:
+    member = real_directories(data_dir, "")[0]
+    contents = map(read_database_file, glob.glob(f"{glob.escape(member)}-before-*/snap/db"))
+    return [content.revision for content in contents if content and content.revision]
+
+
+def keep_data(data_dir: str, wal_dir: str, suffix: str, check: bool = False) -> list[str]:
+    """Gives the data a second name, so that it survives its deletion. Returns the new paths. Raises OSError.
+
+    Unlike renames, hard links never leave a member with half of its data, or without a WAL and able to bootstrap.
+    """
+    due = [path for path in _directories(data_dir, wal_dir) if not os.path.lexists(path + suffix)]
+    for path in () if check else due:
+        partial = f"{path}.partial"
+        shutil.rmtree(partial, ignore_errors=True)
+        _link_tree(path, partial, real_directories(data_dir, wal_dir)[1])
+        os.rename(partial, path + suffix)
+        sync_directory(os.path.dirname(path))
+    return [path + suffix for path in due]
+
+
+def _directories(data_dir: str, wal_dir: str) -> list[str]:
+    member, wal = real_directories(data_dir, wal_dir)
+    return list(filter(os.path.isdir, [member] if wal == os.path.join(member, "wal") else [member, wal]))
+
+
+def _link_tree(source: str, target: str, wal: str) -> None:
+    """Omits a link to the separate `wal`, which is kept on its own disk."""
+    os.mkdir(target, 0o700)
+    if os.geteuid() == 0:
+        owner = os.stat(source)
+        os.chown(target, owner.st_uid, owner.st_gid)
+    for entry in list(os.scandir(source)):
+        path = os.path.join(target, entry.name)
+        if entry.is_file():
+            _link_or_copy(entry.path, path)
+        elif entry.is_dir() and not (entry.is_symlink() and os.path.realpath(entry.path) == wal):
+            _link_tree(entry.path, path, wal)
+    sync_directory(target)
+
+
+def _link_or_copy(source: str, target: str) -> None:
+    try:
+        os.link(source, target, follow_symlinks=False)
+    except OSError:
+        # The directory is a mount point, or its file system has no hard links.
+        shutil.copy2(source, target, follow_symlinks=False)
+        with open(target, "rb") as file:
+            os.fsync(file.fileno())

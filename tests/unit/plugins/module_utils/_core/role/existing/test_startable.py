@@ -1,0 +1,95 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Disks and units that keep a member from starting."""
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.disks import disk_findings
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.startable import check_hidden_unit
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.cluster_checks import (
+    cluster_preflight,
+    plan_scope,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.host_prerequisites import host_preflight
+
+from ..runs import Run
+
+MB = 1_000_000
+DISK = {
+    "path": "/data",
+    "size": 999 * MB,
+    "free": 500 * MB,
+    "free_inodes": None,
+    "read_only": False,
+    "database_size": 20 * MB,
+    "leftovers": {},
+    "wal_spare": 64 * MB,
+}
+
+
+@pytest.mark.parametrize(
+    ("disk", "running", "code"),
+    [
+        ({}, True, ""),
+        ({"size": None, "free": None}, True, ""),
+        ({"free": 8 * MB}, True, "disk_full"),
+        ({"free": 30 * MB}, True, "disk_low"),
+        ({"free": 30 * MB, "wal_spare": 0}, True, "disk_full"),
+        ({"free": 30 * MB, "wal_spare": None}, True, ""),
+        ({"free": 70 * MB}, True, "disk_low"),
+        ({"free": 70 * MB, "database_size": None}, True, ""),
+        ({"free": 0, "leftovers": {"db.tmp.1": 99 * MB}}, True, "disk_full"),
+        ({"free": 0, "leftovers": {"db.tmp.1": 99 * MB}}, False, ""),
+        ({"free_inodes": 0}, True, "disk_full"),
+        ({"free_inodes": 50}, True, "disk_low"),
+        ({"read_only": True, "free": 0}, False, "disk_read_only"),
+    ],
+)
+def test_findings(disk, running, code):
+    found = disk_findings("n1", {"disks": [{**DISK, **disk}], "host": {"running": running}})
+    assert [one.code for one in found] == code.split()
+
+
+@pytest.mark.parametrize("kind", ["restart", "upgrade", "downgrade"])
+@pytest.mark.parametrize(
+    ("stopped", "free", "accept", "codes"),
+    [("n2", 0, [], ["disk_full"]), ("n1", 0, [], []), ("n2", 30 * MB, [], []), ("n2", 0, ["disk_full"], [])],
+)
+def test_only_stopping_a_member_with_a_full_disk_is_refused(kind, stopped, free, accept, codes):
+    run = Run(accept=accept)
+    run.plan[kind] = [stopped]
+    run.observed("h2")["disks"] = [{**DISK, "free": free}]
+    assert [one.code for one in plan_scope(run.context())] == codes
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "members", "unfinished", "codes"),
+    [
+        ("main", [], False, ["unit_masked"]),
+        ("main", [], True, []),
+        ("restart", ["n2"], False, ["unit_masked"]),
+        ("restart", ["n1"], False, []),
+    ],
+)
+def test_a_mask_is_refused_unless_it_is_the_roles_or_the_member_is_not_selected(
+    entry_point, members, unfinished, codes
+):
+    run = Run(entry_point, members=members)
+    run.observed("h2")["service"]["masked"] = True
+    run.host("h2")["past"]["unfinished"] = unfinished
+    assert [one.code for one in cluster_preflight(run.context())] == codes
+
+
+@pytest.mark.parametrize(("entry_point", "problems"), [("main", 0), ("restart", 1)])
+def test_a_running_member_without_a_unit_file_needs_a_deployment(entry_point, problems):
+    run = Run(entry_point)
+    run.observed()["service"]["known"] = False
+    assert len(list(host_preflight(run.context(), list))) == problems
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "masked", "is_refused"),
+    [("adopt", "etcd", True), ("adopt", "kv", False), ("status", "etcd", False)],
+)
+def test_a_masked_unit_is_not_taken_over(entry_point, masked, is_refused):
+    assert bool(check_hidden_unit(Run(entry_point).context().options, {"masked": [masked]})) == is_refused

@@ -1,0 +1,170 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The CA and backup directories of a cluster, for real inventories in a temporary directory."""
+
+from __future__ import annotations
+
+import json
+import os
+from pathlib import Path
+
+import pytest
+import trustme
+from ansible_collections.quorum.etcd.plugins.filter.inventory_paths import inventory_paths
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups import backups_on
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity.directories import (
+    backup_warnings,
+    check_ca_directory,
+)
+from ansible_collections.quorum.etcd.plugins.plugin_utils._survey import survey
+
+from tests.unit.plugins.module_utils._core.role.instances import instance
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, member
+
+OURS, THEIRS = (trustme.CA().cert_pem.bytes().decode() for _ in range(2))
+INVENTORY = "etcd:\n  hosts:\n    other:\n"
+SPELLINGS = ["inventory/prod", "inventory/prod/hosts.yml", "current", "current/hosts.yml", "link.yml"]
+SHARED, OWN = "inventory/etcd-{}/etcd", "inventory/etcd-{}/etcd@prod"
+
+
+@pytest.fixture(autouse=True)
+def project(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    write("inventory/prod/hosts.yml")
+    Path("current").symlink_to("inventory/prod")
+    Path("link.yml").symlink_to("inventory/prod/hosts.yml")
+
+
+def write(path, text=INVENTORY):
+    Path(path).parent.mkdir(parents=True, exist_ok=True)
+    Path(path).write_text(text)
+
+
+def store(place, ca="", backup_of=0, day=1):
+    """Members 1 to 3 belong to the cluster."""
+    if ca:
+        write(f"{place.format('ca')}/ca.crt", ca)
+    if backup_of:
+        record = dict.fromkeys(("revision", "hash", "cluster_id", "member"))
+        record.update(sha256="", size=0, taken_at=f"2026-01-0{day}T00:00:00Z", members=[member(backup_of)])
+        write(f"{place.format('backups')}/{backup_of}.db", "")
+        write(f"{place.format('backups')}/{backup_of}.db.json", json.dumps(record))
+
+
+def run_with(source="inventory/prod", trusted="", entry_point="main", **given):
+    """The first host is new, so only the others trust a CA."""
+    source = Path(source).absolute()
+    file = source / "hosts.yml" if source.is_dir() else source
+    paths = inventory_paths(file.parent, [source])
+    defaults = {"ca_dir": paths["ca"], "backup_dir": f"{paths['files']}/etcd-backups/etcd", "neighbors": []}
+    run = Run(entry_point, **{**defaults, **given}, explicit=list(given))
+    hostvars = {host: {"inventory_file": str(file), "inventory_hostname": host} for host in HOSTS}
+    variables = {**run.variables, "hostvars": hostvars, "ansible_inventory_sources": [str(source), "extra,"]}
+    for host in HOSTS:
+        options = run.of[host]["options"]
+        options["own"] = {"trusted": {"ca": {"text": trusted}}} if host != "h1" else {}
+        options["survey"] = survey(options, variables, paths)
+    return run.context()
+
+
+def directories(run):
+    (found,) = {(one.options["ca_dir"], one.options["backup_dir"]) for one in run.everywhere}
+    return [os.path.relpath(os.path.realpath(path)) for path in found]
+
+
+def both(place):
+    return [place.format("ca"), place.format("backups")]
+
+
+def verdict(run):
+    """The code of the refusal, or the number of warnings."""
+    found = check_ca_directory(run.options, run.options_of.values())
+    return len(found) if isinstance(found, list) else found.code
+
+
+@pytest.mark.parametrize("has_sibling", [False, True])
+@pytest.mark.parametrize("first", SPELLINGS)
+def test_every_spelling_finds_what_another_has_created(first, has_sibling):
+    if has_sibling:
+        write("inventory/staging/hosts.yml")
+        store(SHARED, THEIRS, backup_of=9)
+    created = directories(run_with(first))
+    assert not any(map(os.path.exists, created))
+    store(created[0].replace("etcd-ca", "etcd-{}"), OURS, backup_of=2)
+    for source in SPELLINGS:
+        run = run_with(source, OURS)
+        assert (directories(run), verdict(run), backup_warnings(run.options)) == (created, 0, [])
+
+
+@pytest.mark.parametrize("source", SPELLINGS)
+@pytest.mark.parametrize(("trusted", "entry_point"), [(OURS, "main"), ("", "restore")], ids=["running", "reinstalled"])
+def test_an_existing_cluster_keeps_its_directories_beside_a_sibling(source, trusted, entry_point):
+    write("inventory/staging/hosts.yml")
+    store(SHARED, OURS, backup_of=2)
+    assert directories(run_with(source, trusted, entry_point)) == both(SHARED)
+
+
+@pytest.mark.parametrize(
+    ("file", "text", "place"),
+    [
+        ("staging.yml", INVENTORY, OWN),
+        ("staging", "[etcd]\nother\n", OWN),
+        ("staging.json", '{"etcd": {"hosts": {"other": {}}}}', OWN),
+        ("staging.yml", f"{INVENTORY}  vars:\n    etcd_cluster_name: staging\n", SHARED),
+        ("larger.yml", f"{INVENTORY}    h1:\n", SHARED),
+        ("compose.yml", "services:\n  etcd:\n    image: etcd\n", SHARED),
+    ],
+)
+def test_a_new_cluster_avoids_the_directories_of_a_sibling_file_with_its_name(file, text, place):
+    write("inventory/prod.yml")
+    write(f"inventory/{file}", text)
+    store(SHARED, THEIRS, backup_of=9)
+    run = run_with("inventory/prod.yml")
+    assert (directories(run), verdict(run)) == (both(place), int(place == OWN))
+
+
+def test_a_second_cluster_on_the_hosts_has_its_own_directories():
+    store(SHARED, OURS, backup_of=9)
+    assert directories(run_with(service="events", neighbors=[instance()])) == both(f"{OWN}-events")
+    assert directories(run_with(service="events")) == both(SHARED)
+
+
+def test_a_shared_backup_directory_is_left():
+    write("inventory/staging/hosts.yml")
+    store(SHARED, OURS, backup_of=1)
+    store(SHARED, backup_of=9)
+    run = run_with(trusted=OURS)
+    assert (directories(run), len(backup_warnings(run.options))) == ([SHARED.format("ca"), OWN.format("backups")], 1)
+
+
+def test_backups_continue_beside_the_newest():
+    store(SHARED, backup_of=1, day=2)
+    store("inventory/prod/etcd-{}/etcd", backup_of=1)
+    assert directories(run_with("inventory/prod/hosts.yml"))[1] == SHARED.format("backups")
+
+
+@pytest.mark.parametrize("differs", [False, True])
+def test_different_copies_of_the_cas_are_not_guessed(differs):
+    store(SHARED, OURS)
+    store("inventory/prod/etcd-{}/etcd", OURS + THEIRS * differs)
+    assert verdict(run_with(trusted=OURS)) == ("ambiguous_identity" if differs else 0)
+
+
+def test_a_restore_on_unknown_hosts_needs_the_variable_beside_a_sibling():
+    write("inventory/staging/hosts.yml")
+    store(SHARED, OURS, backup_of=9)
+    assert verdict(run_with(entry_point="restore")) == "ambiguous_identity"
+    run = run_with(entry_point="restore", ca_dir="/ca")
+    assert (verdict(run), run.options["ca_dir"]) == (0, "/ca")
+
+
+@pytest.mark.parametrize(
+    ("saved", "counts"), [(member(1, id="b1"), True), (member(9, id="a1"), True), (member(9), False)]
+)
+def test_the_newest_backup_on_a_host_must_have_its_member(saved, counts):
+    newest = {"taken_at": "2026-01-01T00:00:00Z", "size": 1, "members": [saved]}
+    (found,) = backups_on(
+        {"host": Run().host(), "backups": {"active": True, "late": False, "error": None, "newest": newest}}
+    )
+    assert bool(found.taken_at) is counts

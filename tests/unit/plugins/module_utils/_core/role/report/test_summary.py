@@ -1,0 +1,194 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The summary of a playbook names the changes, and the files and variables that the user needs next."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.changes import history, reported
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.summary import (
+    known_state,
+    summary,
+    summary_text,
+)
+
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, change, member, move, summarized
+
+BACKUP = {"backup_run": {"changed": True, "rehearsed": False, "snapshot": {"path": "/backups/1.db"}}}
+RESTORED = {
+    "cluster_id": "c2",
+    "authentication": False,
+    "root_password_replaced": False,
+    "snapshot_revision": 7,
+    "kept": [],
+}
+DEGRADED = {
+    "quorum": {"voters": 3, "healthy": 2},
+    "members": [member(1), member(2, healthy=False), member(4, is_learner=True)],
+}
+
+
+def applied(run, *moves, **private):
+    run.moves(*moves)
+    run.shared["history"] = history(run.context(**private))
+    return summarized(run.context())
+
+
+def text(run, **private):
+    return " ".join(summary_text(summarized(run.context(**private))).split())
+
+
+def test_a_run_without_changes_reports_the_health_and_the_endpoints_of_its_plan():
+    data = summarized(Run().context())
+    assert (data["changes"], data["next_steps"], data["quorum"]["healthy"], len(data["endpoints"])) == ([], [], 3, 3)
+    assert [line.partition(":")[0] for line in summary_text(data).splitlines()] == ["Changes", "Health", "Endpoints"]
+
+
+def test_a_change_that_another_one_implies_is_omitted():
+    run = Run()
+    run.certificates["hosts"][1].update(renews=True)
+    run.certificates["hosts"][2].update(renews=True, installs_ca=True)
+    for host in HOSTS:
+        run.of[host]["change"] = change("/etc/etcd/etcd.env")
+    data = applied(run, move("add_learner", 3), move("start", 3), move("promote", 3), move("move_leader", 1))
+    assert data["changes"] == ["Added n3.", "Renewed the certificates of n2.", "Updated the files of n1."]
+    assert len(data["next_steps"]) == 1
+
+
+@pytest.mark.parametrize(("removed", "next_steps"), [(3, 0), (2, 1)])
+def test_clients_need_an_update_only_if_a_replacement_has_another_address(removed, next_steps):
+    assert len(applied(Run(), move("remove", removed), move("promote", 3))["next_steps"]) == next_steps
+
+
+def test_the_moves_of_every_plan_are_reported_once():
+    run = Run("upgrade", upgrade_to="3.7.3")
+    applied(run, move("take_snapshot", 2), move("upgrade", 2), move("upgrade", 1))
+    changes = applied(run, move("upgrade", 1), move("upgrade", 2))["changes"]
+    assert changes == ["Forced a Raft snapshot on n2.", "Upgraded n1, n2 to etcd 3.7.3."]
+
+
+def test_the_restarts_that_a_renewal_does_not_make_are_not_reported():
+    assert applied(Run("rotate_certificates"), move("restart", 1), certificates_only=True)["changes"] == []
+    assert applied(Run("reboot"), move("restart", 1))["changes"] == ["Rebooted n1."]
+
+
+def test_a_second_use_of_the_role_does_not_repeat_the_changes_of_the_first():
+    run = Run()
+    run.shared.update(BACKUP, enabled={"changed": True})
+    assert len(summarized(run.context())["changes"]) == 2
+    assert summarized(run.context(history=reported(run.context())))["changes"] == []
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "source", "result"),
+    [
+        ("main", "history", {"applied": [], "reported": {}, "status": DEGRADED}),
+        ("restart", "restart", {**DEGRADED, "version": "3.6.16"}),
+        ("remove", "removal", DEGRADED),
+        ("upgrade", "verified", {**DEGRADED, "plan": []}),
+    ],
+)
+def test_the_health_is_that_after_the_last_change(entry_point, source, result):
+    run = Run(entry_point, member="n9")
+    run.moves(move("restart", 1), move("restart", 2))
+    run.plan["restart"] = ["n1", "n2"]
+    run.of["h2" if source == "restart" else "h1"][source] = {**result, "changed": True}
+    data = summarized(run.context())
+    assert (data["quorum"]["healthy"], data["unhealthy"], len(data["endpoints"])) == (2, ["n2"], 2)
+
+
+def test_a_failed_query_is_not_reported_as_health():
+    context = Run("reboot").context()
+    assert known_state(context) is None
+    assert "quorum.etcd.status" in summary_text(summary(context, {"msg": "no member responds"}))
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "options", "words"),
+    [
+        ("main", {}, ["/ca", "quorum.etcd.backup"]),
+        ("main", {"ca_host": "h2", "backup_schedule": "daily", "backup_host_dir": "/b"}, ["/ca on h2", "/b"]),
+        ("backup", {"tls": False, "backup_dir": "/backups"}, ["/backups"]),
+    ],
+)
+def test_what_to_back_up(entry_point, options, words):
+    found = summarized(Run(entry_point, **options).context(**BACKUP))["back_up"]
+    assert all(word in line for word, line in zip(words, found, strict=True))
+
+
+@pytest.mark.parametrize("rehearsed", [False, True])
+@pytest.mark.parametrize("existing", ["", "/backups/1.db"])
+def test_backup(existing, rehearsed):
+    run = Run("backup", rehearse_from=existing)
+    run.shared["backup_run"] = {**BACKUP["backup_run"], "rehearsed": rehearsed}
+    changes = summarized(run.context())["changes"]
+    assert ("/backups/1.db" in str(changes), len(changes)) == (True, 1 + rehearsed)
+
+
+def test_restore():
+    run = Run("restore", restore_from="/old.db")
+    assert "etcd_cluster_restore_again" in text(run)
+    run.plan["restore"] = ["n1"]
+    run.shared.update(BACKUP)
+    assert all(word in text(run, restored=RESTORED) for word in ("c2", "/old.db", "/backups/1.db"))
+
+
+@pytest.mark.parametrize("unreachable", [[], ["h3"]])
+def test_a_recovery_names_the_hosts_that_it_could_not_stop(unreachable):
+    found = text(
+        Run("recover", recover_from="n1"),
+        recovery={"action": "recover", "survivor": "n1", "database_only": False},
+        snapshot={"snapshot": {"path": "/final.db", "revision": 7}},
+        restored=RESTORED,
+        unreachable=unreachable,
+    )
+    assert ("/final.db" in found, "h3" in found) == (True, bool(unreachable))
+
+
+@pytest.mark.parametrize(("action", "count"), [("start", 1), ("none", 0)])
+def test_a_recovery_that_rebuilds_nothing(action, count):
+    assert len(summarized(Run("recover", recover_from="n1").context(recovery={"action": action}))["changes"]) == count
+
+
+@pytest.mark.parametrize(("name", "changed", "named"), [("n2", True, True), ("h2", False, True), ("n4", True, False)])
+def test_remove_names_a_listed_member_or_the_likely_one(name, changed, named):
+    steps = str(
+        summarized(Run("remove", member=name).context(removal={"members": [], "changed": changed}))["next_steps"]
+    )
+    assert ("n2" in steps, "endpoints" in steps) == (named, changed)
+
+
+def test_rotation():
+    run = Run("rotate_certificates", rotate_ca=True)
+    assert summarized(run.context())["next_steps"]
+    run.shared["ca_created"] = {"changed": True}
+    assert summarized(run.context())["next_steps"] == []
+    run.ca["stage"] = "new_ca_trusted"
+    assert "/etc/etcd/pki/ca.crt" in text(run)
+    run.ca["stage"] = "new_ca_signs"
+    assert "/ca/new-signing" in text(run)
+
+
+@pytest.mark.parametrize(("scheme", "count"), [("http", 1), ("https", 0)])
+def test_a_migration_asks_for_a_deploy_only_if_clients_used_http(scheme, count):
+    run = Run("migrate_tls")
+    before = {"members": [member(1, client_urls=[f"{scheme}://10.0.0.1:2379"])]}
+    before["final_options"] = {host: {"client_urls": []} for host in HOSTS}
+    assert len(summarized(run.context(before_migration=before))["next_steps"]) == count
+
+
+@pytest.mark.parametrize(("version", "count"), [("", 0), ("3.7.3", 0), ("3.6.16", 1)])
+def test_an_upgrade_to_another_version_than_that_of_the_inventory(version, count):
+    assert len(summarized(Run("upgrade", upgrade_to="3.7.3", version=version).context())["next_steps"]) == count
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "options", "word"),
+    [("main", {"version": "3.7.3"}, "n1 has 3.6.16"), ("remove", {"member": "h2"}, "member n2"), ("restart", {}, "")],
+)
+def test_check_mode_shows_only_next_steps(entry_point, options, word):
+    run = Run(entry_point, check_mode=True, **options)
+    assert list(summarized(run.context(removal={"members": [], "changed": False}))) == ["next_steps"]
+    found = text(run, removal={"members": [], "changed": False})
+    assert (word in found, bool(found)) == (True, bool(word))
