@@ -13,7 +13,7 @@ import typing as t
 from .._client.errors import RESTART_FAILED, EtcdError
 from .._core.refusals.refusal import PATH_UNUSABLE, Refusal
 from .._operations.cluster.exceptions import Refused
-from .._operations.data.rejoin import MemberData
+from .._operations.data.rejoin import Rejoin
 from .._operations.host.host_files import sync_directory
 from .._operations.host.service import Runner, find_service
 from .._operations.host.stored_format import replace_file
@@ -103,7 +103,7 @@ def _enable(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Res
 
 
 def _rejoin(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:
-    data, state = MemberData(params["data_dir"], params["wal_dir"] or "", params["user"]), params["state"]
+    data, state = Rejoin(params["data_dir"], params["wal_dir"] or "", params["user"]), params["state"]
     identity = [int(params[name], 16) for name in ("member_id", "cluster_id") if state == _JOINED]
     try:
         changed = not data.belongs_to(*identity) if identity else data.can_bootstrap
@@ -122,7 +122,7 @@ def _rejoin(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Res
 def _activate(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     layout, marker = resolve_layout(params["data_dir"], params["wal_dir"] or ""), params["marker"]
     identity = int(params["member_id"], 16), int(params["cluster_id"], 16)
-    if MemberData(layout.data_dir, layout.wal_dir).belongs_to(*identity):
+    if Rejoin(layout.data_dir, layout.wal_dir).belongs_to(*identity):
         return {"changed": False, "kept": []}
     if not staged_database(layout, identity):
         message = f"the staged data of cluster {params['cluster_id']} is missing in {layout.data_dir}"

@@ -11,8 +11,8 @@ import base64
 import time
 import typing as t
 
-from ...module_utils._core.records.cluster import Status
-from ...module_utils._core.records.desired import File
+from ...module_utils._core.records.cluster import StatusData
+from ...module_utils._core.records.desired import FileData
 from ...module_utils._core.records.discovery import Data
 from ...module_utils._core.role.data.rebuild import joining_members
 from ...module_utils._core.role.identity.host_history import keeps_history
@@ -124,7 +124,7 @@ def record(step: Step) -> Result:
     return dict(history(step.run))
 
 
-def _commit_calls(step: Step, *live_files: File) -> list[Call]:
+def _commit_calls(step: Step, *live_files: FileData) -> list[Call]:
     """The remaining files need no restart, for example a unit whose [Unit] section has changed."""
     if pending.needs_commit(step.run):
         calls = [call(step, "committed", live_files=list(live_files))]
@@ -145,7 +145,7 @@ def _record_history(step: Step) -> None:
     identity.record(step, host["data_dir"]["cluster_id"])
 
 
-def script_files(run: Run) -> list[File]:
+def script_files(run: Run) -> list[FileData]:
     """On a new host, check mode shows only the plan."""
     script = due_script(run) if run.options["is_deployed"] or not run.check_mode else None
     return [script] if script else []
@@ -195,6 +195,6 @@ def _verify_members(step: Step) -> Result:
         if not status.get("failed"):
             break
         time.sleep(1)
-    step.verify(healthy_voters(step.run, t.cast(Status, status)))
+    step.verify(healthy_voters(step.run, t.cast(StatusData, status)))
     identity.warn_of_concerns(step, status)
     return status

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...module_utils._core.records.cluster import Status
+from ...module_utils._core.records.cluster import StatusData
 from ...module_utils._core.refusals.advice import PLAYBOOK
 from ...module_utils._core.role.report.evidence import query_options
 from ...module_utils._core.role.report.hashing import reason_not_to_hash
@@ -25,7 +25,7 @@ def compared(step: Step) -> Result:
         return found
     # Before 3.4, etcd does not report the size in use.
     size = max(member["db_size_in_use"] or member["db_size"] or 0 for member in found["members"])
-    reason = reason_not_to_hash(t.cast(Status, found), size, is_required=bool(wanted))
+    reason = reason_not_to_hash(t.cast(StatusData, found), size, is_required=bool(wanted))
     if reason is None:
         return _query(step, with_hashes=True)
     return {

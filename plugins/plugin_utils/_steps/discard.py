@@ -10,18 +10,18 @@ from __future__ import annotations
 import time
 import typing as t
 
-from ...module_utils._core.records.disposal import Disposal, MemberData
+from ...module_utils._core.records.disposal import Disposal, StoredData
 from ...module_utils._core.role.data import disposal, revision
 from .._step import Call, Step
 from . import copies
 from .change import data_paths
 
 
-def read(step: Step, host: str) -> MemberData:
+def read(step: Step, host: str) -> StoredData:
     run = step.run.of(host)
     past = {"backup_dir": run.options["backup_host_dir"], "revision_file": revision.host_file(run)}
     args = {**data_paths(run), **(past if run.operation.restores else {})}
-    return t.cast(MemberData, step.call(Call("member_data", args, host=host))["data"])
+    return t.cast(StoredData, step.call(Call("member_data", args, host=host))["data"])
 
 
 def assess(step: Step, hosts: t.Sequence[str], responds: bool, new_cluster_id: str = "") -> Disposal:

@@ -14,7 +14,7 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ...module_utils._client.errors import AUTH_FAILED
 from ...module_utils._core.records.hosts import Observed
-from ...module_utils._core.records.steps import Difference
+from ...module_utils._core.records.steps import DifferenceData
 from ...module_utils._core.refusals import refusal as codes
 from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role.clients.clients import client_accounts
@@ -32,7 +32,7 @@ from . import change, clients, firewall, hosts, identity
 _CONSENTS = (codes.WOULD_LOCK_OUT_CLIENTS, codes.ROOT_PASSWORD_UNKNOWN)
 
 
-def _result(found: t.Iterable[Difference], **fields: t.Any) -> Result:
+def _result(found: t.Iterable[DifferenceData], **fields: t.Any) -> Result:
     return {"differences": list(found), "unknown": "", "obstacle": "", "consents": [], **fields}
 
 
@@ -94,7 +94,7 @@ def compare_access(step: Step) -> Result:
 
 def access(step: Step) -> Result:
     """Runs the modules of a deployment in check mode. `consents` are the codes that it would need accepted."""
-    found: list[Difference] = []
+    found: list[DifferenceData] = []
     consents: list[str] = []
     try:
         if step.run.root_password:

@@ -8,7 +8,7 @@
 from __future__ import annotations
 
 from ...module_utils._core.deploy.authentication import ROOT
-from ...module_utils._core.records.desired import Job
+from ...module_utils._core.records.desired import JobData
 from ...module_utils._core.refusals.failure import JOB_FAILED, Failure
 from ...module_utils._core.role.clients.root_password import PASSWORD_ERRORS
 from ...module_utils._core.role.install import jobs
@@ -26,7 +26,7 @@ def calendar_checks(run: Run) -> list[Call]:
     return [Call("member_preflight", {"calendar": job["calendar"]}) for job in jobs.to_install(run)]
 
 
-def _files(run: Run, job: Job) -> Call:
+def _files(run: Run, job: JobData) -> Call:
     options, owner = run.options, {"owner": job["user"]}
     directories = [
         {"path": options["config_dir"], "group": options["system_group"]},
@@ -64,7 +64,7 @@ def verify_login(step: Step) -> None:
         raise End(result)
 
 
-def _enable(step: Step, job: Job) -> None:
+def _enable(step: Step, job: JobData) -> None:
     """Also deletes the links from any other unit, and reloads the unit files."""
     step.command("systemctl", "reenable", f"{job['unit']}.timer")
 
@@ -104,7 +104,7 @@ def run_once(step: Step) -> Result:
     return {}
 
 
-def _failure(step: Step, job: Job) -> str:
+def _failure(step: Step, job: JobData) -> str:
     result = step.command("systemctl", "start", f"{job['unit']}.service", required=False)
     if not result["rc"]:
         return ""
@@ -113,7 +113,7 @@ def _failure(step: Step, job: Job) -> str:
     return f"The test of the {job['title']} failed on {step.host}: {log.get('stdout') or result['stderr']}"
 
 
-def removal_call(run: Run, job: Job) -> Call:
+def removal_call(run: Run, job: JobData) -> Call:
     return Call("host_cleanup", jobs.removal(run, job))
 
 

@@ -7,7 +7,7 @@
 
 from __future__ import annotations
 
-from ...module_utils._core.records.cluster import Member
+from ...module_utils._core.records.cluster import MemberData
 from ...module_utils._core.role.run import reachability
 from ...module_utils._core.role.run.group import connection
 from ...module_utils._core.role.run.state import unique
@@ -29,7 +29,7 @@ def require_any(step: Step) -> Result:
     return {}
 
 
-def _members(step: Step) -> list[Member]:
+def _members(step: Step) -> list[MemberData]:
     hosts = reachability.member_hosts(step.run)
     urls = unique(url for one in hosts for url in (*one.options["endpoints"], *one.options["client_urls"]))
     for one in hosts:

@@ -10,7 +10,7 @@ from __future__ import annotations
 import os
 import time
 
-from ...module_utils._core.records.snapshots import Contents
+from ...module_utils._core.records.snapshots import ContentsData
 from ...module_utils._core.role.data import restoration
 from ...module_utils._core.role.data.disposal import Found
 from ...module_utils._operations.data.member_data import stored_key_count
@@ -24,7 +24,7 @@ def _time_text(seconds: float) -> str:
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(seconds))
 
 
-def contents(step: Step, snapshot: Result, unpacked: str) -> Contents:
+def contents(step: Step, snapshot: Result, unpacked: str) -> ContentsData:
     """Reads the verified snapshot in this process, so that no result has the password's hash."""
     return {
         "time": snapshot["taken_at"] or f"{_time_text(os.path.getmtime(snapshot['path']))} (file)",

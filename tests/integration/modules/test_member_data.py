@@ -17,7 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.membe
     revisions_set_aside,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.offline import read_data_directory
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.rejoin import MemberData
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.rejoin import Rejoin
 
 from tests.integration.modules.restoring import BUMP, refusal, restored, small_snapshot
 from tests.integration.modules.test_raft_files import ask_v2
@@ -45,7 +45,7 @@ def test_data_that_is_set_aside_survives_a_rebuild(snapshot, tmp_path, monkeypat
     before = read_data_directory("data", wal_dir)
     planned = keep_data("data", wal_dir, "-before-wipe-T", check=True)
     assert [keep_data("data", wal_dir, "-before-wipe-T") for _run in range(2)] == [planned, []]
-    MemberData("data", wal_dir).join(1, 2)
+    Rejoin("data", wal_dir).join(1, 2)
     assert revisions_set_aside("data") == [made["revision"]]
     Path("member").symlink_to(planned[0])
     assert read_data_directory(".", *planned[1:]) == before

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.rejoin import MemberData
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.rejoin import Rejoin
 
 from etcd_testbed import Cluster, waiting
 from tests.support.tested_releases import ETCD_3_5, ETCD_3_6, ETCD_3_7
@@ -24,7 +24,7 @@ def test_a_fenced_member_does_not_start_and_a_joined_one_catches_up(version, wri
             writer.put("key", str(number))
         writer.close()
         alone = {"initial_cluster": f"{member.name}={member.peer_url}", "initial_cluster_state": "new"}
-        old_id, data = member.member_id, MemberData(str(member.data_dir))
+        old_id, data = member.member_id, Rejoin(str(member.data_dir))
         member.kill()
         member.wipe()
         data.fence()

@@ -19,7 +19,7 @@ from ..member.plan_warnings import untested_warnings
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import advise
-from ..refusals.check_table import BLOCKING, PASSES, Finding
+from ..refusals.check_table import BLOCKING, PASSES, CheckResult
 from ..refusals.preconditions import check_changeable
 from ..refusals.quorum import endpoints_remedy, unhealthy_voters
 from ..refusals.refusal import Refusal, run_checks
@@ -76,7 +76,7 @@ class Deployment:
     release: str = ""
     warnings: tuple[str, ...] = ()
     snapshots: tuple[RequiredSnapshot, ...] = ()
-    findings: tuple[Finding, ...] = ()
+    findings: tuple[CheckResult, ...] = ()
     deferred: tuple[str, ...] = ()
 
     @property
@@ -279,11 +279,11 @@ def _is_log_clean(cluster: Cluster, hosts: t.Sequence[Host]) -> bool | None:
     return None if any(files is None or files.reason for files in found) else True
 
 
-def _findings(planned: t.Sequence[Move], hosts: t.Sequence[Host]) -> tuple[Finding, ...]:
+def _findings(planned: t.Sequence[Move], hosts: t.Sequence[Host]) -> tuple[CheckResult, ...]:
     """The version check result of each joining host."""
     releases = {host.name: host.release for host in hosts}
     return tuple(
-        Finding(move.name, f"joins with etcd {releases[move.name]}", *_outcome_of(move))
+        CheckResult(move.name, f"joins with etcd {releases[move.name]}", *_outcome_of(move))
         for move in planned
         if move.action == ADD_LEARNER and releases.get(move.name)
     )

@@ -12,7 +12,7 @@ import typing as t
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import Advice, advise, joined
-from ..refusals.check_table import BLOCKING, Finding
+from ..refusals.check_table import BLOCKING, CheckResult
 from ..refusals.quorum import labels
 from ..refusals.refusal import Refusal
 from ..state import versions
@@ -107,7 +107,7 @@ def with_finding(host: Host, refusal: Refusal | None) -> Refusal | None:
     """Adds the check table row to a refusal of the host's binary."""
     if refusal is None:
         return None
-    found = Finding(host.name, f"starts with the program of etcd {host.release}", BLOCKING, refusal.code)
+    found = CheckResult(host.name, f"starts with the program of etcd {host.release}", BLOCKING, refusal.code)
     return refusal._replace(findings=(found,))
 
 

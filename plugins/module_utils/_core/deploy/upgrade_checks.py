@@ -17,7 +17,7 @@ from ..member import gate
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import Advice, Text, advise
-from ..refusals.check_table import BLOCKING, FIXABLE, Finding
+from ..refusals.check_table import BLOCKING, FIXABLE, CheckResult
 from ..refusals.refusal import CODES, Refusal
 from ..state import versions
 from ..state.hosts import Host, RaftFiles
@@ -348,7 +348,7 @@ def _is_fixed_by_snapshots(request: UpgradeRequest, found: Refusal) -> bool:
     return request.takes_snapshots and found.code in _FIXED_BY_SNAPSHOTS
 
 
-def findings(request: UpgradeRequest, members: t.Sequence[Member], accept: t.Container[str]) -> tuple[Finding, ...]:
+def findings(request: UpgradeRequest, members: t.Sequence[Member], accept: t.Container[str]) -> tuple[CheckResult, ...]:
     """The result of every applicable check, in member order."""
     return tuple(
         _finding(request, check, member, accept)
@@ -358,18 +358,18 @@ def findings(request: UpgradeRequest, members: t.Sequence[Member], accept: t.Con
     )
 
 
-def _finding(request: UpgradeRequest, check: MemberCheck, member: Member, accept: t.Container[str]) -> Finding:
+def _finding(request: UpgradeRequest, check: MemberCheck, member: Member, accept: t.Container[str]) -> CheckResult:
     name = check.name.format(minor=versions.format_minor(request.minor), below=versions.format_minor(request.below))
     found = check.run(request, (member,))
     if found and _is_fixed_by_snapshots(request, found):
-        return Finding(member.label, name, FIXABLE, found.code)
+        return CheckResult(member.label, name, FIXABLE, found.code)
     return finding_of(member.label, name, found, accept)
 
 
-def finding_of(host: str, name: str, found: Refusal | None, accept: t.Container[str]) -> Finding:
+def finding_of(host: str, name: str, found: Refusal | None, accept: t.Container[str]) -> CheckResult:
     if found is None or (found.code in accept and CODES[found.code].acceptable and not found.binding):
-        return Finding(host, name)
-    return Finding(host, name, BLOCKING, found.code)
+        return CheckResult(host, name)
+    return CheckResult(host, name, BLOCKING, found.code)
 
 
 @dataclass(frozen=True)

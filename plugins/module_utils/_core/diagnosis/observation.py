@@ -13,9 +13,9 @@ from functools import cached_property
 
 from ..backup.backups import HostBackups
 from ..discovery.origins import Distribution
-from ..records.discovery import Instance
-from ..records.evidence import Evidence, KnownMember
-from ..records.hosts import DataDir, Observed
+from ..records.discovery import InstanceData
+from ..records.evidence import EvidenceData, KnownMember
+from ..records.hosts import DataDirData, Observed
 from ..refusals.advice import PLAYBOOK
 from ..state.finding import Finding
 from ..state.model import CORRUPT
@@ -30,8 +30,8 @@ class MemberHost(t.NamedTuple):
     name: str
     host: str
     observed: Observed
-    evidence: Evidence
-    data: DataDir
+    evidence: EvidenceData
+    data: DataDirData
     unit: str
     manifest: str
     distribution: Distribution | None
@@ -40,7 +40,7 @@ class MemberHost(t.NamedTuple):
     # etcd_cluster_certificates, and empty on another tool's cluster.
     certificates: str
     # Empty unless another tool has installed the member.
-    instance: Instance
+    instance: InstanceData
     # The IP address of its default route, if known.
     address: str
     # The files that the process writes to, but that are no longer at their paths.

@@ -9,16 +9,16 @@ from __future__ import annotations
 
 import typing as t
 
-from ..records.discovery import ExpiredFile, Instance
+from ..records.discovery import ExpiredFile, InstanceData
 from .origins import DISTRIBUTIONS, renewal_command
 from .supervisors import STATIC_POD, SYSTEMD
 
 
-def blocking_files(instance: Instance) -> list[ExpiredFile]:
+def blocking_files(instance: InstanceData) -> list[ExpiredFile]:
     return [one for one in instance.get("expired", ()) if one["required"]]
 
 
-def tool_renewal(instance: Instance, of_ca: bool = False) -> str:
+def tool_renewal(instance: InstanceData, of_ca: bool = False) -> str:
     of_ca = of_ca or any(one["is_ca"] for one in blocking_files(instance))
     if instance["distribution"]:
         return DISTRIBUTIONS[instance["distribution"]].renewal(of_ca)
@@ -30,13 +30,13 @@ def tool_renewal(instance: Instance, of_ca: bool = False) -> str:
     return f"{ca if of_ca else ''}Renew the certificates with the tool that issued them. {command}".strip()
 
 
-def is_adoptable(instance: Instance) -> bool:
+def is_adoptable(instance: InstanceData) -> bool:
     """Apart from the obstacles that a user can remove."""
     is_unit = instance["supervisor"]["kind"] == SYSTEMD and not (instance["image"] or instance["distribution"])
     return is_unit and all(ca["text"] for ca in instance["cas"].values())
 
 
-def renewal_advice(instances: t.Sequence[Instance], of_ca: bool = False) -> str:
+def renewal_advice(instances: t.Sequence[InstanceData], of_ca: bool = False) -> str:
     """`instances` are the members that are known. The CA directory is not read."""
     expired = [one for instance in instances for one in blocking_files(instance)]
     tool = tool_renewal(instances[0], of_ca or any(one["is_ca"] for one in expired))

@@ -17,7 +17,7 @@ from ..state.steps import Step
 
 if t.TYPE_CHECKING:
     from ..deploy.move import Move
-    from ..refusals.check_table import Finding
+    from ..refusals.check_table import CheckResult
 
 Data = t.Dict[str, t.Any]
 
@@ -116,7 +116,7 @@ def move_data(move: Move) -> Data:
     return step_data(Step(move.action, move.member_id, move.name, move.peer_urls))
 
 
-def finding_data(finding: Finding) -> Data:
+def finding_data(finding: CheckResult) -> Data:
     return {
         "host": finding.host or None,
         "check": finding.check,

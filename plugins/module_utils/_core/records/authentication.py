@@ -7,10 +7,10 @@
 
 from __future__ import annotations
 
-from .steps import Outcome
+from .steps import OutcomeData
 
 
-class Enabled(Outcome, total=False):
+class Enabled(OutcomeData, total=False):
     """A skipped task lacks the key."""
 
     password_changed: bool

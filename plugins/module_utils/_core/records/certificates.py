@@ -10,7 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from .discovery import Data
-from .hosts import Host
+from .hosts import HostData
 
 
 class Ca(t.TypedDict):
@@ -33,15 +33,15 @@ class Ca(t.TypedDict):
     elsewhere: Data
 
 
-class HostCertificates(t.TypedDict):
+class HostCertificatesData(t.TypedDict):
     name: str
     installs_ca: bool
     renews: bool
     due: bool
 
 
-class CertificatePlan(t.TypedDict):
-    hosts: list[HostCertificates]
+class CertificatePlanData(t.TypedDict):
+    hosts: list[HostCertificatesData]
     renews: list[str]
     rolling: list[str]
     unusable: list[str]
@@ -53,7 +53,7 @@ class CertificatePlan(t.TypedDict):
     has_arrived: bool
     switches_ca: bool
     text: str
-    planned_hosts: list[Host]
+    planned_hosts: list[HostData]
 
 
 class Issued(t.TypedDict):

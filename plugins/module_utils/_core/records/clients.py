@@ -10,7 +10,7 @@ from __future__ import annotations
 import typing as t
 
 
-class Client(t.TypedDict):
+class ClientData(t.TypedDict):
     name: str
     type: str
     hosts: list[str]
@@ -23,21 +23,21 @@ class Client(t.TypedDict):
     manifest: str
 
 
-class Target(Client):
+class TargetData(ClientData):
     """One client on one of its hosts."""
 
     host: str
     label: str
 
 
-class Update(Target):
+class Update(TargetData):
     # The index of its new certificate among the issued ones.
     issued: int | None
     interrupted: bool
     force: bool
 
 
-class Process(t.TypedDict):
+class ProcessData(t.TypedDict):
     pid: int
     program: str
     unit: str
@@ -61,4 +61,4 @@ class ClientState(t.TypedDict, total=False):
     tls_problem: str
     access_problem: str
     endpoints: list[str]
-    processes: list[Process]
+    processes: list[ProcessData]

@@ -17,18 +17,18 @@ class MemberIdentity(t.TypedDict):
     peer_urls: list[str]
 
 
-class Member(MemberIdentity):
+class MemberData(MemberIdentity):
     client_urls: list[str]
     is_learner: bool
     healthy: bool
 
 
-class Move(t.TypedDict):
+class MoveData(t.TypedDict):
     action: str
     member: MemberIdentity
 
 
-class Quorum(t.TypedDict):
+class QuorumData(t.TypedDict):
     voters: int
     size: int
     healthy: int
@@ -57,32 +57,32 @@ class Membership(t.TypedDict):
     """The return values of every module that reads the cluster state."""
 
     changed: bool
-    members: list[Member]
-    quorum: Quorum | None
+    members: list[MemberData]
+    quorum: QuorumData | None
     cluster_id: str | None
 
 
-class Status(Membership):
+class StatusData(Membership):
     healthy: bool
     has_quorum: bool
     concerns: list[Concern]
     findings: list[FindingData]
-    plan: list[Move]
+    plan: list[MoveData]
 
 
 class Added(Membership):
-    member: Member
+    member: MemberData
     environment: dict[str, str]
 
 
-class Plan(Membership):
+class PlanData(Membership):
     healthy: bool
     text: str
     initial_cluster: str
     complete: bool
-    plan: list[Move]
+    plan: list[MoveData]
     # The moves that are made one at a time.
-    sequence: list[Move]
+    sequence: list[MoveData]
     bootstrap: list[str]
     start: list[str]
     restart: list[str]
@@ -92,4 +92,4 @@ class Plan(Membership):
     deferred: list[str]
     connected: list[str]
     snapshots: list[RaftSnapshot]
-    unlisted: list[Member]
+    unlisted: list[MemberData]

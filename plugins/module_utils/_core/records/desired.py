@@ -9,10 +9,10 @@ from __future__ import annotations
 
 import typing as t
 
-from .discovery import Data, Supervisor
+from .discovery import Data, SupervisorData
 
 
-class File(t.TypedDict, total=False):
+class FileData(t.TypedDict, total=False):
     """A file or directory to create, or a file to move from `source`."""
 
     path: str
@@ -65,10 +65,10 @@ class Paths(t.TypedDict):
 class Storage(t.TypedDict):
     disks: list[str]
     custom_wal_dir: str
-    directories: list[File]
+    directories: list[FileData]
     private_paths: list[str]
     data_paths: list[str]
-    unfinished_marker: File
+    unfinished_marker: FileData
 
 
 class Tls(t.TypedDict):
@@ -93,7 +93,7 @@ class Network(t.TypedDict):
     scrape_target: Data
 
 
-class Installation(t.TypedDict):
+class InstallationData(t.TypedDict):
     packages: list[str]
     hold_command: list[str]
     release_command: list[str]
@@ -109,7 +109,7 @@ class BackupOptions(t.TypedDict):
     rehearse_with: str
 
 
-class Job(t.TypedDict):
+class JobData(t.TypedDict):
     """A timer and its service."""
 
     name: str
@@ -132,14 +132,14 @@ class Job(t.TypedDict):
     conflicts: list[str]
 
 
-class Desired(Mode, Paths, Storage, Tls, Network, Installation):
+class Desired(Mode, Paths, Storage, Tls, Network, InstallationData):
     settings: Data
     lease_ttl: int
     is_foreign: bool
-    jobs: dict[str, Job]
+    jobs: dict[str, JobData]
     # The jobs that this run may install or remove.
     managed_jobs: list[str]
-    supervisor: Supervisor
+    supervisor: SupervisorData
     unit: str
     manifest: str
     image: str

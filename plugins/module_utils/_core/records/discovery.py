@@ -16,7 +16,7 @@ import typing as t
 Data = t.Dict[str, t.Any]
 
 
-class Supervisor(t.TypedDict):
+class SupervisorData(t.TypedDict):
     kind: str
     name: str
 
@@ -45,10 +45,10 @@ class ExpiredFile(Bundle):
     signer: str
 
 
-class Instance(t.TypedDict, total=False):
+class InstanceData(t.TypedDict, total=False):
     """Empty if there is none."""
 
-    supervisor: Supervisor
+    supervisor: SupervisorData
     distribution: str
     managed: bool
     running: bool
@@ -115,8 +115,8 @@ class LastRun(t.TypedDict):
 class Discovery(t.TypedDict, total=False):
     """Empty for an unreachable host."""
 
-    instances: list[Instance]
-    unknown: list[Instance]
+    instances: list[InstanceData]
+    unknown: list[InstanceData]
     proxies: dict[str, list[str]]
     timers: list[str]
     masked: list[str]

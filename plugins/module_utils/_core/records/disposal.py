@@ -10,7 +10,7 @@ from __future__ import annotations
 import typing as t
 
 
-class MemberData(t.TypedDict):
+class StoredData(t.TypedDict):
     """The result of member_data. There are no `directories` if the host has no data."""
 
     directories: list[str]
@@ -39,7 +39,7 @@ class Digests(t.TypedDict):
 class Disposal(t.TypedDict):
     """The dictionaries are keyed by inventory hostname."""
 
-    found: dict[str, MemberData]
+    found: dict[str, StoredData]
     fates: dict[str, str]
     # For the directories that are set aside.
     suffix: str

@@ -43,7 +43,7 @@ class OpenFiles(t.TypedDict):
     limit: int
 
 
-class Evidence(t.TypedDict):
+class EvidenceData(t.TypedDict):
     pid: int
     frozen: bool
     listening: bool

@@ -10,10 +10,10 @@ from __future__ import annotations
 import typing as t
 
 from .discovery import Data
-from .evidence import Evidence
+from .evidence import EvidenceData
 
 
-class DataDir(t.TypedDict):
+class DataDirData(t.TypedDict):
     path: str
     wal_dir: str
     state: str
@@ -33,13 +33,13 @@ class Past(t.TypedDict):
     process_wal_dir: str | None
 
 
-class Host(t.TypedDict):
+class HostData(t.TypedDict):
     """The form that etcd_cluster_plan takes."""
 
     name: str
     peer_urls: list[str]
     client_urls: list[str]
-    data_dir: DataDir
+    data_dir: DataDirData
     running: bool
     outdated: list[str]
     # The old and the new value of each setting.
@@ -49,7 +49,7 @@ class Host(t.TypedDict):
     raft_files: Data | None
 
 
-class Service(t.TypedDict):
+class ServiceData(t.TypedDict):
     known: bool
     state: str
     masked: bool
@@ -85,13 +85,13 @@ class Installed(t.TypedDict):
     not_held: list[str]
 
 
-class Certificate(t.TypedDict):
+class CertificateData(t.TypedDict):
     path: str
     due: str | None
     usable: bool
 
 
-class Expiring(t.TypedDict):
+class ExpiringData(t.TypedDict):
     path: str
     ca: bool
     days: int
@@ -144,9 +144,9 @@ class HostHistory(t.TypedDict):
 
 
 class Observed(t.TypedDict):
-    host: Host
+    host: HostData
     history: HostHistory
-    service: Service
+    service: ServiceData
     disks: list[Disk]
     trust: Trust | None
     system: Installed
@@ -156,17 +156,17 @@ class Observed(t.TypedDict):
     files: dict[str, str | None]
     access: dict[str, str | None]
     contents: dict[str, str | None]
-    certificates: list[Certificate]
-    expiring: list[Expiring]
+    certificates: list[CertificateData]
+    expiring: list[ExpiringData]
     backups: Timer | None
     jobs: Data
-    evidence: Evidence | None
+    evidence: EvidenceData | None
     time: float
     # The step adds the controller's clock before and after an inspection with evidence.
     requested: list[float]
 
 
-class Change(t.TypedDict):
+class ChangeData(t.TypedDict):
     changed: bool
     pending: bool
     staged: dict[str, str]

@@ -9,9 +9,9 @@ from __future__ import annotations
 
 import typing as t
 
-from .clients import Client
+from .clients import ClientData
 from .desired import Desired
-from .discovery import Data, Instance, LastRun, System
+from .discovery import Data, InstanceData, LastRun, System
 
 
 class Variables(t.TypedDict):
@@ -112,7 +112,7 @@ class Variables(t.TypedDict):
     settings: Data
     unit_settings: Data
     reboot_options: Data
-    clients: list[Client]
+    clients: list[ClientData]
 
 
 class HostFacts(t.TypedDict):
@@ -121,9 +121,9 @@ class HostFacts(t.TypedDict):
     is_deployed: bool
     unit_binary: str
     # The host's other etcd instances, and the `binary_paths` of the units that run etcd without being members.
-    neighbors: list[Instance]
+    neighbors: list[InstanceData]
     proxies: dict[str, list[str]]
-    own: Instance
+    own: InstanceData
     detached: list[str]
     timers: list[str]
     backup_units: list[str]
@@ -157,7 +157,7 @@ class Adopted(t.TypedDict):
 class Options(Variables, HostFacts):
     desired: Desired
     # Another tool's instance that the run operates or replaces.
-    instance: Instance
+    instance: InstanceData
     # Whether etcd_cluster_accept is an extra variable, and so was given for this run.
     accept_is_extra: bool
     # The variables that the user has set.

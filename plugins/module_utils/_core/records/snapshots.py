@@ -10,7 +10,7 @@ from __future__ import annotations
 import typing as t
 
 
-class Snapshot(t.TypedDict):
+class SnapshotData(t.TypedDict):
     path: str
     size: int
     sha256: str
@@ -20,16 +20,16 @@ class Snapshot(t.TypedDict):
     authentication: bool
 
 
-class Backup(t.TypedDict):
+class BackupData(t.TypedDict):
     """The result of etcd_snapshot and etcd_backup."""
 
     changed: bool
-    snapshot: Snapshot
+    snapshot: SnapshotData
     rehearsed: bool
     removed: list[str]
 
 
-class Contents(t.TypedDict):
+class ContentsData(t.TypedDict):
     """What the controller has read in the snapshot to restore."""
 
     time: str
@@ -38,14 +38,14 @@ class Contents(t.TypedDict):
     root_login: str
 
 
-class StoredMember(t.TypedDict):
+class StoredMemberData(t.TypedDict):
     id: str
 
 
 class Restored(t.TypedDict):
     cluster_id: str
-    member: StoredMember
-    members: list[StoredMember]
+    member: StoredMemberData
+    members: list[StoredMemberData]
     revision: int
     snapshot_revision: int
     authentication: bool
@@ -60,21 +60,21 @@ class LoggedMember(t.TypedDict):
     peer_urls: list[str]
 
 
-class Directory(t.TypedDict):
+class DirectoryData(t.TypedDict):
     cluster_id: str
     revision: int
     last_index: int | None
     members: list[LoggedMember] | None
-    stored_members: list[StoredMember]
+    stored_members: list[StoredMemberData]
     stored_removed: list[str]
     damaged: list[str]
 
 
 class DataDirInfo(t.TypedDict):
-    directory: Directory
+    directory: DirectoryData
 
 
-class Recovery(t.TypedDict):
+class RecoveryData(t.TypedDict):
     action: str
     survivor: str
     database_only: bool

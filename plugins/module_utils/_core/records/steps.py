@@ -9,27 +9,27 @@ from __future__ import annotations
 
 import typing as t
 
-from .certificates import CertificatePlan
+from .certificates import CertificatePlanData
 from .clients import ClientState
-from .cluster import Plan, Quorum, RaftSnapshot, Status
+from .cluster import PlanData, QuorumData, RaftSnapshot, StatusData
 from .discovery import Bundle, Data
 from .disposal import Disposal
 from .options import Variables
 
 
-class Outcome(t.TypedDict):
+class OutcomeData(t.TypedDict):
     """A result of which the rules read only whether it is that of a change."""
 
     changed: bool
 
 
-class Scheduled(Outcome):
+class Scheduled(OutcomeData):
     """The jobs that were installed or removed."""
 
     jobs: list[str]
 
 
-class GroupCertificates(CertificatePlan, total=False):
+class GroupCertificates(CertificatePlanData, total=False):
     # The hosts that are planned as if they had no certificates, by member name. Each has the code, message and next
     # step of the refusal that applies if it is still a member.
     former: dict[str, list[str]]
@@ -37,7 +37,7 @@ class GroupCertificates(CertificatePlan, total=False):
     keyless: Data
 
 
-class Difference(t.TypedDict):
+class DifferenceData(t.TypedDict):
     kind: str
     # The job, client or flag that it concerns, if any.
     subject: str
@@ -46,7 +46,7 @@ class Difference(t.TypedDict):
 
 
 class Comparison(t.TypedDict):
-    differences: list[Difference]
+    differences: list[DifferenceData]
     # Why they may be incomplete.
     unknown: str
     # What must be done before a playbook can remove them, and the codes that it needs accepted.
@@ -62,7 +62,7 @@ class Firewall(t.TypedDict):
 class Checked(t.TypedDict):
     preparations: list[str]
     certificates: GroupCertificates
-    differences: list[Difference]
+    differences: list[DifferenceData]
 
 
 class Conditions(t.TypedDict):
@@ -80,17 +80,17 @@ class Conditions(t.TypedDict):
     needs_completion: bool
 
 
-class Planned(Plan, Conditions):
+class Planned(PlanData, Conditions):
     is_checked: bool
     disposal: Disposal
 
 
 class _Verified(t.TypedDict, total=False):
     # Only on the query host, after a deployment with moves.
-    status: Status
+    status: StatusData
 
 
-class History(_Verified):
+class HistoryData(_Verified):
     # Pairs of an action and a member.
     applied: list[list[str]]
     # The digests of the results that a summary has covered.
@@ -142,7 +142,7 @@ class Retired(t.TypedDict):
     remaining: list[str]
 
 
-class Uninstalled(Outcome):
+class Uninstalled(OutcomeData):
     packages: list[str]
     wiped: list[str]
     remaining: list[str]
@@ -152,7 +152,7 @@ class Saved(t.TypedDict):
     files: list[str]
 
 
-class Migration(Status):
+class Migration(StatusData):
     """The cluster before a TLS migration, and each host's address and URLs in the inventory."""
 
     final_options: dict[str, Variables]
@@ -166,26 +166,26 @@ class CaImport(Bundle):
     key: str
 
 
-class CaKey(t.TypedDict, total=False):
+class CaKeyData(t.TypedDict, total=False):
     name: str
     content: str
 
 
 class CaKeys(t.TypedDict):
-    results: list[CaKey]
+    results: list[CaKeyData]
 
 
-class ClientStates(Outcome):
+class ClientStates(OutcomeData):
     results: list[ClientState]
 
 
-class Summary(t.TypedDict, total=False):
+class SummaryData(t.TypedDict, total=False):
     """A preview has only `next_steps`."""
 
     name: str
     playbook: str
     changes: list[str]
-    quorum: Quorum | None
+    quorum: QuorumData | None
     unhealthy: list[str]
     endpoints: list[str]
     etcdctl: list[str]

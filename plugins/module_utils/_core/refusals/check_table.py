@@ -15,7 +15,7 @@ FIXABLE = "would be put right"
 BLOCKING = "stands in the way"
 
 
-class Finding(t.NamedTuple):
+class CheckResult(t.NamedTuple):
     """The result of one check. `host` is empty for a cluster-wide check; `code` is set if the check refuses."""
 
     host: str
@@ -24,7 +24,7 @@ class Finding(t.NamedTuple):
     code: str = ""
 
 
-def checks_text(findings: t.Sequence[Finding]) -> str:
+def checks_text(findings: t.Sequence[CheckResult]) -> str:
     """The table with its heading; empty if nothing was checked."""
     if not findings:
         return ""

@@ -13,7 +13,7 @@ from .advice import Text, joined
 
 if t.TYPE_CHECKING:
     from ..state.quorum import Progress, Quorum
-    from .check_table import Finding
+    from .check_table import CheckResult
 
 WOULD_LOSE_QUORUM = "would_lose_quorum"
 NO_QUORUM = "no_quorum"
@@ -240,7 +240,7 @@ class Refusal(t.NamedTuple):
     final: bool = False
     passing: bool = False
     binding: bool = False
-    findings: tuple[Finding, ...] = ()
+    findings: tuple[CheckResult, ...] = ()
     brief: bool = False
     progress: Progress | None = None
     min_wait: float = 0.0

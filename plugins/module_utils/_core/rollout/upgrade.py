@@ -24,7 +24,7 @@ from ..deploy.upgrade_checks import UpgradeRequest
 from ..member import checks, gate
 from ..member.plan_warnings import promotion_warnings, untested_warnings
 from ..refusals import refusal as codes
-from ..refusals.check_table import Finding
+from ..refusals.check_table import CheckResult
 from ..refusals.preconditions import check_changeable
 from ..refusals.refusal import Check, Refusal, run_checks
 from ..state import versions
@@ -125,7 +125,7 @@ class _Upgrade:
             lambda: upgrade_checks.run_check(request, upgrade_checks.REPLAYABLE, pending),
         )
 
-    def _findings(self, pending: tuple[Member, ...], accept: t.Container[str]) -> tuple[Finding, ...]:
+    def _findings(self, pending: tuple[Member, ...], accept: t.Container[str]) -> tuple[CheckResult, ...]:
         """The check table rows for the cluster and for each pending member."""
         cluster, request = self.request.cluster, self.request
         step = Step(UPGRADE, pending[0].member_id, pending[0].name)

@@ -23,7 +23,7 @@ from ..host.selinux import restore_contexts
 from .data_dir import FENCE, STAGED_SUFFIX, has_wal, inspect_data_dir, real_directories
 
 
-class MemberData(t.NamedTuple):
+class Rejoin(t.NamedTuple):
     """`wal_dir` is empty unless it is separate. `user` runs etcd. Methods raise OSError."""
 
     data_dir: str

@@ -12,7 +12,7 @@ import time
 import typing as t
 
 from ..._core.diagnosis import exits
-from ..._core.records.evidence import Evidence, KnownMember
+from ..._core.records.evidence import EvidenceData, KnownMember
 from ..._core.service.etcd_log import complaints, exit_reason
 from ..._core.state.model import Member, hex_id
 from ..._core.state.peer_urls import addresses
@@ -47,7 +47,7 @@ class Subject(t.NamedTuple):
         return not self.settings or os.path.dirname(path) in directories
 
 
-def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subject, began: float) -> Evidence:
+def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subject, began: float) -> EvidenceData:
     """Raises OSError if the member's files cannot be opened."""
     service, data_dir, wal_dir = subject.service, subject.data_dir, subject.wal_dir
     changed = files.last_change(data_dir, wal_dir)

@@ -10,7 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from ...config.client_config import PATRONI
-from ...records.clients import ClientState, Process, Target
+from ...records.clients import ClientState, ProcessData, TargetData
 from ...refusals import refusal as codes
 from ...refusals import terms
 from ...refusals.advice import PLAYBOOK, advise
@@ -105,7 +105,7 @@ def _closing_endpoints(run: Run) -> t.Iterator[Refusal]:
         yield from _needs_restart(run, [one for one in found if one not in reloaded], step)
 
 
-def _may_restart(target: Target, process: Process) -> bool:
+def _may_restart(target: TargetData, process: ProcessData) -> bool:
     return bool(target["reload_command"] or target["manifest"]) and process["type"] != PATRONI
 
 
@@ -218,7 +218,7 @@ def client_findings(run: Run) -> list[Finding]:
     return [*found, *_outdated_processes(run)]
 
 
-def _findings(run: Run, target: Target, state: ClientState) -> t.Iterator[Finding]:
+def _findings(run: Run, target: TargetData, state: ClientState) -> t.Iterator[Finding]:
     client = f"The client {target['label']}"
     if state.get("unreachable"):
         step = "Bring the host back, or remove it from etcd_cluster_clients."
@@ -231,7 +231,7 @@ def _findings(run: Run, target: Target, state: ClientState) -> t.Iterator[Findin
         yield from _file_findings(run, target, state)
 
 
-def _file_findings(run: Run, target: Target, state: ClientState) -> t.Iterator[Finding]:
+def _file_findings(run: Run, target: TargetData, state: ClientState) -> t.Iterator[Finding]:
     client, deploy = f"The client {target['label']}", repair_step(run)
     pair = f"client.crt and client.key in {target['dest']}"
     signs = advise("{} {}", deploy, terms.IF_CAS_ARE_LOST)

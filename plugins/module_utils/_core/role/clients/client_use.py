@@ -10,19 +10,19 @@ from __future__ import annotations
 import typing as t
 
 from ...config.client_config import GENERIC, KUBE_APISERVER, PATRONI
-from ...records.clients import ClientState, Process, Target
+from ...records.clients import ClientState, ProcessData, TargetData
 from ..run.state import Run
 from .endpoints import served_now
 
 # Each target with its result of the last inspection.
-States = t.Sequence[t.Tuple[Target, ClientState]]
+States = t.Sequence[t.Tuple[TargetData, ClientState]]
 # Each target with one of its processes.
-Found = t.List[t.Tuple[Target, Process]]
+Found = t.List[t.Tuple[TargetData, ProcessData]]
 
 
-def _select(states: States, is_affected: t.Callable[[ClientState, Process], bool]) -> Found:
+def _select(states: States, is_affected: t.Callable[[ClientState, ProcessData], bool]) -> Found:
     """Of several clients on a host, a process belongs to the one of its type, or else to one whose files it has."""
-    claims: dict[tuple[str, int], list[tuple[Target, ClientState, Process]]] = {}
+    claims: dict[tuple[str, int], list[tuple[TargetData, ClientState, ProcessData]]] = {}
     for target, state in states:
         for process in state.get("processes", ()):
             claims.setdefault((target["host"], process["pid"]), []).append((target, state, process))
@@ -34,7 +34,7 @@ def _select(states: States, is_affected: t.Callable[[ClientState, Process], bool
     return found
 
 
-def _usable(run: Run, process: Process) -> set[str]:
+def _usable(run: Run, process: ProcessData) -> set[str]:
     """A connection shows that a generic client has learned an address, and the scheme if the member serves only one.
 
     Patroni also connects to the members that etcd lists, but after a failure it has only its original hosts.
@@ -60,7 +60,7 @@ def with_old_ca(states: States) -> Found:
 def outdated(run: Run, states: States) -> Found:
     """The processes that lack their installed files. One that may have read them again needs only one endpoint."""
 
-    def is_outdated(state: ClientState, process: Process) -> bool:
+    def is_outdated(state: ClientState, process: ProcessData) -> bool:
         installed = set(state["endpoints"])
         if process["type"] == KUBE_APISERVER and process["has_old_ca"]:
             return True

@@ -10,7 +10,7 @@ from __future__ import annotations
 from ...config import client_config
 from ...config.client_config import CA_FILE, CERTIFICATE_FILE, GENERIC, KEY_FILE, KUBE_APISERVER, ClientConfig
 from ...options.clients import hosts_of, passwords
-from ...records.clients import Client, ClientState, Target, Update
+from ...records.clients import ClientData, ClientState, TargetData, Update
 from ...records.discovery import Data
 from ...refusals.refusal import WOULD_LOCK_OUT_CLIENTS
 from ...tls.renewal import EXPIRES_SOON
@@ -25,13 +25,13 @@ from .endpoints import client_endpoints, transition
 _WATCH_SECONDS = 2
 
 
-def managed_clients(run: Run) -> list[Client]:
+def managed_clients(run: Run) -> list[ClientData]:
     """The role controls neither the CA nor the membership of another tool's cluster. --limit selects only members."""
     is_foreign = any(options["desired"]["is_foreign"] for options in run.options_of.values())
     return [] if is_foreign or run.excluded else list(run.options.get("clients", ()))
 
 
-def client_targets(run: Run) -> list[Target]:
+def client_targets(run: Run) -> list[TargetData]:
     return [
         {**client, "host": host, "label": f"{client['name']} on {host}"}
         for client in managed_clients(run)
@@ -43,7 +43,7 @@ def has_clients(run: Run) -> bool:
     return bool(run.options.get("clients") and managed_clients(run))
 
 
-def inspected(run: Run) -> list[tuple[Target, ClientState]]:
+def inspected(run: Run) -> list[tuple[TargetData, ClientState]]:
     """Each target with its result of the last inspection."""
     return list(zip(client_targets(run), run.client_states["results"] if run.client_states else ()))
 
@@ -69,7 +69,7 @@ def is_draining(run: Run) -> bool:
     return run.handover or run.draining or bool(run.maybe_move)
 
 
-def _config(run: Run, target: Target) -> ClientConfig:
+def _config(run: Run, target: TargetData) -> ClientConfig:
     password = passwords(run.raw_clients)[target["name"]] if target["has_password"] else ""
     return ClientConfig(target["name"], target["type"], target["dest"], tuple(client_endpoints(run)), password)
 
@@ -119,7 +119,7 @@ def access_request(run: Run) -> Data | None:
     return {"endpoints": list(config.endpoints), "prefixes": run.client["prefixes"], "login": login}
 
 
-def _watch(run: Run, target: Target) -> int:
+def _watch(run: Run, target: TargetData) -> int:
     """The other types are recognized by their program."""
     is_decisive = run.operation is CHECK or is_draining(run) or transition(run).closing
     return _WATCH_SECONDS if is_decisive and target["type"] == GENERIC else 0

@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ...records.cluster import Member, Move
+from ...records.cluster import MemberData, MoveData
 from ..run.operations import CHECK, MIGRATE_TLS, REMOVE
 from ..run.state import Run
 
@@ -23,7 +23,7 @@ def _inventory_urls(run: Run) -> dict[str, list[str]]:
     return {name: list(options[host]["client_urls"]) for name, host in run.host_of.items()}
 
 
-def _voters(members: t.Iterable[Member]) -> dict[str, list[str]]:
+def _voters(members: t.Iterable[MemberData]) -> dict[str, list[str]]:
     """By member ID. A learner rejects most requests."""
     return {member["id"]: list(member["client_urls"]) for member in members if not member["is_learner"]}
 
@@ -40,7 +40,7 @@ def inventory_endpoints(run: Run, only: str = "") -> list[str]:
     return _endpoints(run, (urls for name, urls in _inventory_urls(run).items() if only in ("", name)))
 
 
-def endpoints_after(run: Run, moves: t.Iterable[Move]) -> list[str]:
+def endpoints_after(run: Run, moves: t.Iterable[MoveData]) -> list[str]:
     """The endpoints after these moves of the plan."""
     members = _voters(run.plan["members"])
     for move in moves:
@@ -52,7 +52,7 @@ def endpoints_after(run: Run, moves: t.Iterable[Move]) -> list[str]:
     return _endpoints(run, members.values())
 
 
-def voter_endpoints(run: Run, members: t.Iterable[Member]) -> list[str]:
+def voter_endpoints(run: Run, members: t.Iterable[MemberData]) -> list[str]:
     return _endpoints(run, _voters(members).values())
 
 

@@ -15,7 +15,7 @@ from __future__ import annotations
 import typing as t
 
 from ...diagnosis.observation import Copy
-from ...records.disposal import Disposal, MemberData
+from ...records.disposal import Disposal, StoredData
 from ...refusals import refusal as codes
 from ...refusals import terms
 from ...refusals.advice import advise
@@ -44,7 +44,7 @@ _OUTCOMES = {
 }
 NOTHING: Disposal = {"found": {}, "fates": {}, "suffix": "", "takes_backup": False, "backup_host": "", "revisions": []}
 
-Found = t.Mapping[str, MemberData]
+Found = t.Mapping[str, StoredData]
 
 
 class Live(t.NamedTuple):
@@ -89,7 +89,7 @@ def _promises_backup(run: Run) -> bool:
     return run.operation is RESTORE and run.options["backup_before_change"]
 
 
-def _fate(run: Run, data: MemberData, old: Found, live: Live | None) -> str:
+def _fate(run: Run, data: StoredData, old: Found, live: Live | None) -> str:
     if run.operation.restores:
         return REPLACED
     is_replica = live is not None and _is_replica(data, live)
@@ -119,7 +119,7 @@ def replica_fate(own: Copy, remaining: t.Iterable[Copy]) -> str:
     return UNVERIFIED if not are_equal else REPLICA if all(are_equal) else DIFFERENT
 
 
-def _is_replica(data: MemberData, live: Live) -> bool:
+def _is_replica(data: StoredData, live: Live) -> bool:
     """A cluster that was created again at the same addresses has the same IDs, so the revision is compared too."""
     if (data["revision"] or 0) > live.revision:
         return False

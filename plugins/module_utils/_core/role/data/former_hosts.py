@@ -13,9 +13,9 @@ from urllib.parse import urlsplit
 from ...config.client_config import CA_FILE, CERTIFICATE_FILE, KEY_FILE
 from ...discovery.launch import is_within, normal_path
 from ...records.cluster import MemberIdentity, Membership
-from ...records.desired import Job
-from ...records.discovery import Discovery, Instance
-from ...records.disposal import MemberData
+from ...records.desired import JobData
+from ...records.discovery import Discovery, InstanceData
+from ...records.disposal import StoredData
 from ...records.hosts import Observed
 from ...refusals.refusal import Refusal
 from ..clients.clients import client_targets
@@ -51,13 +51,13 @@ def leaving_host(run: Run) -> str:
     return next((host for host in candidates if names & {host, host.partition(".")[0]}), "")
 
 
-def own_instance(run: Run, found: Discovery) -> Instance:
+def own_instance(run: Run, found: Discovery) -> InstanceData:
     """The role's unit named etcd_cluster_service. Empty if the host has none."""
     units = (one for one in (*found["instances"], *found["unknown"]) if is_unit(one, run.options["service"]))
-    return next((one for one in units if one["managed"]), Instance())
+    return next((one for one in units if one["managed"]), InstanceData())
 
 
-def has_left(run: Run, host: str, own: Instance, data: MemberData) -> bool:
+def has_left(run: Run, host: str, own: InstanceData, data: StoredData) -> bool:
     """Whether the host's files are those of the removed member, and not of a current one or of another cluster."""
     cluster, member = _before(run), leaving(run)
     if data["cluster_id"] not in (None, cluster.get("cluster_id")):
@@ -77,7 +77,7 @@ def has_left(run: Run, host: str, own: Instance, data: MemberData) -> bool:
     return sorted(settings.get("initial-advertise-peer-urls", "").split(",")) == sorted(member["peer_urls"])
 
 
-def own_jobs(run: Run, host: str, found: Discovery) -> list[Job]:
+def own_jobs(run: Run, host: str, found: Discovery) -> list[JobData]:
     """Their configuration has the root password. Another tool's units may have the same names."""
     jobs = run.desired["jobs"].values()
     if host in run.reachable:
@@ -101,7 +101,7 @@ def tls_files(run: Run, host: str, found: Discovery) -> tuple[list[str], list[st
     return [path for path in files if path not in kept], kept
 
 
-def _uses(instance: Instance, directory: str) -> bool:
+def _uses(instance: InstanceData, directory: str) -> bool:
     paths = (path for flag, path in instance["settings"].items() if flag.endswith("-file") and path)
     return any(is_within(normal_path(path), directory) for path in paths)
 

@@ -11,7 +11,7 @@ import typing as t
 
 from ...discovery.instance import urls_of
 from ...records.desired import Desired
-from ...records.hosts import DataDir, Host
+from ...records.hosts import DataDirData, HostData
 from ...refusals import refusal as codes
 from ...refusals.refusal import Refusal
 from ...state.hosts import INCOMPLETE
@@ -28,7 +28,7 @@ def data_location(desired: Desired) -> str:
     return " and ".join(path for path in desired["data_paths"] if not path.endswith(".new"))
 
 
-def usable_data(run: Run, host: Host) -> DataDir:
+def usable_data(run: Run, host: HostData) -> DataDirData:
     """The host's data directory. Files that the running member does not write to are not its data."""
     detached = run.of_member(host["name"]).options["detached"]
     if not detached:

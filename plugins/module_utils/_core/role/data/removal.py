@@ -13,11 +13,11 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ...records.cluster import Member, MemberIdentity
+from ...records.cluster import MemberData, MemberIdentity
 from ..run.state import Run, find_named
 
 
-def can_stop_first(run: Run, members: t.Sequence[Member], leaving: MemberIdentity) -> bool:
+def can_stop_first(run: Run, members: t.Sequence[MemberData], leaving: MemberIdentity) -> bool:
     """With an odd number of voting members, all healthy, the stop costs no more fault tolerance than the removal."""
     voters = {member["id"]: member["healthy"] for member in members if not member["is_learner"]}
     # The removal must then go through another member that has a host in this run.

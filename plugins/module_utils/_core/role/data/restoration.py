@@ -11,7 +11,7 @@ import typing as t
 
 from ...backup import recovery, restore_password
 from ...output.lines import wrap
-from ...records.cluster import Membership, Plan
+from ...records.cluster import Membership, PlanData
 from ...records.disposal import Disposal
 from ...refusals import refusal as codes
 from ...refusals import terms
@@ -110,7 +110,7 @@ def remaining_work_text(run: Run) -> str:
     return f"A recovery was interrupted. {finisher} finishes it: the files, the clients and the timers."
 
 
-def plan_without_moves(run: Run, found: Membership) -> Plan:
+def plan_without_moves(run: Run, found: Membership) -> PlanData:
     """`found` has no members if none has started yet. The hosts of the group are then all members."""
     members = found.get("members", [])
     return {

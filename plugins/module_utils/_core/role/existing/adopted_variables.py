@@ -14,7 +14,7 @@ from ...config.environment import is_on
 from ...config.settings import RESERVED_FLAGS
 from ...discovery.instance import host_of, reachable_urls, urls_of
 from ...options.checks import MAX_DAYS
-from ...records.discovery import Data, Instance
+from ...records.discovery import Data, InstanceData
 from ...records.options import Variables
 from ...state.peer_urls import are_loopback
 from ..tls.host_certificates import FLAGS, HOST
@@ -22,7 +22,7 @@ from .selection import layout_of
 from .unit_contents import unit_settings_of
 
 
-def adopted_variables(instance: Instance, options: Variables) -> Data:
+def adopted_variables(instance: InstanceData, options: Variables) -> Data:
     """By their names without the prefix. `options` are the variables before anything is discovered."""
     layout = layout_of({**instance, "peer_urls": _peer_urls(instance)})
     ports = {kind: {url.rpartition(":")[2] for url in layout[f"{kind}_urls"]} for kind in ("peer", "client")}
@@ -46,7 +46,7 @@ def adopted_variables(instance: Instance, options: Variables) -> Data:
     }
 
 
-def _peer_urls(instance: Instance) -> list[str]:
+def _peer_urls(instance: InstanceData) -> list[str]:
     """A member that was first started with etcd's defaults still has their peer URL in its data."""
     stored, urls = instance["peer_urls"], urls_of(instance["settings"])
     listeners = reachable_urls(urls["listen_peer_urls"], "localhost")
@@ -58,7 +58,7 @@ def _peer_urls(instance: Instance) -> list[str]:
     return list(stored) if any(url.replace(host_of(url), "") in served for url in stored) else listeners
 
 
-def _certificates(instance: Instance, options: Variables) -> Data:
+def _certificates(instance: InstanceData, options: Variables) -> Data:
     cas = instance["cas"].values()
     days = [min(ca["certificate_days"], MAX_DAYS) for ca in cas if ca["certificate_days"]]
     # `check` must not report a short-lived certificate that is not due yet.

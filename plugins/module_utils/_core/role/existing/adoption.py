@@ -12,7 +12,7 @@ import typing as t
 
 from ...discovery.supervisors import SYSTEMD
 from ...options.unit_settings import unit_problems
-from ...records.discovery import Data, Instance
+from ...records.discovery import Data, InstanceData
 from ...records.options import Adopted, Options
 from ...records.steps import CaImport
 from ...refusals import refusal as codes
@@ -73,7 +73,7 @@ def _tls_obstacles(options: Options) -> t.Iterator[tuple[str, str]]:
         yield from ((cause, _KEEP) for cause in _issuing_obstacles(instance))
 
 
-def _issuing_obstacles(instance: Instance) -> t.Iterator[str]:
+def _issuing_obstacles(instance: InstanceData) -> t.Iterator[str]:
     for ca in (ca for ca in instance["cas"].values() if not ca["signs"]):
         yield f"its certificate was not signed by the first CA in {ca['path']}"
     for name in (name for name in _NAME_CHECKS if name in instance["settings"]):
@@ -93,7 +93,7 @@ def _missing_keys(run: Run) -> list[CaImport]:
     return [one for one in ca_imports(run) if not one["key"] and one["name"] not in run.ca["keys"]]
 
 
-def instances_of(run: Run) -> dict[str, Instance]:
+def instances_of(run: Run) -> dict[str, InstanceData]:
     return {host: one["instance"] for host, one in run.options_of.items() if one.get("instance")}
 
 

@@ -11,13 +11,13 @@ import typing as t
 
 from ...discovery.instance import host_of, urls_of
 from ...discovery.launch import is_within, normal_path
-from ...records.discovery import Instance
+from ...records.discovery import InstanceData
 from ...records.options import Options
 from ...service.listen_addresses import ListenAddress, bind_ip
 from ...state.peer_urls import WILDCARD_ADDRESSES, are_loopback
 
 
-def shared_directories(options: Options, instance: Instance) -> set[str]:
+def shared_directories(options: Options, instance: InstanceData) -> set[str]:
     """Like the other functions here, it returns the names of variables without their prefix."""
     settings = instance.get("settings", {})
     pairs = {
@@ -32,7 +32,7 @@ def _is_same(path: str, other: str) -> bool:
     return normal_path(path) == normal_path(other)
 
 
-def shared_urls(options: Options, instance: Instance, by_name: bool = True) -> set[str]:
+def shared_urls(options: Options, instance: InstanceData, by_name: bool = True) -> set[str]:
     """The variables that connect to the instance. `by_name` lets a name match any external address."""
     if not instance.get("settings"):
         return set()
@@ -59,7 +59,7 @@ def _port(url: str) -> str:
     return url.rpartition(":")[2]
 
 
-def installation_conflicts(options: Options, instance: Instance) -> set[str]:
+def installation_conflicts(options: Options, instance: InstanceData) -> set[str]:
     """What else a new member would share with the instance."""
     urls = urls_of(instance["settings"])
     used = _sockets(urls["listen_peer_urls"] + urls["listen_client_urls"])

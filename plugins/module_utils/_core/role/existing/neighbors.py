@@ -12,7 +12,7 @@ import typing as t
 from ...config.environment import is_on
 from ...discovery.launch import normal_path
 from ...discovery.supervisors import SYSTEMD
-from ...records.discovery import Instance
+from ...records.discovery import InstanceData
 from ...refusals import refusal as codes
 from ...refusals import terms
 from ...refusals.advice import advise
@@ -28,13 +28,13 @@ _CODE = codes.WOULD_AFFECT_OTHER_ETCD
 _FAULT_TOLERANT_SIZE = 3
 
 
-def _neighbors(run: Run) -> list[Instance]:
+def _neighbors(run: Run) -> list[InstanceData]:
     """An adoption may have left the member's previous unit."""
     data_dir = normal_path(run.options["data_dir"])
     return [one for one in run.options["neighbors"] if one["settings"].get("data-dir") != data_dir]
 
 
-def package_unit(run: Run) -> Instance | None:
+def package_unit(run: Run) -> InstanceData | None:
     """The other instance whose unit the scripts of the packages enable, restart and stop, whatever binary it runs."""
     return next((one for one in _neighbors(run) if is_unit(one, "etcd")), None)
 
@@ -43,7 +43,7 @@ def users_of(run: Run, binary: str) -> list[str]:
     """What else starts this binary. An instance whose binary is unknown may start any that is installed."""
     path = normal_path(binary)
 
-    def may_use(one: Instance) -> bool:
+    def may_use(one: InstanceData) -> bool:
         is_unknown = not (one["binary_paths"] or one["image"] or one["distribution"])
         return path in one["binary_paths"] or (is_unknown and bool(run.observed["version"]))
 
@@ -79,7 +79,7 @@ def neighbor_notes(run: Run) -> t.Iterator[str]:
             yield f"~ {describe(one)} is stopped, and starts with {', '.join(_starters(run, one))}"
 
 
-def _starters(run: Run, one: Instance) -> list[str]:
+def _starters(run: Run, one: InstanceData) -> list[str]:
     if run.operation is REBOOT and (one["enabled"] or one["running"] or "multi-user.target" in one["started_by"]):
         return ["the host"]
     units = (f"{run.desired['unit']}.service", *run.observed["service"]["dependents"])

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from ...config.sources import changed_settings
 from ...discovery.launch import normal_path
-from ...records.discovery import Discovery, Instance
+from ...records.discovery import Discovery, InstanceData
 from ...records.options import Variables
 from ..run.operations import ADOPT, OPERATIONS
 from .selection import describe, is_unit
@@ -19,13 +19,18 @@ def reclaim_unit(found: Discovery, options: Variables, entry_point: str) -> tupl
     """For `adopt`, such a member is still the role's: nothing in the new unit is in effect. Also returns warnings."""
     for one in found.get("instances", ()) if OPERATIONS[entry_point] is ADOPT else ():
         if _is_overwritten(one, options):
-            own: Instance = {**one, "managed": True, "unit_binary": one["binary"], "config_dir": options["config_dir"]}
+            own: InstanceData = {
+                **one,
+                "managed": True,
+                "unit_binary": one["binary"],
+                "config_dir": options["config_dir"],
+            }
             instances = [own if other is one else other for other in found["instances"]]
             return {**found, "instances": instances}, [_warning(one)]
     return found, []
 
 
-def _is_overwritten(one: Instance, options: Variables) -> bool:
+def _is_overwritten(one: InstanceData, options: Variables) -> bool:
     """The inventory must have the variables of the first adoption, because none are discovered."""
     is_meant = is_unit(one, options.get("service", "")) and "config_dir" in options
     has_same_data = one["settings"]["data-dir"] == normal_path(options.get("data_dir", ""))
@@ -33,7 +38,7 @@ def _is_overwritten(one: Instance, options: Variables) -> bool:
     return is_meant and has_same_data and is_replaceable and one["started_by_role"]
 
 
-def _warning(one: Instance) -> str:
+def _warning(one: InstanceData) -> str:
     pending = ", ".join(changed_settings(one["settings"], one["next_settings"] or one["settings"]))
     discarded = f" Its values for {pending} are not applied; the inventory decides." if pending else ""
     return f"Another tool has overwritten {describe(one)}. The role's unit replaces that file again.{discarded}"

@@ -14,7 +14,7 @@ from ...discovery.launch import normal_path
 from ...discovery.origins import DISTRIBUTIONS
 from ...discovery.renewal import blocking_files, is_adoptable, renewal_advice, tool_renewal
 from ...discovery.supervisors import NONE, STATIC_POD, SYSTEMD
-from ...records.discovery import Discovery, Instance
+from ...records.discovery import Discovery, InstanceData
 from ...records.options import Options, Variables
 from ...refusals import refusal as codes
 from ...refusals.advice import advise
@@ -62,7 +62,7 @@ def check_ownership(
     return (*verdict, *unknown_warnings(options, unknown), *_warnings(options))
 
 
-def _with_renewal(refusal: Refusal, options: Options, instances: t.Sequence[Instance]) -> Refusal:
+def _with_renewal(refusal: Refusal, options: Options, instances: t.Sequence[InstanceData]) -> Refusal:
     """Says how to renew the certificates, if that is what the user is after."""
     operation, selected = operation_of(options), options["instance"]
     candidates = [selected] if selected else [] if options["is_deployed"] else instances
@@ -76,7 +76,7 @@ def _with_renewal(refusal: Refusal, options: Options, instances: t.Sequence[Inst
     return refusal
 
 
-def _has_certificates(instance: Instance) -> bool:
+def _has_certificates(instance: InstanceData) -> bool:
     return any(name.endswith("cert-file") for name in instance["settings"])
 
 
@@ -85,13 +85,13 @@ def _warnings(options: Options) -> t.Iterator[str]:
         yield "etcd_cluster_clients is ignored while another tool manages the cluster. See quorum.etcd.adopt."
 
 
-def _selected(options: Options, instances: t.Sequence[Instance]) -> Instance:
+def _selected(options: Options, instances: t.Sequence[InstanceData]) -> InstanceData:
     """Another tool's instance or the role's own member. Empty if the host has no member yet."""
     own = (one for one in instances if one["managed"] and is_unit(one, options.get("service", "")))
-    return options["instance"] or next(own, Instance())
+    return options["instance"] or next(own, InstanceData())
 
 
-def _check_selection(options: Options, instances: t.Sequence[Instance]) -> Refusal | None:
+def _check_selection(options: Options, instances: t.Sequence[InstanceData]) -> Refusal | None:
     """No variable may lead to another instance than the selected one, whether it is set, saved or a default."""
     selected, operation = _selected(options, instances), operation_of(options)
     # A report needs no unit name to find the role's member if the host has no other etcd.
@@ -121,7 +121,7 @@ def _writes_unit(options: Options) -> bool:
     return options["desired"]["deploys"] or not operation_of(options).on_foreign
 
 
-def _references(options: Options, selected: Instance, other: Instance) -> set[str]:
+def _references(options: Options, selected: InstanceData, other: InstanceData) -> set[str]:
     """The variables that lead to the other instance instead of the selected one."""
     operation, kind = operation_of(options), other["supervisor"]["kind"]
     if not selected and is_unit(other, options.get("service", "")):
@@ -143,7 +143,7 @@ def _references(options: Options, selected: Instance, other: Instance) -> set[st
     return found if selected or kind != NONE or other["distribution"] else set()
 
 
-def _selection_advice(options: Options, instances: t.Sequence[Instance], other: Instance) -> str:
+def _selection_advice(options: Options, instances: t.Sequence[InstanceData], other: InstanceData) -> str:
     supervisor, service = other["supervisor"], options.get("service", "")
     second = (
         "Each cluster on a host needs its own ports, etcd_cluster_data_dir and etcd_cluster_config_dir. For a second "
@@ -163,7 +163,7 @@ def _selection_advice(options: Options, instances: t.Sequence[Instance], other: 
     return f"Change it with the tool that installed it. docs/guides/adopt.md lists the playbooks that work. {second}"
 
 
-def _check_removable(options: Options, instances: t.Sequence[Instance]) -> Refusal | None:
+def _check_removable(options: Options, instances: t.Sequence[InstanceData]) -> Refusal | None:
     selected = _selected(options, instances)
     if options["instance"] and not is_unused(selected):
         return Refusal(codes.MANAGED_ELSEWHERE, f"{describe(selected)} belongs to another tool", _REMOVE_ELSEWHERE)
@@ -200,7 +200,7 @@ def _check_replaceable(options: Options) -> Refusal | None:
     return None
 
 
-def _refuse_distribution(instance: Instance, operation: Operation) -> Refusal:
+def _refuse_distribution(instance: InstanceData, operation: Operation) -> Refusal:
     supported = ", ".join(name for name, one in OPERATIONS.items() if one.on_distribution)
     return Refusal(
         codes.MANAGED_ELSEWHERE,
@@ -209,7 +209,7 @@ def _refuse_distribution(instance: Instance, operation: Operation) -> Refusal:
     )
 
 
-def _check_operation(instance: Instance, operation: Operation) -> Refusal | None:
+def _check_operation(instance: InstanceData, operation: Operation) -> Refusal | None:
     if instance["distribution"]:
         return None if operation.on_distribution else _refuse_distribution(instance, operation)
     if operation is REPLACE and instance["supervisor"]["kind"] == STATIC_POD:
@@ -224,12 +224,12 @@ def _check_operation(instance: Instance, operation: Operation) -> Refusal | None
     return next((Refusal(codes.MANAGED_ELSEWHERE, f"{subject}: {cause}", step) for cause, step in problems), None)
 
 
-def is_operable(instance: Instance) -> bool:
+def is_operable(instance: InstanceData) -> bool:
     """Whether the playbooks would start this member of another tool."""
     return not (instance["distribution"] or any(_start_problems(instance)))
 
 
-def _start_problems(instance: Instance) -> t.Iterator[tuple[str, str]]:
+def _start_problems(instance: InstanceData) -> t.Iterator[tuple[str, str]]:
     now, later = instance["settings"], instance["next_settings"] or instance["settings"]
     if instance["supervisor"]["kind"] == NONE:
         yield "neither systemd nor a kubelet runs it", "Run etcd as a systemd unit first."
@@ -267,7 +267,7 @@ def _check_directories(options: Options) -> Refusal | None:
     return None
 
 
-def unclaimed_data(options: Variables, instances: t.Sequence[Instance], with_keys: t.Iterable[str]) -> list[str]:
+def unclaimed_data(options: Variables, instances: t.Sequence[InstanceData], with_keys: t.Iterable[str]) -> list[str]:
     """The other data directories on the host that hold keys, and that no running or enabled instance uses."""
     stopped = (one["settings"]["data-dir"] for one in instances if one.get("has_keys"))
     in_use = {one["settings"]["data-dir"] for one in instances if one["running"] or one["enabled"]}

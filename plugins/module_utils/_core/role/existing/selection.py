@@ -13,7 +13,7 @@ import typing as t
 from ...discovery.instance import host_of, reachable_urls, urls_of
 from ...discovery.launch import normal_path
 from ...discovery.supervisors import NONE, STATIC_POD, SYSTEMD
-from ...records.discovery import Data, Discovery, Instance
+from ...records.discovery import Data, Discovery, InstanceData
 from ...records.options import HostFacts, Variables
 from ...refusals import refusal as codes
 from ...refusals.refusal import Refusal
@@ -27,20 +27,20 @@ _SELECTORS = ("service", "data_dir", "client_port", "peer_port")
 
 
 def select_instance(
-    instances: t.Sequence[Instance],
+    instances: t.Sequence[InstanceData],
     options: Variables,
     explicit: t.Container[str],
     entry_point: str,
-    unknown: t.Sequence[Instance] = (),
+    unknown: t.Sequence[InstanceData] = (),
     was_uninstalled: bool = False,
-) -> Instance | Refusal:
+) -> InstanceData | Refusal:
     """The instance of another tool that the run operates or replaces; empty if it is about the role's own member.
 
     `explicit` has the names of the options that the user has set. They may describe an `unknown` unit.
     """
     named = [one for one in instances if is_unit(one, options.get("service", ""))]
     if not (OPERATIONS[entry_point].on_foreign or OPERATIONS[entry_point] is ADOPT):
-        return next((one for one in named if not one["managed"]), Instance())
+        return next((one for one in named if not one["managed"]), InstanceData())
     given: Data = {name: value for name, value in options.items() if name in explicit}
     # The inventory still describes the cluster that is gone, and not one that has run beside it.
     if was_uninstalled and given.keys().isdisjoint(_SELECTORS):
@@ -63,20 +63,22 @@ def select_instance(
             "Select one with etcd_cluster_service or etcd_cluster_data_dir.",
         )
     described = (one for one in unknown if one["settings"] and OPERATIONS[entry_point] is not ADOPT)
-    return next(iter((*candidates, *described, *(one for one in named if _is_new_host(one, entry_point)))), Instance())
+    return next(
+        iter((*candidates, *described, *(one for one in named if _is_new_host(one, entry_point)))), InstanceData()
+    )
 
 
-def operates(instance: Instance, entry_point: str) -> bool:
+def operates(instance: InstanceData, entry_point: str) -> bool:
     """Whether the run leaves the selected instance to its tool, and does not replace its unit."""
     return bool(instance) and OPERATIONS[entry_point].on_foreign and not _is_new_host(instance, entry_point)
 
 
-def _is_new_host(instance: Instance, entry_point: str) -> bool:
+def _is_new_host(instance: InstanceData, entry_point: str) -> bool:
     """The host that takes a member's place may have the default member of a package."""
     return OPERATIONS[entry_point] is REPLACE and not instance["managed"] and is_unconfigured(instance)
 
 
-def host_facts(found: Discovery, service: str, instance: Instance) -> HostFacts:
+def host_facts(found: Discovery, service: str, instance: InstanceData) -> HostFacts:
     """`found` is empty for an unreachable host."""
     units = (one for one in (*found.get("instances", ()), *found.get("unknown", ())) if is_unit(one, service))
     own = [one for one in units if one["managed"] and not instance]
@@ -97,18 +99,18 @@ def host_facts(found: Discovery, service: str, instance: Instance) -> HostFacts:
     }
 
 
-def is_unit(instance: Instance, service: str) -> bool:
+def is_unit(instance: InstanceData, service: str) -> bool:
     return instance["supervisor"] == {"kind": SYSTEMD, "name": service}
 
 
-def describe(instance: Instance) -> str:
+def describe(instance: InstanceData) -> str:
     name = instance["supervisor"]["name"]
     runner = {SYSTEMD: f"the unit {name}", STATIC_POD: f"the static pod {name}", NONE: "a process without a unit"}
     data_dir = f" ({instance['settings']['data-dir']})" if instance["settings"] else ""
     return f"{instance['distribution'] or runner[instance['supervisor']['kind']]}{data_dir}"
 
 
-def is_unconfigured(instance: Instance) -> bool:
+def is_unconfigured(instance: InstanceData) -> bool:
     """Whether it is the default member of a distribution's package, which no other host can reach."""
     urls = [url for some in urls_of(instance["settings"]).values() for url in some]
     is_packaged = "".join(instance["files"][:1]).startswith(("/lib/", "/usr/lib/"))
@@ -116,16 +118,16 @@ def is_unconfigured(instance: Instance) -> bool:
     return is_packaged and is_default and are_loopback(urls)
 
 
-def is_unused(instance: Instance) -> bool:
+def is_unused(instance: InstanceData) -> bool:
     return not (instance["running"] or instance["has_keys"]) and is_unconfigured(instance)
 
 
-def _is_retired(instance: Instance) -> bool:
+def _is_retired(instance: InstanceData) -> bool:
     """A disabled unit without data counts only if there is nothing else."""
     return instance["supervisor"]["kind"] == SYSTEMD and not any(map(instance.get, ("running", "enabled", "has_keys")))
 
 
-def _is_expected(instance: Instance, options: Variables) -> bool:
+def _is_expected(instance: InstanceData, options: Variables) -> bool:
     """Any user can start a process, so one without a supervisor needs a system account and the expected ports."""
     is_plain = instance["supervisor"]["kind"] == NONE and not instance["distribution"]
     return not is_plain or (instance["uid"] < _FIRST_LOGIN_UID and _has_ports_of(instance, options))
@@ -135,12 +137,12 @@ def _ports(urls: t.Iterable[str]) -> set[str]:
     return {url.rpartition(":")[2] for url in urls}
 
 
-def _own_ports(instance: Instance, kind: str) -> set[str]:
+def _own_ports(instance: InstanceData, kind: str) -> set[str]:
     urls = urls_of(instance["settings"])
     return _ports((*urls[f"{kind}_urls"], *urls[f"listen_{kind}_urls"]))
 
 
-def _matches(instance: Instance, given: Data) -> bool:
+def _matches(instance: InstanceData, given: Data) -> bool:
     supervisor, data_dir = instance["supervisor"], instance["settings"]["data-dir"]
     service = (
         re.sub(r".*/|[.][^.]*$", "", supervisor["name"]) if supervisor["kind"] == STATIC_POD else supervisor["name"]
@@ -156,12 +158,12 @@ def _matches(instance: Instance, given: Data) -> bool:
     )
 
 
-def _has_ports_of(instance: Instance, given: t.Mapping[str, t.Any]) -> bool:
+def _has_ports_of(instance: InstanceData, given: t.Mapping[str, t.Any]) -> bool:
     kinds = (kind for kind in ("client", "peer") if given.get(f"{kind}_urls"))
     return all(_ports(given[f"{kind}_urls"]) & _own_ports(instance, kind) for kind in kinds)
 
 
-def discovered_variables(instance: Instance, entry_point: str) -> Data:
+def discovered_variables(instance: InstanceData, entry_point: str) -> Data:
     """Values for the variables that the user has not set, by their names without the prefix. `adopt` adds to them."""
     if not instance:
         return {}
@@ -173,7 +175,7 @@ def discovered_variables(instance: Instance, entry_point: str) -> Data:
     return {**credentials, **layout_of(instance)} if keeps_layout else credentials
 
 
-def layout_of(instance: Instance) -> Data:
+def layout_of(instance: InstanceData) -> Data:
     settings, supervisor = instance["settings"], instance["supervisor"]
     urls = {**urls_of(settings), "peer_urls": instance["peer_urls"]}
     address = host_of(next(iter(urls["peer_urls"]), ""))

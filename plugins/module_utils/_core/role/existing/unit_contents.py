@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 import typing as t
 
-from ...records.discovery import Data, Instance
+from ...records.discovery import Data, InstanceData
 
 # What describes the unit or its start. The role sets these itself, or from other variables. systemd ignores X-*.
 OWNED = re.compile(
@@ -27,7 +27,7 @@ IMPLIED = (
 _SECTIONS = ("Unit", "Service", "Install")
 
 
-def unit_settings_of(instance: Instance) -> Data:
+def unit_settings_of(instance: InstanceData) -> Data:
     """Every directive, also one that this code does not know. Drop-ins stay on the host."""
     sections: dict[str, dict[str, list[str]]] = {name: {} for name in _SECTIONS}
     for section, key, value in instance["directives"]:

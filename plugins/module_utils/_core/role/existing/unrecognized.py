@@ -11,7 +11,7 @@ import typing as t
 
 from ...discovery.supervisors import SYSTEMD
 from ...options.variables import flags
-from ...records.discovery import Instance
+from ...records.discovery import InstanceData
 from ...records.options import Options
 from ...refusals import refusal as codes
 from ...refusals.refusal import Refusal
@@ -20,7 +20,7 @@ from ..run.operations import operation_of
 from .selection import describe, is_unit
 
 
-def check_understood(options: Options, unknown: t.Iterable[Instance]) -> Refusal | None:
+def check_understood(options: Options, unknown: t.Iterable[InstanceData]) -> Refusal | None:
     """Refuses a run that writes or stops anything while such an etcd may be the one that it is about."""
     operation = operation_of(options)
     if operation.only_reads and not managed_jobs(options, operation, is_foreign=True):
@@ -30,14 +30,14 @@ def check_understood(options: Options, unknown: t.Iterable[Instance]) -> Refusal
     return None
 
 
-def unknown_warnings(options: Options, unknown: t.Iterable[Instance]) -> list[str]:
+def unknown_warnings(options: Options, unknown: t.Iterable[InstanceData]) -> list[str]:
     """For the runs that only read."""
     return [
         f"{_cause(one)[0].upper()}{_cause(one)[1:]}. {_next_step(one, options)}" for one in _relevant(options, unknown)
     ]
 
 
-def _relevant(options: Options, unknown: t.Iterable[Instance]) -> t.Iterator[Instance]:
+def _relevant(options: Options, unknown: t.Iterable[InstanceData]) -> t.Iterator[InstanceData]:
     instance = options["instance"]
     for one in (one for one in unknown if not one["managed"]):
         if is_unit(one, options.get("service", "")):
@@ -52,7 +52,7 @@ def _relevant(options: Options, unknown: t.Iterable[Instance]) -> t.Iterator[Ins
             yield one
 
 
-def _missing_variables(one: Instance, options: Options) -> list[str]:
+def _missing_variables(one: InstanceData, options: Options) -> list[str]:
     """What the user must set for a unit whose data directory is known. Its database may have supplied the rest."""
     needed = [name for name in ("member_name", "peer_urls", "client_urls") if flags()[name] not in one["settings"]]
     if any(url.startswith("https:") for url in options.get("client_urls", ())) and not one["client"]["ca_cert"]:
@@ -60,11 +60,11 @@ def _missing_variables(one: Instance, options: Options) -> list[str]:
     return [f"etcd_cluster_{name}" for name in needed if name not in options["explicit"]]
 
 
-def _cause(one: Instance) -> str:
+def _cause(one: InstanceData) -> str:
     return f"cannot determine the etcd settings of {describe(one)}: {one['problem']}"
 
 
-def _next_step(one: Instance, options: Options) -> str:
+def _next_step(one: InstanceData, options: Options) -> str:
     kind, name = one["supervisor"]["kind"], one["supervisor"]["name"]
     if kind != SYSTEMD:
         return "Correct that. If the run is about another etcd, stop this one and set etcd_cluster_service."

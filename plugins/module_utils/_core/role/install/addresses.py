@@ -18,7 +18,7 @@ from ...config.address_selection import NewMember, Peer, addresses_on, select_ad
 from ...config.host_network import HostNetwork
 from ...config.member_address import PLACEHOLDER, hosts_in, is_routable
 from ...options import checks
-from ...records.discovery import Discovery, Instance
+from ...records.discovery import Discovery, InstanceData
 from ...records.hosts import Observed
 from ...records.options import Addressing, Options, Variables
 from ...refusals import refusal as codes
@@ -49,7 +49,7 @@ def describe_addressing(
     }
 
 
-def replaced_address(instance: Instance, found: Discovery) -> str:
+def replaced_address(instance: InstanceData, found: Discovery) -> str:
     """The address of another tool's member that is taken over; empty unless it is an IP address of the host."""
     host = HostNetwork(found.get("interfaces"))
     return next((ip for ip in _hosts(instance, "peer_urls") if is_routable(ip) and not host.lacks(ip)), "")

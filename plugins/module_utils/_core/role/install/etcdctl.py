@@ -11,7 +11,7 @@ import hashlib
 from shlex import quote
 
 from ...discovery.units import ROLE_HEADER
-from ...records.desired import File
+from ...records.desired import FileData
 from ..clients.endpoints import inventory_endpoints, voter_endpoints
 from ..run.group import installed_credentials
 from ..run.operations import REMOVE
@@ -77,7 +77,7 @@ def lacks_script(run: Run) -> bool:
     return bool(script_path(run)) and run.observed["files"][script_path(run)] is None
 
 
-def due_script(run: Run) -> File | None:
+def due_script(run: Run) -> FileData | None:
     """The file to write. Only a deployment installs it. Other changes keep an existing one current."""
     path, operation = script_path(run), run.operation
     updates = (operation.changes_version or operation is REMOVE) and not lacks_script(run)

@@ -12,7 +12,7 @@ import re
 import typing as t
 
 from ...config.architecture import architecture_environment
-from ...records.desired import File
+from ...records.desired import FileData
 from ...records.discovery import Data
 from ...service.jobs import STATE_DIR
 from ...tls.trust import TRUST_MARK
@@ -121,16 +121,16 @@ def file_changes(run: Run) -> t.Iterator[str]:
         yield f"- delete {_obsolete_directory(run)}"
 
 
-def _access_change(run: Run, item: File, mode: str) -> list[str]:
+def _access_change(run: Run, item: FileData, mode: str) -> list[str]:
     found, wanted = run.observed["access"][item["path"]], _access(item, mode)
     return [] if found == wanted else [f"~ {item['path']}: {found} -> {wanted}"]
 
 
-def _access(item: File, mode: str) -> str:
+def _access(item: FileData, mode: str) -> str:
     return f"{item.get('owner', 'root')}:{item.get('group', 'root')} {item.get('mode', mode)}"
 
 
-def staged_directories(run: Run) -> list[File]:
+def staged_directories(run: Run) -> list[FileData]:
     """A member that only gets certificates may have lost their directory too."""
     directories, pki = run.desired["directories"], run.desired["pki"]
     if run.certificates_only:
@@ -138,16 +138,16 @@ def staged_directories(run: Run) -> list[File]:
     return directories if "unit" in changed_parts(run) else []
 
 
-def staged_files(run: Run, live_settings: str = "") -> list[File]:
+def staged_files(run: Run, live_settings: str = "") -> list[FileData]:
     """`live_settings` is the text of the settings file, if only its mark of the trusted CAs is to change."""
     certificates = _certificate_files(run) if stages_certificates(run) else []
     return certificates + _configuration_files(run, live_settings)
 
 
-def _configuration_files(run: Run, live_settings: str = "") -> list[File]:
+def _configuration_files(run: Run, live_settings: str = "") -> list[FileData]:
     desired, options, parts = run.desired, run.options, changed_parts(run)
-    files: list[File] = []
-    settings: File = {"path": desired["settings_file"], "group": options["system_group"], "mode": "0640"}
+    files: list[FileData] = []
+    settings: FileData = {"path": desired["settings_file"], "group": options["system_group"], "mode": "0640"}
     if "settings" in parts:
         files.append({**settings, "content": run.settings_text})
     elif live_settings:
@@ -162,28 +162,28 @@ def _configuration_files(run: Run, live_settings: str = "") -> list[File]:
     return files
 
 
-def _certificate_files(run: Run) -> list[File]:
+def _certificate_files(run: Run) -> list[FileData]:
     pki, planned = run.desired["pki"], planned_certificates(run)
-    files: list[File] = []
+    files: list[FileData] = []
     if planned["installs_ca"]:
         files += [{"path": f"{pki}/{ca}.crt", "content": run.ca["bundles"][ca]} for ca in ("ca", "peer-ca")]
     if planned["renews"]:
         certificates = run.given_certificates or run.issued["certificates"]
         for kind, certificate in zip(CA_BY_KIND, certificates):
             # The client certificate is for administrators, and belongs to root.
-            owner: File = {} if kind == "client" else {"owner": run.options["system_user"]}
+            owner: FileData = {} if kind == "client" else {"owner": run.options["system_user"]}
             files.append({"path": f"{pki}/{kind}.key", "mode": "0600", **owner})
             files.append({"path": f"{pki}/{kind}.crt", "content": certificate, **owner})
     return files
 
 
-def first_start_file(run: Run, variables: t.Mapping[str, t.Any]) -> File:
+def first_start_file(run: Run, variables: t.Mapping[str, t.Any]) -> FileData:
     lines = [
         "# Made by the role quorum.etcd.etcd_cluster, which overwrites changes.",
         "# Deleted by the unit as soon as the member is ready for the first time.",
         *(f'{name}="{value}"' for name, value in sorted(variables.items())),
     ]
-    access: File = {"group": run.options["system_group"], "mode": "0640"}
+    access: FileData = {"group": run.options["system_group"], "mode": "0640"}
     return {"path": run.desired["first_start_file"], "content": "\n".join([*lines, ""]), **access}
 
 
@@ -214,7 +214,7 @@ def staged_keys(run: Run) -> dict[str, str]:
     return {f"{run.desired['pki']}/{kind}.key": key for kind, key in zip(CA_BY_KIND, keys)}
 
 
-def staged_binaries(run: Run, unpacked: t.Iterable[str]) -> list[File]:
+def staged_binaries(run: Run, unpacked: t.Iterable[str]) -> list[FileData]:
     """The renames that install the binaries of an archive, or those of packages."""
     root = run.options["program_dir"] if run.options["install_from"] == "archive" else ""
     return [

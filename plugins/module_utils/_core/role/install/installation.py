@@ -10,7 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from ...discovery.launch import normal_path
-from ...records.desired import Installation
+from ...records.desired import InstallationData
 from ...records.discovery import Data
 from ...records.options import HostFacts, Options, Variables
 from ...records.steps import Download
@@ -33,7 +33,7 @@ def host_defaults(options: Variables, host: HostFacts, entry_point: str) -> Data
     return {name: value for name, value in defaults.items() if value and value != options.get(name)}
 
 
-def installation_state(options: Options, target: str, binary: str) -> Installation:
+def installation_state(options: Options, target: str, binary: str) -> InstallationData:
     """A part of the desired state. `target` is the version of an upgrade or downgrade."""
     family, source = family_of(options["system"] or {}), options["install_from"]
     packages = options["packages"] if source == "package" else []

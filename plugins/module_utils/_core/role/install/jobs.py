@@ -11,7 +11,7 @@ import hashlib
 import json
 
 from ...discovery.units import ROLE_HEADER
-from ...records.desired import Job
+from ...records.desired import JobData
 from ...records.discovery import Data
 from ...records.hosts import Timer
 from ...records.options import Options
@@ -21,7 +21,7 @@ from ..run.state import Run
 from .job_configs import CONFIGS
 
 
-def desired_job(options: Options, name: str) -> Job:
+def desired_job(options: Options, name: str) -> JobData:
     """Only the backup runs the user's commands. The others need root for the lease and the other jobs' files."""
     unit, value = f"{options['service']}-{name}", str(options.get(KINDS[name].variable, ""))
     directory = options["backup_host_dir"] if name == BACKUP else f"{STATE_DIR}/{unit}"
@@ -66,7 +66,7 @@ def inspection(run: Run) -> Data:
     }
 
 
-def timer_of(run: Run, job: Job) -> Timer | None:
+def timer_of(run: Run, job: JobData) -> Timer | None:
     return run.observed["backups"] if job["name"] == BACKUP else run.observed["jobs"].get(job["name"])
 
 
@@ -74,12 +74,12 @@ def has_jobs(run: Run) -> bool:
     return any(job["calendar"] or timer_of(run, job) for job in run.desired["jobs"].values())
 
 
-def installed(run: Run) -> list[Job]:
+def installed(run: Run) -> list[JobData]:
     with_timer = (job for job in run.desired["jobs"].values() if timer_of(run, job))
     return [job for job in with_timer if run.observed["files"][job["config_file"]]]
 
 
-def public_files(run: Run, job: Job) -> list[Data]:
+def public_files(run: Run, job: JobData) -> list[Data]:
     unit, timer = next(one["texts"] for one in run.job_units if one["name"] == job["name"])
     return [
         {"path": job["program_file"], "program": run.job_program},
@@ -88,7 +88,7 @@ def public_files(run: Run, job: Job) -> list[Data]:
     ]
 
 
-def config_text(run: Run, job: Job) -> str:
+def config_text(run: Run, job: JobData) -> str:
     """It is written last, and contains a checksum of the other files."""
     shared = {"job": job["name"], "directory": job["directory"], "files": _checksum(json.dumps(public_files(run, job)))}
     text = json.dumps({**CONFIGS[job["name"]](run), **shared}, indent=4, sort_keys=True)
@@ -107,36 +107,36 @@ def _checksum(text: str) -> str:
     return hashlib.sha256(text.encode()).hexdigest()
 
 
-def managed(run: Run) -> list[Job]:
+def managed(run: Run) -> list[JobData]:
     return [run.desired["jobs"][name] for name in run.desired["managed_jobs"]]
 
 
-def to_install(run: Run) -> list[Job]:
+def to_install(run: Run) -> list[JobData]:
     """Also those whose last run has failed, so that they are tested again."""
     return [job for job in managed(run) if job["calendar"] and not _is_current(run, job)]
 
 
-def is_dormant(run: Run, job: Job) -> bool:
+def is_dormant(run: Run, job: JobData) -> bool:
     """Whether the timer waits for a stopped member. A deployment starts its members before it installs timers."""
     follows_member = job["works_on_member"] and run.desired["unit"]
     return bool(follows_member and run.desired["is_foreign"] and not run.observed["host"]["running"])
 
 
-def job_files(job: Job) -> list[str]:
+def job_files(job: JobData) -> list[str]:
     return [job["config_file"], job["program_file"], job["unit_file"], job["timer_file"]]
 
 
-def is_missing(run: Run, job: Job) -> bool:
+def is_missing(run: Run, job: JobData) -> bool:
     return not (timer_of(run, job) and all(run.observed["files"][path] for path in job_files(job)))
 
 
-def has_current_files(run: Run, job: Job) -> bool:
+def has_current_files(run: Run, job: JobData) -> bool:
     texts = {one["path"]: one["content"] for one in public_files(run, job) if "content" in one}
     texts[job["config_file"]] = config_text(run, job)
     return all(run.observed["files"][path] == _checksum(text) for path, text in texts.items())
 
 
-def _is_current(run: Run, job: Job) -> bool:
+def _is_current(run: Run, job: JobData) -> bool:
     timer = timer_of(run, job)
     if not timer or timer["starts_member"]:
         return False
@@ -145,13 +145,13 @@ def _is_current(run: Run, job: Job) -> bool:
     return not is_missing(run, job) and has_current_files(run, job)
 
 
-def to_correct(run: Run) -> list[tuple[Job, Timer]]:
+def to_correct(run: Run) -> list[tuple[JobData, Timer]]:
     """The timers of earlier releases, which start etcd. This needs none of their variables."""
     found = ((job, timer_of(run, job)) for job in run.desired["jobs"].values())
     return [(job, timer) for job, timer in found if timer and timer["starts_member"]]
 
 
-def timer_correction(job: Job) -> Data:
+def timer_correction(job: JobData) -> Data:
     """The options of ansible.builtin.replace that give a timer the dependencies of job.timer.j2."""
     return {"path": job["timer_file"], "regexp": "^BindsTo=(.*)$", "replace": r"PartOf=\1\nStopWhenUnneeded=yes"}
 
@@ -172,22 +172,22 @@ def password_edits(run: Run) -> list[Data]:
     return [_config_edit(job, "password", run.root_password) for job in installed(run) if run.root_password]
 
 
-def _config_edit(job: Job, name: str, value: str) -> Data:
+def _config_edit(job: JobData, name: str, value: str) -> Data:
     """Replaces a string that is not empty."""
     replacement = json.dumps(value).replace("\\", "\\\\")
     return {"path": job["config_file"], "regexp": f'(?<="{name}": )".+"', "replace": replacement}
 
 
-def to_remove(run: Run) -> list[Job]:
+def to_remove(run: Run) -> list[JobData]:
     return [job for job in managed(run) if timer_of(run, job) and not job["calendar"]]
 
 
-def written_textfile(run: Run, job: Job) -> str:
+def written_textfile(run: Run, job: JobData) -> str:
     """Only the metrics export records one."""
     return str((run.observed["jobs"].get(job["name"]) or {}).get("file", ""))
 
 
-def removal(run: Run, job: Job) -> Data:
+def removal(run: Run, job: JobData) -> Data:
     """The options of host_cleanup. Backups are kept. The timer is last, because it shows that work remains."""
     state = [] if job["name"] == BACKUP else [*filter(None, [written_textfile(run, job)]), job["directory"]]
     timer = f"{job['unit']}.timer"

@@ -11,7 +11,7 @@ import hashlib
 import json
 import typing as t
 
-from ...records.steps import History, Outcome
+from ...records.steps import HistoryData, OutcomeData
 from ...service.jobs import KINDS
 from ..install.etcdctl import due_script, lacks_script
 from ..run.operations import REBOOT
@@ -45,7 +45,7 @@ _WORDS = {
     "history": "Recorded the cluster's history on",
 }
 # The registered results that show a change on their own.
-_RESULTS: dict[str, t.Callable[[Run], Outcome | None]] = {
+_RESULTS: dict[str, t.Callable[[Run], OutcomeData | None]] = {
     "Created new private CAs.": lambda run: run.ca_created,
     "Enabled authentication.": lambda run: None if has_changed_password(run) else run.enabled,
     "Changed the root password.": lambda run: run.enabled if has_changed_password(run) else None,
@@ -66,7 +66,7 @@ def applied(run: Run) -> list[list[str]]:
     return list(run.history["applied"]) if run.history else []
 
 
-def history(run: Run) -> History:
+def history(run: Run) -> HistoryData:
     """The earlier history, and the moves and files that were just applied."""
     moves = () if run.certificates_only else run.plan["plan"]
     found = [[move["action"], label(move["member"])] for move in moves]
@@ -83,7 +83,7 @@ def history(run: Run) -> History:
     return {"applied": applied(run) + found, "reported": run.history["reported"] if run.history else {}}
 
 
-def reported(run: Run) -> History:
+def reported(run: Run) -> HistoryData:
     """The history after a summary. The results that it has covered remain defined if the play uses the role again."""
     results = [read(one) for one in run.everywhere for read in _RESULTS.values()]
     results += [
@@ -93,11 +93,11 @@ def reported(run: Run) -> History:
     return {"applied": [], "reported": {_digest(one): True for one in results if one}}
 
 
-def _digest(result: Outcome) -> str:
+def _digest(result: OutcomeData) -> str:
     return hashlib.sha256(json.dumps(result, sort_keys=True, default=str).encode()).hexdigest()
 
 
-def is_new(run: Run, result: Outcome | None) -> bool:
+def is_new(run: Run, result: OutcomeData | None) -> bool:
     """Whether it is the result of a change that no summary has covered."""
     return bool(result and result.get("changed") and not (run.history and _digest(result) in run.history["reported"]))
 

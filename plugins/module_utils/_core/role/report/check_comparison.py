@@ -11,7 +11,7 @@ import typing as t
 
 from ...discovery.instance import urls_of
 from ...records.hosts import Observed
-from ...records.steps import Difference
+from ...records.steps import DifferenceData
 from ...service.jobs import KINDS
 from ...state.hosts import DATA
 from ...tls.ca_state import CAS, Reader
@@ -69,18 +69,18 @@ def with_inspection(run: Run, observed: Observed, given_bundles: t.Sequence[str]
     return run.updated(observed=with_trust(observed, bundles), ca={**NO_CA, "bundles": dict(zip(CAS, bundles))})
 
 
-def missing_protections(run: Run) -> list[Difference]:
+def missing_protections(run: Run) -> list[DifferenceData]:
     """The part of `all_differences` that needs neither the other hosts nor valid variables."""
     wanted = (job for job in jobs.managed(run) if job["calendar"])
     return [*_plaintext(run), *(due_job(run, job) for job in wanted if jobs.is_missing(run, job))]
 
 
-def all_differences(run: Run, read: Reader) -> list[Difference]:
+def all_differences(run: Run, read: Reader) -> list[DifferenceData]:
     found = job_differences(run) if run.desired["is_foreign"] else [*_member(run), *host_differences(run, read)]
     return [*_plaintext(run), *(one for one in found if one["kind"] not in (JOB_STATE, DEPENDENTS, CA, HISTORY))]
 
 
-def _plaintext(run: Run) -> t.Iterator[Difference]:
+def _plaintext(run: Run) -> t.Iterator[DifferenceData]:
     if not run.options["tls"]:
         return
     if run.desired["is_foreign"]:
@@ -99,7 +99,7 @@ def _plaintext(run: Run) -> t.Iterator[Difference]:
         yield difference(change, BOTH_SCHEMES if is_migrated else TLS, flag)
 
 
-def _member(run: Run) -> t.Iterator[Difference]:
+def _member(run: Run) -> t.Iterator[DifferenceData]:
     """The input from which `deploy` plans restarts and renewals. Expiry has a finding of its own."""
     observed = run.observed
     if observed["host"]["outdated"]:

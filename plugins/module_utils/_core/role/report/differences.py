@@ -12,8 +12,8 @@ import typing as t
 from ...access.roles import ADD_ROLE, GRANT_PERMISSION, REVOKE_PERMISSION
 from ...access.users import ADD_USER, GRANT_ROLE, SET_PASSWORD
 from ...deploy.authentication import ENABLE, SET_ROOT_PASSWORD
-from ...records.desired import Job
-from ...records.steps import Difference
+from ...records.desired import JobData
+from ...records.steps import DifferenceData
 from ...tls.ca_state import Reader
 from ..clients.clients import client_accounts, client_updates, inspected
 from ..identity.host_history import due_record
@@ -46,11 +46,11 @@ _ACCOUNT_STEPS = {
 }
 
 
-def difference(change: str, kind: str = OTHER, subject: str = "") -> Difference:
+def difference(change: str, kind: str = OTHER, subject: str = "") -> DifferenceData:
     return {"kind": kind, "subject": subject, "change": change}
 
 
-def host_differences(run: Run, read: Reader) -> list[Difference]:
+def host_differences(run: Run, read: Reader) -> list[DifferenceData]:
     """How this host differs from the inventory, apart from its member."""
     observed, script = run.observed, due_script(run)
     record = due_record(run, observed["host"]["data_dir"]["cluster_id"], read)
@@ -71,7 +71,7 @@ def host_differences(run: Run, read: Reader) -> list[Difference]:
     ]
 
 
-def _installation(run: Run) -> list[Difference]:
+def _installation(run: Run) -> list[DifferenceData]:
     work, options, desired = installation(run), run.options, run.desired
     unheld = run.observed["system"]["not_held"] if options["hold_packages"] else []
     found = (
@@ -86,16 +86,16 @@ def _installation(run: Run) -> list[Difference]:
     return [difference(change, kind) for is_due, change, kind in found if is_due]
 
 
-def job_differences(run: Run) -> list[Difference]:
+def job_differences(run: Run) -> list[DifferenceData]:
     removed = (difference(f"- remove the {_timer(job)}", OTHER, job["name"]) for job in jobs.to_remove(run))
     return [*(due_job(run, job) for job in jobs.to_install(run)), *removed]
 
 
-def _timer(job: Job) -> str:
+def _timer(job: JobData) -> str:
     return f"{job['title']} ({job['unit']}.timer)"
 
 
-def due_job(run: Run, job: Job) -> Difference:
+def due_job(run: Run, job: JobData) -> DifferenceData:
     if jobs.is_missing(run, job):
         return difference(f"+ install the {_timer(job)}: {job['calendar']}", SCHEDULE, job["name"])
     if jobs.has_current_files(run, job):
@@ -103,13 +103,13 @@ def due_job(run: Run, job: Job) -> Difference:
     return difference(f"~ update the {_timer(job)}: {job['calendar']}", OTHER, job["name"])
 
 
-def outdated_jobs(run: Run, found: t.Iterable[Difference]) -> list[Job]:
+def outdated_jobs(run: Run, found: t.Iterable[DifferenceData]) -> list[JobData]:
     """The installed jobs that differ from the inventory, and so may have another root password."""
     names = {one["subject"] for one in found if one["kind"] == OTHER}
     return [job for job in jobs.installed(run) if job["name"] in names and job["calendar"] and run.root_password]
 
 
-def login_differences(run: Run, job: Job, config_text: str) -> list[Difference]:
+def login_differences(run: Run, job: JobData, config_text: str) -> list[DifferenceData]:
     password = jobs.password_in(config_text)
     if password in (None, run.root_password):
         return []
@@ -117,11 +117,11 @@ def login_differences(run: Run, job: Job, config_text: str) -> list[Difference]:
     return [difference(f"~ give the {_timer(job)} the root password", kind, job["name"])]
 
 
-def firewall_differences(ports: t.Iterable[str]) -> list[Difference]:
+def firewall_differences(ports: t.Iterable[str]) -> list[DifferenceData]:
     return [difference(f"+ open the port {port}/tcp in the firewall") for port in ports]
 
 
-def authentication_differences(actions: t.Sequence[str]) -> list[Difference]:
+def authentication_differences(actions: t.Sequence[str]) -> list[DifferenceData]:
     """From the plan of etcd_authentication."""
     if ENABLE in actions:
         return [difference("+ enable authentication", AUTHENTICATION)]
@@ -130,20 +130,20 @@ def authentication_differences(actions: t.Sequence[str]) -> list[Difference]:
     return [difference("~ finish enabling authentication")] if actions else []
 
 
-def account_differences(name: str, actions: t.Container[str]) -> list[Difference]:
+def account_differences(name: str, actions: t.Container[str]) -> list[DifferenceData]:
     """From the plan of etcd_role or etcd_user."""
     steps = (step for action, step in _ACCOUNT_STEPS.items() if action in actions)
     return [difference(f"{change} {name}", kind, name) for kind, change in steps]
 
 
-def initial_access(run: Run) -> list[Difference]:
+def initial_access(run: Run) -> list[DifferenceData]:
     """A new cluster has no users, and cannot be asked."""
     accounts = (account_differences(one["name"], (ADD_ROLE, ADD_USER)) for one in client_accounts(run))
     enabling = authentication_differences([ENABLE] if run.root_password else [])
     return [*(one for some in accounts for one in some), *enabling]
 
 
-def client_differences(run: Run) -> t.Iterator[tuple[str, Difference]]:
+def client_differences(run: Run) -> t.Iterator[tuple[str, DifferenceData]]:
     """Each with its host."""
     states = {target["label"]: state for target, state in inspected(run)}
     for update in client_updates(run):
@@ -153,7 +153,7 @@ def client_differences(run: Run) -> t.Iterator[tuple[str, Difference]]:
             yield update["host"], difference(f"{change} the client {update['name']}", OTHER, update["name"])
 
 
-def on_hosts(run: Run) -> t.Iterator[tuple[str, Difference]]:
+def on_hosts(run: Run) -> t.Iterator[tuple[str, DifferenceData]]:
     """The results of the tasks that have preceded the plan, each with its host."""
     for one in run.everywhere:
         ports = one.firewall["ports"] if opens_firewall(one) and one.firewall else []
@@ -168,7 +168,7 @@ def closing_text(run: Run, changes: t.Sequence[str], unknown: t.Sequence[str]) -
     return "\n".join(parts if is_shown else [run.plan["text"], *(parts or [NOTHING_TO_DO])])
 
 
-def listed(found: t.Iterable[tuple[str, Difference]]) -> list[str]:
+def listed(found: t.Iterable[tuple[str, DifferenceData]]) -> list[str]:
     """One line for each change, with its hosts. A change to the cluster has an empty host."""
     hosts: dict[str, list[str]] = {}
     for host, one in found:

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...records.steps import Comparison, Difference
+from ...records.steps import Comparison, DifferenceData
 from ...refusals import refusal as codes
 from ...refusals import terms
 from ...refusals.advice import Text, advise
@@ -33,7 +33,7 @@ from .differences import (
 )
 
 # Each with its host, which is empty for the cluster.
-Found = t.List[t.Tuple[str, Difference]]
+Found = t.List[t.Tuple[str, DifferenceData]]
 
 _MEMBERS_FIRST = "Repair the members and their hosts first, and run quorum.etcd.check again."
 _NO_TLS = "etcd_cluster_tls is true, but etcd on {} accepts connections without a certificate."

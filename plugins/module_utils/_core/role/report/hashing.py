@@ -10,7 +10,7 @@ from __future__ import annotations
 import math
 
 from ...health.consistency import not_compared
-from ...records.cluster import Status
+from ...records.cluster import StatusData
 from ...state.finding import Finding
 
 _MIB = 1024 * 1024
@@ -19,7 +19,7 @@ _MIB = 1024 * 1024
 MAX_HASHED_BYTES = 16 * _MIB
 
 
-def reason_not_to_hash(status: Status, size: int, is_required: bool) -> Finding | None:
+def reason_not_to_hash(status: StatusData, size: int, is_required: bool) -> Finding | None:
     """`size` is the largest number of bytes that a member's database has in use."""
     quorum = status["quorum"]
     if not (quorum and status["has_quorum"]) or not quorum["fault_tolerance"]:

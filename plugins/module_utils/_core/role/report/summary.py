@@ -11,7 +11,7 @@ import typing as t
 
 from ...output.lines import labeled
 from ...records.cluster import Membership
-from ...records.steps import Summary
+from ...records.steps import SummaryData
 from ...state.quorum import Quorum
 from ..clients.endpoints import voter_endpoints
 from ..install.etcdctl import script_path
@@ -59,9 +59,9 @@ def _etcdctl(run: Run) -> list[str]:
     return [f"sudo {path} member list (on {', '.join(unique(names))})" for path, names in hosts.items()]
 
 
-def summary(run: Run, state: Membership | None) -> Summary:
+def summary(run: Run, state: Membership | None) -> SummaryData:
     """`state` describes the cluster at the end. Check mode and other previews have only next steps."""
-    left: Summary = {"remains": remains(run), "affected": affected(run)} if run.operation is UNINSTALL else {}
+    left: SummaryData = {"remains": remains(run), "affected": affected(run)} if run.operation is UNINSTALL else {}
     if run.desired["read_only"]:
         return {**left, "next_steps": preview_notes(run)}
     own, members = list(notes(run)), state.get("members", []) if state else []
@@ -79,7 +79,7 @@ def summary(run: Run, state: Membership | None) -> Summary:
     }
 
 
-def summary_text(data: Summary) -> str:
+def summary_text(data: SummaryData) -> str:
     last = {"Remains": data.get("remains", []), "Affected": data.get("affected", []), "Next": data["next_steps"]}
     if "changes" not in data:
         return "\n".join(labeled(last))

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...records.cluster import Member, MemberIdentity, Status
+from ...records.cluster import MemberData, MemberIdentity, StatusData
 from ...refusals import refusal as codes
 from ...refusals import terms
 from ...refusals.advice import Text, advise, joined
@@ -141,7 +141,7 @@ def _private_cas(run: Run) -> t.Iterator[Refusal]:
         yield from unusable_ca_dir(run.ca["problems"])
 
 
-def started_members(run: Run, members: t.Sequence[Member]) -> t.Iterator[Refusal]:
+def started_members(run: Run, members: t.Sequence[MemberData]) -> t.Iterator[Refusal]:
     started = [member["name"] for member in members if member["client_urls"]]
     for name in (name for name in run.host_of if name not in started):
         yield Refusal(codes.INVENTORY_DIFFERS, f"{name} is not a started member", _DEPLOY_PLAINTEXT)
@@ -274,7 +274,7 @@ def _replacement(run: Run) -> t.Iterator[Refusal]:
         )
 
 
-def removed_member(run: Run, members: t.Sequence[Member]) -> t.Iterator[Refusal]:
+def removed_member(run: Run, members: t.Sequence[MemberData]) -> t.Iterator[Refusal]:
     """The host's member may be unnamed because it never started, or may run under another name."""
     name = run.options["member"]
     host = find_named(run.hosts, name)
@@ -291,7 +291,7 @@ def removed_member(run: Run, members: t.Sequence[Member]) -> t.Iterator[Refusal]
             )
 
 
-def healthy_voters(run: Run, status: Status) -> Failure | None:
+def healthy_voters(run: Run, status: StatusData) -> Failure | None:
     """Every host must have a healthy voting member. Members without a host may remain."""
     unfinished = {move["action"] for move in status["plan"]} - {"remove", "move_leader"}
     unhealthy = any(not member["healthy"] for member in status["members"] if member["name"] in run.host_of)

@@ -8,7 +8,7 @@
 from __future__ import annotations
 
 from ...records.discovery import Data
-from ...records.hosts import Host
+from ...records.hosts import HostData
 from ...state.versions import minor_of
 from .operations import REMOVE, UPGRADE
 from .state import Run, unique
@@ -60,7 +60,7 @@ def query_host(run: Run) -> str:
     unusable = (*plan["unusable"], *plan.get("former", ())) if plan else ()
     leaving = run.options["member"] if run.operation is REMOVE else None
 
-    def drawbacks(host: Host) -> tuple[bool, ...]:
+    def drawbacks(host: HostData) -> tuple[bool, ...]:
         one = run.of_member(host["name"])
         is_unusable = host["name"] in unusable or one.desired["lacks_client_certificate"] or unusable_files(one)
         return one.desired["is_foreign"], host["name"] == leaving, bool(is_unusable), not host["running"]

@@ -14,7 +14,7 @@ from ...config.architecture import UNSUPPORTED_ARCH
 from ...config.environment import environment_of
 from ...discovery.renewal import blocking_files, renewal_advice
 from ...records.options import Options
-from ...records.snapshots import Directory, Restored
+from ...records.snapshots import DirectoryData, Restored
 from ...refusals import refusal as codes
 from ...refusals.failure import VERIFICATION_FAILED, Failure
 from ...refusals.refusal import Refusal, invalid_variables
@@ -188,7 +188,7 @@ def download_failure(run: Run, cause: str, free: int | None) -> Refusal:
     )
 
 
-def restored_data(run: Run, found: Directory, restored: Restored) -> Failure | None:
+def restored_data(run: Run, found: DirectoryData, restored: Restored) -> Failure | None:
     """Members of the old cluster that remain in the data directory would reappear in a later upgrade."""
     ids = sorted(member["id"] for member in found["stored_members"])
     expected = sorted(member["id"] for member in restored["members"])

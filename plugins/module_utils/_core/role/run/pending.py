@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...records.cluster import Plan
+from ...records.cluster import PlanData
 from ...state.versions import same_release
 from ...tls.trust import TRUST_MARK
 from ..data.rebuild import rebuilds_foreign
@@ -156,7 +156,7 @@ def unused_tls_files(run: Run) -> list[str]:
     return run.desired["bundle_files"] if planned["installs_ca"] and TRUST_MARK not in host["outdated"] else []
 
 
-def has_quorum(plan: Plan) -> bool:
+def has_quorum(plan: PlanData) -> bool:
     return plan["quorum"] is not None and plan["quorum"]["healthy"] >= plan["quorum"]["size"]
 
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ...records.cluster import Member
+from ...records.cluster import MemberData
 from ...refusals import refusal as codes
 from ...refusals import terms
 from ...refusals.advice import Advice, Text, advise, joined
@@ -40,7 +40,7 @@ def member_hosts(run: Run) -> list[Run]:
     return [one for one in hosts if one.options["is_deployed"] or one.options["instance"]]
 
 
-def host_unreachable(run: Run, members: t.Sequence[Member]) -> Refusal:
+def host_unreachable(run: Run, members: t.Sequence[MemberData]) -> Refusal:
     """`members` is empty if the cluster could not be queried."""
     errors = connection_errors(run)
     hosts = ", ".join(errors)
@@ -62,7 +62,7 @@ def all_unreachable(run: Run) -> t.Iterator[Refusal]:
         yield Refusal(codes.HOST_UNREACHABLE, "no host in the group is reachable", step)
 
 
-def _choices(run: Run, hosts: str, members: t.Sequence[Member]) -> Text:
+def _choices(run: Run, hosts: str, members: t.Sequence[MemberData]) -> Text:
     own, leave = next(connected(run), None), f"take {hosts} out of the group"
     restore = terms.playbook("restore", restore_from="FILE")
     if own is None:
@@ -98,12 +98,12 @@ def _choices(run: Run, hosts: str, members: t.Sequence[Member]) -> Text:
     return remove if own.operation is UNINSTALL else remove + _replacement(hosts, dead, len(absent))
 
 
-def _replacement(hosts: str, dead: t.Sequence[Member], absent: int) -> Advice:
+def _replacement(hosts: str, dead: t.Sequence[MemberData], absent: int) -> Advice:
     """`replace` removes only one member, and only by its name."""
     add = advise(" You can then add a member ({}).", terms.ADD_MEMBER)
     swap = advise(" Or swap {} for a new host in the group, and run {}.", hosts, terms.rebuild(dead[0]["name"]))
     return Advice(swap, foreign=add) if absent == 1 and dead[0]["name"] else add
 
 
-def _name(member: Member) -> str:
+def _name(member: MemberData) -> str:
     return member["name"] or f"0x{member['id']}"

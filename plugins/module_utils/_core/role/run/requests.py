@@ -11,7 +11,7 @@ import re
 
 from ...config.sources import changed_settings
 from ...records.discovery import Data
-from ...records.hosts import Host
+from ...records.hosts import HostData
 from ..data.rebuild import rebuild_notes, usable_data
 from ..existing.neighbors import neighbor_notes
 from .operations import DOWNGRADE, MIGRATE_TLS, REBOOT, RECOVER, REPLACE, UPGRADE
@@ -59,7 +59,7 @@ def planned_hosts(run: Run) -> list[Data]:
     ]
 
 
-def _with_notes(run: Run, host: Host) -> Data:
+def _with_notes(run: Run, host: HostData) -> Data:
     """Adds what discovery knows about its data, and what else changes when its member is stopped or started."""
     own = run.of_member(host["name"])
     units = (*own.observed["service"]["dependents"], *own.options["instance"].get("companions", ()))
@@ -68,7 +68,7 @@ def _with_notes(run: Run, host: Host) -> Data:
     return {**host, "data_dir": usable_data(run, host), "notes": notes}
 
 
-def _changes(run: Run, host: Host) -> dict[str, list[str | None]]:
+def _changes(run: Run, host: HostData) -> dict[str, list[str | None]]:
     options = run.of_member(host["name"]).options
     instance, desired = options["instance"], options["desired"]
     if instance and not desired["manages_certificates"]:

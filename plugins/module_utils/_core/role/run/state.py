@@ -11,15 +11,15 @@ import typing as t
 from functools import cached_property
 
 from ...records.authentication import Enabled
-from ...records.certificates import Ca, HostCertificates, Issued
+from ...records.certificates import Ca, HostCertificatesData, Issued
 from ...records.clients import Update
-from ...records.cluster import Added, Member, MemberIdentity, Membership, Plan, RaftSnapshot, Status
+from ...records.cluster import Added, MemberData, MemberIdentity, Membership, PlanData, RaftSnapshot, StatusData
 from ...records.desired import Desired
 from ...records.discovery import Data
 from ...records.disposal import Disposal
-from ...records.hosts import Change, Host, Observed
+from ...records.hosts import ChangeData, HostData, Observed
 from ...records.options import Options
-from ...records.snapshots import Backup, Contents, DataDirInfo, Recovery, Restored
+from ...records.snapshots import BackupData, ContentsData, DataDirInfo, RecoveryData, Restored
 from ...records.steps import (
     CaImport,
     CaKeys,
@@ -29,9 +29,9 @@ from ...records.steps import (
     Downloads,
     Firewall,
     GroupCertificates,
-    History,
+    HistoryData,
     Migration,
-    Outcome,
+    OutcomeData,
     Planned,
     Retired,
     Saved,
@@ -44,7 +44,7 @@ from ..identity.directories import with_directories
 from .operations import ADOPT, Operation, operation_of
 
 T = t.TypeVar("T")
-_Named = t.TypeVar("_Named", Member, Host, HostCertificates, RaftSnapshot)
+_Named = t.TypeVar("_Named", MemberData, HostData, HostCertificatesData, RaftSnapshot)
 
 PREFIX = "etcd_cluster__"
 OPTIONS = f"{PREFIX}options"
@@ -102,17 +102,17 @@ class Run:
     plan = _Required[Planned]("plan", shared=True)
     maybe_plan = _Optional[Planned]("plan", shared=True, name="plan")
     # Registered instead of a plan, which needs a login.
-    planned_reset = _Optional[Outcome]("resets_password", shared=True, name="plan")
-    verified = _Optional[Plan]("plan", shared=True)
+    planned_reset = _Optional[OutcomeData]("resets_password", shared=True, name="plan")
+    verified = _Optional[PlanData]("plan", shared=True)
     # Without members if the cluster cannot be queried.
-    status = _Required[Status](shared=True)
-    history = _Optional[History]("reported")
+    status = _Required[StatusData](shared=True)
+    history = _Optional[HistoryData]("reported")
     downloads = _Required[Downloads]("archives", shared=True)
     issued = _Required[Issued]("certificates")
     root_certificate = _Required[Issued]("certificates", shared=True)
     enabled = _Optional[Enabled](shared=True)
-    change = _Optional[Change]("staged")
-    started = _Optional[Outcome]("staged")
+    change = _Optional[ChangeData]("staged")
+    started = _Optional[OutcomeData]("staged")
     joining = _Required[Added]("environment")
     update = _Required[Data]()
     restart = _Optional[Membership]("version")
@@ -122,20 +122,20 @@ class Run:
     # Only `remove` and `uninstall` register it. The other operations have it in their plan.
     disposal = _Optional[Disposal]("fates", shared=True)
     uninstalled = _Optional[Uninstalled]("remaining")
-    backup_run = _Required[Backup](shared=True)
-    snapshot = _Required[Backup]("snapshot", shared=True)
-    snapshot_contents = _Required[Contents]("root_login", shared=True, name="snapshot")
+    backup_run = _Required[BackupData](shared=True)
+    snapshot = _Required[BackupData]("snapshot", shared=True)
+    snapshot_contents = _Required[ContentsData]("root_login", shared=True, name="snapshot")
     staged_data = _Required[Restored]("was_in_place")
     restored = _Optional[Restored]("cluster_id")
     activated = _Required[Restored]("cluster_id", name="restored")
     data_dir = _Required[DataDirInfo]("directory")
-    recovery = _Required[Recovery]("action", shared=True)
+    recovery = _Required[RecoveryData]("action", shared=True)
     before_migration = _Required[Migration]("members", shared=True)
     saved = _Optional[Saved]("files", shared=True)
     imported_keys = _Optional[CaKeys]("results", shared=True)
     expired = _Optional[Data]("renewals", shared=True)
     client_states = _Optional[ClientStates]("results", shared=True)
-    client_plan = _Optional[Outcome]("handover", shared=True)
+    client_plan = _Optional[OutcomeData]("handover", shared=True)
     client_results = _Optional[ClientStates]("results", shared=True)
     compared = _Optional[Comparison]("differences")
     compared_access = _Optional[Comparison]("differences", shared=True)
@@ -147,12 +147,12 @@ class Run:
     excluded_options = _Optional[Data]("results", shared=True)
     excluded_observed = _Optional[Data]("results", shared=True)
     # The summary needs only to know whether these have changed.
-    ca_created = _Optional[Outcome](shared=True)
-    password_reset = _Optional[Outcome](shared=True)
-    alarms = _Optional[Outcome](shared=True)
-    defrag = _Optional[Outcome](shared=True)
-    cancelled = _Optional[Outcome](shared=True)
-    maybe_backup_run = _Optional[Backup](shared=True, name="backup_run")
+    ca_created = _Optional[OutcomeData](shared=True)
+    password_reset = _Optional[OutcomeData](shared=True)
+    alarms = _Optional[OutcomeData](shared=True)
+    defrag = _Optional[OutcomeData](shared=True)
+    cancelled = _Optional[OutcomeData](shared=True)
+    maybe_backup_run = _Optional[BackupData](shared=True, name="backup_run")
 
     # The current items of loops.
     move = _Required[Turn](shared=True)
@@ -293,7 +293,7 @@ class Run:
         return [self.of(host) for host in self.reachable if host not in self.excluded]
 
     @cached_property
-    def hosts(self) -> list[Host]:
+    def hosts(self) -> list[HostData]:
         """The reachable hosts in the form that etcd_cluster_plan takes."""
         return [result["host"] for result in self.reachable.values()]
 

@@ -13,10 +13,10 @@ from urllib.parse import urlsplit
 
 from ...config.environment import text_of
 from ...config.flags import flag_name
-from ...records.certificates import Ca, CertificatePlan, HostCertificates
-from ...records.cluster import Member
+from ...records.certificates import Ca, CertificatePlanData, HostCertificatesData
+from ...records.cluster import MemberData
 from ...records.discovery import Data
-from ...records.hosts import Host
+from ...records.hosts import HostData
 from ...tls.ca_state import CAS, SETTLED
 from ...tls.key_types import ECDSA, required_key_type
 from ..clients.clients import certificates_to_issue
@@ -33,7 +33,7 @@ NO_CA: Ca = {
     "creation_problems": [], "usable": [],
     "keys": {}, "signing": {}, "signers": {}, "bundles": {}, "certificates": {}, "elsewhere": {},
 }  # fmt: skip
-NO_CERTIFICATES: CertificatePlan = {
+NO_CERTIFICATES: CertificatePlanData = {
     "hosts": [], "due": [], "renews": [], "rolling": [], "unusable": [], "expired_cas": [], "restart_together": [],
     "planned_hosts": [], "has_arrived": True, "switches_ca": False, "cut_off": "", "ca_problem": "", "text": "",
 }  # fmt: skip
@@ -51,7 +51,7 @@ def unreadable_cas(problem: str) -> Ca:
     }
 
 
-def planned_certificates(run: Run) -> HostCertificates:
+def planned_certificates(run: Run) -> HostCertificatesData:
     found = find_named(run.certificate_plan["hosts"], run.member_name)
     return found or {"name": run.member_name, "installs_ca": False, "renews": False, "due": False}
 
@@ -221,7 +221,7 @@ def renewal_handshakes(run: Run) -> Data:
 
 def handshakes(run: Run) -> list[Data]:
     """The TLS handshakes of a client and a peer. `check` tries the healthy members, at the URLs that they use."""
-    members: t.Sequence[Host | Member] = run.hosts
+    members: t.Sequence[HostData | MemberData] = run.hosts
     if run.operation is CHECK:
         members = [one for one in run.status.get("members", ()) if one["healthy"] and one["name"] in run.host_of]
     own = next((one for one in members if one["name"] == run.member_name), None)

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.deployment import Deployment, deploy
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.check_table import BLOCKING, Finding
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.check_table import BLOCKING, CheckResult
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import DATA, DataDir, Host, Overrides
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Cluster
@@ -125,7 +125,9 @@ def test_member_that_was_down_during_an_upgrade_is_started(observed, release):
 def test_check_table_names_the_binary():
     found = deploy(ALL_3_7, [host("m1"), host("m2"), host("m3", "3.6.16", outdated=("etcd",))], Overrides())
     assert isinstance(found, Refusal)
-    assert found.findings == (Finding("m3", "starts with the program of etcd 3.6.16", BLOCKING, "version_unsupported"),)
+    assert found.findings == (
+        CheckResult("m3", "starts with the program of etcd 3.6.16", BLOCKING, "version_unsupported"),
+    )
 
 
 def restarted_alone(release: str, storage: str = "", cluster_version: str = "") -> str:

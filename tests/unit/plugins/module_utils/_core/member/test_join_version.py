@@ -9,7 +9,11 @@ from typing import Any
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.deployment import Deployment, deploy
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.check_table import BLOCKING, PASSES, Finding
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.check_table import (
+    BLOCKING,
+    PASSES,
+    CheckResult,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import (
     DATA,
@@ -162,13 +166,13 @@ def three(*files: RaftFiles | None) -> list[Host]:
 def test_old_binary_is_refused_and_listed_in_the_checks():
     found = planned(of("3.6.16"), *three(), newcomer("3.5.34"))
     assert isinstance(found, Refusal)
-    assert found.findings == (Finding("m4", "joins with etcd 3.5.34", BLOCKING, "version_unsupported"),)
+    assert found.findings == (CheckResult("m4", "joins with etcd 3.5.34", BLOCKING, "version_unsupported"),)
 
 
 def test_compatible_binary_is_listed_in_the_checks():
     found = planned(of("3.6.16"), *three(), newcomer("3.6.16"))
     assert isinstance(found, Deployment)
-    assert found.findings == (Finding("m4", "joins with etcd 3.6.16", PASSES),)
+    assert found.findings == (CheckResult("m4", "joins with etcd 3.6.16", PASSES),)
 
 
 def test_dead_member_is_kept_if_its_replacement_is_incompatible():

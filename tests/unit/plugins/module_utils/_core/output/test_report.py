@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.move import Move
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output import report
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import MODULE, worded
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.check_table import BLOCKING, Finding
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.check_table import BLOCKING, CheckResult
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import FeatureGates, Status
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.projection import project
@@ -284,7 +284,10 @@ def test_ids_are_lower_case_hexadecimal_without_prefix():
 
 
 def test_check_result_has_a_host_or_none_for_the_cluster():
-    passed, stopped = Finding("m1", "is a healthy voter"), Finding("", "no downgrade is on", BLOCKING, "some_code")
+    passed, stopped = (
+        CheckResult("m1", "is a healthy voter"),
+        CheckResult("", "no downgrade is on", BLOCKING, "some_code"),
+    )
     assert report.finding_data(passed) == {
         "host": "m1",
         "check": "is a healthy voter",

@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.deploymen
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.deployment_text import plan_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.check_table import (
     BLOCKING,
-    Finding,
+    CheckResult,
     checks_text,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import CODES, FINAL, WAIT, Refusal
@@ -274,7 +274,7 @@ def test_pre_release_is_older_than_its_release_but_a_vendor_build_is_not():
 def test_upgrade_is_refused_during_a_downgrade():
     observed = downgrading(of("3.7.1", "3.7.1", "3.7.1"))
     assert refusal(observed, "3.7.3").code == "downgrade_in_progress"
-    assert refusal(observed, "3.7.3").findings[0] == Finding(
+    assert refusal(observed, "3.7.3").findings[0] == CheckResult(
         "", "no downgrade is on", BLOCKING, "downgrade_in_progress"
     )
     assert verdict(observed, "3.7.1") == "nothing to do"

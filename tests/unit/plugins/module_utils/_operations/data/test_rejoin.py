@@ -12,7 +12,7 @@ import shutil
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstrap_files import WAL_NAME, new_wal
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.data_dir import inspect_data_dir, set_aside
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.rejoin import MemberData
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.rejoin import Rejoin
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.discovery import open_data
 
 LATER_LOG = f"{1:016x}-{9:016x}.wal"
@@ -26,7 +26,7 @@ def with_data(data_dir, wal):
     for path in (data_dir / "member/snap/db", data_dir / "member/snap/1.snap", wal / WAL_NAME, wal / LATER_LOG):
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_bytes(new_wal(1, 7))
-    return MemberData(str(data_dir), str(wal))
+    return Rejoin(str(data_dir), str(wal))
 
 
 def files(directory):
@@ -34,7 +34,7 @@ def files(directory):
 
 
 def test_a_fence_counts_as_lost_data(tmp_path):
-    data = MemberData(str(tmp_path / "missing/data"))
+    data = Rejoin(str(tmp_path / "missing/data"))
     assert data.can_bootstrap
     data.fence()
     assert (data.can_bootstrap, inspect_data_dir(data.data_dir).state) == (False, "incomplete")
@@ -77,7 +77,7 @@ def test_a_linked_wal_stays_where_it_is_and_earlier_data_is_kept(tmp_path):
     kept = [tmp_path / "d[a]ta/member-before-restore-1", tmp_path / "wal-before-restore-1"]
     for directory in (*kept, tmp_path / "d[a]ta/member.new"):
         directory.mkdir()
-    MemberData(str(tmp_path / "d[a]ta")).join(2, 7)
+    Rejoin(str(tmp_path / "d[a]ta")).join(2, 7)
     assert (os.listdir(tmp_path / "wal"), (tmp_path / "d[a]ta/member.new").exists()) == ([WAL_NAME], False)
     assert set_aside(str(tmp_path / "d[a]ta"), "") == list(map(str, kept))
 

@@ -5,7 +5,7 @@
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup import restore_password
-from ansible_collections.quorum.etcd.plugins.module_utils._core.records.cluster import Plan
+from ansible_collections.quorum.etcd.plugins.module_utils._core.records.cluster import PlanData
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.clients import clients, endpoints
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data import restoration, revision
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data.disposal import NOTHING
@@ -166,6 +166,6 @@ def test_a_resumed_recovery_gives_the_clients_no_cas_that_the_members_lack():
 def test_a_resumed_recovery_has_no_moves_and_keeps_unlisted_members():
     run = recovered()
     plan = restoration.plan_without_moves(run.context(), {**run.plan, "members": [*run.plan["members"], member(4)]})
-    assert set(plan) == set(Plan.__annotations__)
+    assert set(plan) == set(PlanData.__annotations__)
     assert sequence.moves(run.context(plan=plan)) == []
     assert len(endpoints.client_endpoints(run.context(plan=plan))) == 4
