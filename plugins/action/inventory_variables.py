@@ -7,7 +7,6 @@ from __future__ import annotations
 import json
 import os
 import re
-import shutil
 import typing as t
 from pathlib import Path
 
@@ -16,6 +15,7 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report import refusal_result
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import PATH_UNUSABLE, Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.atomic import replace_file
 
 ARGUMENTS = {
     "directory": {"type": "str", "default": ""},
@@ -97,13 +97,10 @@ def _append(additions: dict[Path, str], directory: str) -> None:
         raise Refused(Refusal(PATH_UNUSABLE, message, step))
     for path, text in additions.items():
         target, before = path.resolve(), _read(path)
-        temporary = target.with_name(f".{target.name}.new")
         target.parent.mkdir(parents=True, exist_ok=True)
-        temporary.touch()
-        if before:
-            shutil.copymode(target, temporary)
-        temporary.write_bytes((f"{before}\n" if before else "---\n").encode() + (_HEADER + text).encode())
-        temporary.replace(target)
+        content = (f"{before}\n" if before else "---\n") + _HEADER + text
+        # Ansible ignores a file that ends with a tilde.
+        replace_file(str(target), content, 0o666, ".new~", keep_access=True)
 
 
 class _Dumper(yaml.SafeDumper):

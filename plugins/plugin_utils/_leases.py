@@ -20,6 +20,8 @@ from urllib.parse import quote, unquote
 
 from ansible import constants
 
+from ..module_utils._operations.host.atomic import replace_file
+
 
 class Held(t.NamedTuple):
     service: str
@@ -54,9 +56,7 @@ def find(host: str) -> Held | None:
 
 def store(host: str, held: Held) -> None:
     _directory().mkdir(exist_ok=True)
-    new = _file(host).with_suffix(f".{os.getpid()}.new")
-    new.write_text(json.dumps(held))
-    new.replace(_file(host))
+    replace_file(str(_file(host)), json.dumps(held), 0o600, f".{os.getpid()}.new")
 
 
 def update(host: str, **fields: t.Any) -> None:

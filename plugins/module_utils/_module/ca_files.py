@@ -8,10 +8,10 @@
 from __future__ import annotations
 
 import os
-import tempfile
 
 from ansible.module_utils.basic import AnsibleModule
 
+from .._operations.host.atomic import replacing
 from .._operations.tls.ca_key import UnusableKey
 from .._operations.tls.issuing import Signer, ca_certificate, encrypted_key, new_ca_key
 
@@ -60,14 +60,9 @@ def _create(module: AnsibleModule, cas: list[str]) -> None:
 def _write(module: AnsibleModule, path: str, text: str, mode: str, group: str | None) -> None:
     """An existing file keeps its owner and permissions. A new one never has wider ones than `mode`."""
     path = os.path.realpath(path)
-    with tempfile.NamedTemporaryFile(dir=os.path.dirname(path), prefix=".new-", delete=False) as file:
-        module.add_cleanup_file(file.name)
+    is_new = not os.path.exists(path)
+    with replacing(path, 0o600, keep_access=True) as file:
+        if is_new:
+            module.set_group_if_different(file.name, group, False)
+            module.set_mode_if_different(file.name, mode, False)
         file.write(text.encode())
-        file.flush()
-        os.fsync(file.fileno())
-    if os.path.exists(path):
-        module.atomic_move(file.name, path)
-    else:
-        module.set_group_if_different(file.name, group, False)
-        module.set_mode_if_different(file.name, mode, False)
-        os.rename(file.name, path)

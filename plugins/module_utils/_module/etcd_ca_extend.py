@@ -8,13 +8,13 @@
 from __future__ import annotations
 
 import os
-import tempfile
 import time
 import typing as t
 
 from .._core.tls.ca_directory import CaKey, protection_of
 from .._core.tls.renewal import SECONDS_PER_DAY
 from .._formats.pki.x509 import InvalidCertificate, read_certificate
+from .._operations.host.atomic import replace_file
 from .._operations.host.file_facts import read_bytes
 from .._operations.tls.ca_extension import CannotExtend, extend
 from .arguments import VERBATIM
@@ -62,14 +62,5 @@ def _extend_if_due(module: AnsibleModule, path: str, now: float) -> Result:
         key = CaKey(key_path, protection_of(key_text))
         text = extend(path, data, key, key_text, params["passphrase"] or "", not_after)
         if not module.check_mode:
-            _replace(module, os.path.realpath(path), text)
+            replace_file(os.path.realpath(path), text, 0o644, keep_access=True)
     return {"changed": is_due, "not_after": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(not_after))}
-
-
-def _replace(module: AnsibleModule, path: str, text: str) -> None:
-    with tempfile.NamedTemporaryFile(dir=os.path.dirname(path), prefix=".extended-", delete=False) as file:
-        module.add_cleanup_file(file.name)
-        file.write(text.encode())
-        file.flush()
-        os.fsync(file.fileno())
-    module.atomic_move(file.name, path)

@@ -22,9 +22,9 @@ from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import Refused
 from .._operations.cluster.observe import observe
 from .._operations.discovery.schedule import is_role_file
+from .._operations.host.atomic import replace_file
 from .._operations.host.file_facts import read_bytes
 from .._operations.host.job_status import find_schedule
-from .._operations.host.stored_format import replace_file
 from .job import Job, Settings, error_text, job_connection, read_settings
 
 _SECONDS = 300

@@ -26,7 +26,7 @@ from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.service.jobs import STATE_DIR
 from ...module_utils._operations.backup.snapshot_input import open_snapshot
 from ...module_utils._operations.backup.snapshot_records import record_warnings, snapshot_data
-from ...module_utils._operations.host.stored_format import replace_file
+from ...module_utils._operations.host.atomic import replace_file
 from .._action import Result
 from .._progress import progress
 from .._scope import CLIENT, CONTROLLER, EACH_HOST, QUERY_HOST, SURVIVOR, reads, writes

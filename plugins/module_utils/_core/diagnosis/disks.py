@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ..health.space import free_step
 from ..refusals import refusal as codes
 from ..state.finding import Finding
 from ..state.sizes import size_text
@@ -60,13 +61,6 @@ def _finding(name: str, disk: Disk, is_running: bool) -> Finding | None:
         message = f"The disk of {place} has {size_text(free)} free, which may be too little for {purpose}."
         return Finding("disk_low", message, step)
     return None
-
-
-def free_step(name: str, path: str, needed: int, leftovers: t.Iterable[str]) -> str:
-    """It names the goal, because deleted files may first refill the blocks that are reserved for root."""
-    megabytes, copies = -(-needed // 1_000_000), " and ".join(leftovers)
-    step = f"Delete other files or grow the disk until {path} on {name} has {megabytes} MB available."
-    return step + (f" Unless a defragmentation is running, you can delete {copies}." if copies else "")
 
 
 def _evidence(disk: Disk) -> tuple[str, ...]:

@@ -12,7 +12,6 @@ from __future__ import annotations
 
 import typing as t
 
-from ..diagnosis.disks import free_step
 from ..member.plan import Verdict
 from ..refusals import refusal as codes
 from ..refusals import terms
@@ -112,3 +111,10 @@ class Space(t.NamedTuple):
             f"{' '.join(steps)} Then run this again.",
             final=True,
         )
+
+
+def free_step(name: str, path: str, needed: int, leftovers: t.Iterable[str]) -> str:
+    """It names the goal, because deleted files may first refill the blocks that are reserved for root."""
+    megabytes, copies = -(-needed // 1_000_000), " and ".join(leftovers)
+    step = f"Delete other files or grow the disk until {path} on {name} has {megabytes} MB available."
+    return step + (f" Unless a defragmentation is running, you can delete {copies}." if copies else "")

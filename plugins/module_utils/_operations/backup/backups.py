@@ -22,7 +22,7 @@ from ..._core.backup.snapshots import SECONDS_PER_DAY, Retention, Snapshot, Stor
 from ..._formats.bbolt.database import InvalidDatabase
 from ..._formats.bbolt.key_history import histories_differ
 from ..cluster.exceptions import Refused
-from ..host.host_files import sync_directory
+from ..host.atomic import sync_directory
 from .snapshot import require_disk_space
 from .snapshot_records import (
     SUFFIX,

@@ -28,7 +28,7 @@ from ..._core.state.versions import may_have_v2_keys
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import Refused
 from ..cluster.observe import observe
-from ..host.host_files import sync_directory
+from ..host.atomic import sync_directory
 from .snapshot_records import PARTIAL_SUFFIX, require_replaceable, time_text, write_record
 from .verification import CHECKSUM_BYTES, DamagedDatabase, path_error, verify_contents
 

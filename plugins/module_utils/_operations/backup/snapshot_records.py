@@ -19,7 +19,7 @@ from ..._core.refusals.refusal import RECORD_UNREADABLE, Refusal
 from ..._core.state.model import Member, hex_id
 from ..._formats.bbolt.database import InvalidDatabase, newest_meta
 from ..cluster.exceptions import Refused
-from ..data.digest import file_digest
+from ..host.digest import file_digest
 from ..host.stored_format import Fields, StoredFormat, field, warning_text
 
 SUFFIX = ".json"

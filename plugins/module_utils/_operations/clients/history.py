@@ -19,6 +19,7 @@ import time
 
 from ..._core.config.client_config import CA_FILE
 from ..._core.config.client_processes import Versions, endpoints_file, endpoints_in, with_version
+from ..host.atomic import replace_file
 from ..host.file_facts import text_of
 
 DIRECTORY = "/run/quorum-etcd-clients"
@@ -42,9 +43,7 @@ class History:
         """Only root can. A missing record makes more processes count as outdated, never fewer."""
         with contextlib.suppress(PermissionError):
             os.makedirs(DIRECTORY, 0o755, exist_ok=True)
-            with open(f"{self._path}.new", "w", encoding="utf-8") as file:
-                json.dump([self.endpoints, self.bundles], file)
-            os.replace(file.name, self._path)
+            replace_file(self._path, json.dumps([self.endpoints, self.bundles]), 0o644)
 
 
 def _digest(text: str) -> str:

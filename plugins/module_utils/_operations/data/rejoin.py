@@ -18,7 +18,7 @@ import shutil
 import typing as t
 
 from ..._formats.raft.bootstrap_files import WAL_NAME, new_wal
-from ..host.host_files import sync_directory
+from ..host.atomic import replacing, sync_directory
 from ..host.selinux import restore_contexts
 from .data_dir import FENCE, STAGED_SUFFIX, has_wal, inspect_data_dir, real_directories
 
@@ -54,7 +54,7 @@ class Rejoin(t.NamedTuple):
         for staged in filter(os.path.isdir, (wal + STAGED_SUFFIX, member + STAGED_SUFFIX)):
             shutil.rmtree(staged)
         self._write_fence(new_wal(member_id, cluster_id))
-        self._place(os.path.join(wal, FENCE), os.path.join(wal, WAL_NAME))
+        _rename(os.path.join(wal, FENCE), os.path.join(wal, WAL_NAME))
 
     @property
     def _wal(self) -> str:
@@ -67,25 +67,20 @@ class Rejoin(t.NamedTuple):
         # Renamed into place, so that a kill leaves no directory that etcd cannot write to.
         temporary = f"{directory}.quorum-etcd"
         os.makedirs(temporary, mode, exist_ok=True)
-        self._place(temporary, directory)
+        self._give_away(temporary)
+        _rename(temporary, directory)
 
     def _write_fence(self, content: bytes) -> None:
-        temporary = os.path.join(self._wal, f"{FENCE}.tmp")
-        with contextlib.suppress(FileNotFoundError):
-            os.unlink(temporary)
-        with open(temporary, "xb") as file:
-            os.fchmod(file.fileno(), 0o600)
+        path = os.path.join(self._wal, FENCE)
+        # etcd ignores a file with this suffix.
+        with replacing(path, 0o600, ".tmp") as file:
+            self._give_away(file.name)
             file.write(content)
-            file.flush()
-            os.fsync(file.fileno())
-        self._place(temporary, os.path.join(self._wal, FENCE))
-
-    def _place(self, temporary: str, path: str) -> None:
-        if os.geteuid() == 0:
-            os.lchown(temporary, *self._owner())
-        os.rename(temporary, path)
         restore_contexts([path])
-        sync_directory(os.path.dirname(path))
+
+    def _give_away(self, path: str) -> None:
+        if os.geteuid() == 0:
+            os.lchown(path, *self._owner())
 
     def _owner(self) -> tuple[int, int]:
         """The directory comes first, because a container or a launcher may run etcd as another user than the unit's."""
@@ -98,6 +93,12 @@ class Rejoin(t.NamedTuple):
         except KeyError:
             return int(self.user) if self.user.isdecimal() else 0, -1
         return account.pw_uid, account.pw_gid
+
+
+def _rename(source: str, path: str) -> None:
+    os.rename(source, path)
+    restore_contexts([path])
+    sync_directory(os.path.dirname(path))
 
 
 def _delete(directory: str, selects: t.Callable[[str], bool]) -> None:

@@ -15,7 +15,7 @@ from ..._core.tls.renewal import IssuedCertificate, Requirement, reason_to_renew
 from ..._core.tls.trust import Signed
 from ..._formats.pki.tls_files import CERTIFICATE, KEY, contents, format_problem
 from ..._formats.pki.x509 import Certificate, InvalidCertificate, read_certificate, read_certificates
-from ..data.digest import file_digest
+from .digest import file_digest
 
 
 @dataclass(frozen=True)

@@ -16,6 +16,7 @@ import stat
 import typing as t
 from dataclasses import dataclass
 
+from .atomic import sync_directory
 from .selinux import restore_contexts
 
 # The suffix of the temporary file next to each destination.
@@ -267,15 +268,6 @@ def remove_path(path: str) -> None:
         shutil.rmtree(path)
     else:
         os.unlink(path)
-
-
-def sync_directory(path: str) -> None:
-    """Flushes the directory entries to disk. Raises OSError."""
-    descriptor = os.open(path, os.O_RDONLY)
-    try:
-        os.fsync(descriptor)
-    finally:
-        os.close(descriptor)
 
 
 def _user_id(name: str) -> int:

@@ -15,6 +15,7 @@ import typing as t
 from ..._client.errors import PREFLIGHT_FAILED, EtcdError
 from ..._core.discovery.containers import ENGINES
 from ..discovery.processes import database_holder
+from .atomic import replacing
 from .service import Runner, open_binary
 
 _SEARCH_PATH = ("usr/local/bin", "usr/bin", "bin")
@@ -43,12 +44,9 @@ def _copy(run: Runner, image: str, data_dir: str, dest: str) -> None:
             source = stack.enter_context(
                 _in_engine(run, engine, image, path) if engine else _in_image(run, image, path)
             )
-        with open(f"{dest}.new", "wb") as copy:
+        with replacing(dest, 0o755) as copy:
             shutil.copyfileobj(source, copy)
             os.fchmod(copy.fileno(), 0o755)
-            copy.flush()
-            os.fsync(copy.fileno())
-    os.rename(f"{dest}.new", dest)
 
 
 @contextlib.contextmanager

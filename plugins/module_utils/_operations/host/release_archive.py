@@ -14,7 +14,7 @@ import typing as t
 import zlib
 
 from ..._core.state.sizes import size_text
-from ..data.digest import file_digest
+from .digest import file_digest
 from .host_files import HostFileProblem
 
 if t.TYPE_CHECKING:

@@ -7,14 +7,13 @@
 
 from __future__ import annotations
 
-import contextlib
 import json
-import os
 import typing as t
 
 from ..._core.refusals.advice import PLAYBOOK, wording
 from ..._core.refusals.refusal import FORMAT_TOO_NEW, RECORD_UNREADABLE, Refusal
 from ..cluster.exceptions import Refused
+from .atomic import replace_file
 
 VERSION_KEY = "format_version"
 
@@ -88,19 +87,6 @@ class StoredFormat(t.NamedTuple):
     def _unreadable(self, path: str, reason: str) -> Refused:
         message = f"the {self.name} {path} cannot be read: {reason}"
         return Refused(Refusal(RECORD_UNREADABLE, message, self.if_unreadable))
-
-
-def replace_file(path: str, text: str, mode: int) -> None:
-    """Atomically, and without following a link. Raises OSError."""
-    temporary = f"{path}.new"
-    with contextlib.suppress(FileNotFoundError):
-        os.unlink(temporary)
-    descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode)
-    with os.fdopen(descriptor, "w", encoding="utf-8") as file:
-        file.write(text)
-        file.flush()
-        os.fsync(file.fileno())
-    os.rename(temporary, path)
 
 
 def field(fields: Fields, name: str, kind: type, nullable: bool = False) -> t.Any:

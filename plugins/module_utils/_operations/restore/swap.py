@@ -16,7 +16,7 @@ from ..._formats.raft.bootstrap_files import WAL_NAME
 from ..._formats.raft.write_ahead_log import HEAD_BYTES, InvalidWalHeader, identity_of
 from ..cluster.exceptions import Refused
 from ..data.data_dir import KEPT_INFIX, STAGED_SUFFIX, is_locked
-from ..host.host_files import sync_directory
+from ..host.atomic import sync_directory
 from .paths import Layout
 
 

@@ -25,7 +25,7 @@ from ..._formats.raft.bootstrap_files import (
     raft_state,
 )
 from ..backup.verification import CHECKSUM_BYTES, damaged_at_source
-from ..host.host_files import sync_directory
+from ..host.atomic import sync_directory
 from .root_password import store_hash
 
 # server/storage/wal/wal.go SegmentSizeBytes

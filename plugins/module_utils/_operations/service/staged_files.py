@@ -22,7 +22,8 @@ import time
 import typing as t
 
 from ..discovery.schedule import is_role_file
-from ..host.host_files import Access, Directory, File, HostFileProblem, Rename, ensure_files, sync_directory
+from ..host.atomic import sync_directory
+from ..host.host_files import Access, Directory, File, HostFileProblem, Rename, ensure_files
 from ..host.selinux import restore_contexts
 from ..host.stored_format import StoredFormat
 

@@ -17,7 +17,8 @@ import typing as t
 from ..._client.errors import RESTART_FAILED, EtcdError
 from ..._core.discovery.pods import parked_path
 from ..discovery.processes import database_holder, pids_of
-from ..host.host_files import Access, File, ensure_files, sync_directory
+from ..host.atomic import sync_directory
+from ..host.host_files import Access, File, ensure_files
 from ..host.service import Service
 
 _POLL_SECONDS = 0.1

@@ -1,0 +1,52 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A file has its old or its new content, whatever interrupts the writer."""
+
+from __future__ import annotations
+
+import os
+import stat
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.atomic import replace_file, replacing
+
+
+@pytest.fixture
+def path(tmp_path):
+    (tmp_path / "file").write_text("old")
+    (tmp_path / "file").chmod(0o640)
+    return tmp_path / "file"
+
+
+def test_a_failed_write_leaves_only_the_old_file(path):
+    def fail():
+        with replacing(str(path), 0o600) as file:
+            file.write(b"half")
+            raise OSError("disk full")
+
+    with pytest.raises(OSError, match="disk full"):
+        fail()
+    assert (os.listdir(path.parent), path.read_text()) == (["file"], "old")
+
+
+@pytest.mark.parametrize(("keep_access", "mode"), [(False, 0o600), (True, 0o640)])
+def test_permissions(path, keep_access, mode):
+    os.utime(path, (0, 0))
+    replace_file(str(path), "new", 0o600, keep_access=keep_access)
+    assert (path.read_text(), stat.S_IMODE(path.stat().st_mode)) == ("new", mode)
+    assert path.stat().st_mtime > 0
+
+
+@pytest.mark.parametrize("name", ["link", "link.new"])
+def test_links_are_not_followed(path, name):
+    path.with_name(name).symlink_to(path)
+    replace_file(str(path.with_name("link")), "new", 0o600)
+    assert {one.name: one.read_text() for one in path.parent.iterdir()} == {"file": "old", "link": "new"}
+
+
+def test_the_content_is_synced_before_the_rename_and_the_directory_after_it(path, monkeypatch):
+    synced = []
+    monkeypatch.setattr(os, "fsync", lambda one: synced.append((stat.S_ISDIR(os.fstat(one).st_mode), path.read_text())))
+    replace_file(str(path), "new", 0o600)
+    assert synced == [(False, "old"), (True, "new")]
