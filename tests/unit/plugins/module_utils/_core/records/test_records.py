@@ -96,7 +96,7 @@ UNDOCUMENTED = [
 # The rules build these, so mypy checks them.
 BUILT = {
     snapshots.ContentsData,
-    hosts.Evidence,
+    hosts.EvidenceData,
     hosts.Inputs,
     hosts.Invocation,
     clients.TargetData,
