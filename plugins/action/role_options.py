@@ -45,11 +45,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.install imp
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.install.installation import host_defaults
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.desired import desired_state, discovery_query
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.operations import (
-    ADOPT,
-    BACKUP,
-    CHECK,
-    MONITOR,
     OPERATIONS,
+    operation_of,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.state import (
     EXCLUDED_HOST,
@@ -143,7 +140,7 @@ class ActionModule(Action):
         if isinstance(instance, Refusal):
             raise Refused(instance)
         host = host_facts(found, _options(parsed).get("service", ""), instance)
-        adoptable = adopted_variables(instance, _options(parsed)) if instance and operation is ADOPT else {}
+        adoptable = adopted_variables(instance, _options(parsed)) if instance and operation.takes_over else {}
         discovered = {
             **host_defaults(_options(parsed), host, entry_point),
             **discovered_variables(instance, entry_point),
@@ -221,7 +218,7 @@ class ActionModule(Action):
         if scope.needs_all_hosts and not addresses.is_tentative(options["addressing"]):
             self._check_given_certificates(options)
         options["survey"] = self._survey(options, parsed)
-        compares, is_foreign = OPERATIONS[arguments["entry_point"]] is CHECK, options["desired"]["is_foreign"]
+        compares, is_foreign = OPERATIONS[arguments["entry_point"]].compares, options["desired"]["is_foreign"]
         mistakes = (
             entry_points.comparison_problems(parsed, self._variables.discovered, is_foreign)
             if compares and found
@@ -245,7 +242,7 @@ class ActionModule(Action):
         if not default_directories(options):
             return {}
         found = survey(options, self._task_vars, self._derive(f"{PREFIX}inventory_paths", parsed))
-        is_backup = options["desired"]["entry_point"] == BACKUP.name
+        is_backup = operation_of(options).only_backs_up
         for warning in backup_warnings({**options, "survey": found}) if is_backup else ():
             Display().warning(warning)
         return found
@@ -270,7 +267,7 @@ class ActionModule(Action):
                 raise
             return {}
         except AnsibleError as error:
-            if OPERATIONS[entry_point] is not MONITOR:
+            if not OPERATIONS[entry_point].tolerates_unreadable_hosts:
                 raise
             Display().warning(f"Cannot read the etcd configuration on {self._task_vars['inventory_hostname']}: {error}")
             # Privilege escalation may be what failed, and gathering facts does not need it.

@@ -19,7 +19,7 @@ from ..module_utils._core.records.discovery import Data
 from ..module_utils._core.records.options import Options
 from ..module_utils._core.role.existing.selection import describe
 from ..module_utils._core.role.identity.directories import Candidates, Place, Survey, member_labels
-from ..module_utils._core.role.run.operations import ADOPT, operation_of
+from ..module_utils._core.role.run.operations import operation_of
 from ..module_utils._core.tls.ca_state import CA_PATHS
 from ..module_utils._formats.pki.x509 import InvalidCertificate, read_certificates
 from ..module_utils._operations.backup.snapshot_records import read_record
@@ -121,7 +121,7 @@ def _keys(bundles: t.Iterable[str]) -> list[str]:
 
 def _trusted(options: Options) -> list[str]:
     """Another tool may use one CA for several clusters, so a first adoption joins no other's directory."""
-    is_first = operation_of(options) is ADOPT and "config_dir" not in options["explicit"]
+    is_first = operation_of(options).takes_over and "config_dir" not in options["explicit"]
     member = options["own"] if is_first else options["own"] or options["instance"]
     return _keys(one["text"] for one in member.get("trusted", {}).values())
 

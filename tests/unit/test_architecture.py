@@ -188,3 +188,18 @@ def test_an_inventory_asks_no_etcd_itself(path):
     """It takes its options from Ansible and gives it hosts; what lies between is of `_module` and of the core."""
     allowed = {"_module", "_core", "plugins.plugin_utils._compat"}
     assert {name for name in own_imports(path) if not may_import(name, allowed)} == set()
+
+
+def test_rules_read_fields_of_the_operation_instead_of_comparing_it():
+    declared = ast.parse((ROOMS / "_core/role/run/operations.py").read_text()).body
+    names = {one.id for node in declared if isinstance(node, ast.Assign) for one in node.targets}
+    comparisons = [
+        f"{path.relative_to(PLUGINS)}:{node.lineno}"
+        for path in PLUGINS.rglob("*.py")
+        for node in ast.walk(ast.parse(path.read_text()))
+        if isinstance(node, ast.Compare)
+        and "operation" in ast.unparse(node).lower()
+        and names & {getattr(one, "id", getattr(one, "attr", "")) for one in ast.walk(node)}
+    ]
+    assert "DEPLOY" in names
+    assert not comparisons

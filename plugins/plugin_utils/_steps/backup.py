@@ -8,7 +8,6 @@
 from __future__ import annotations
 
 from ...module_utils._core.role.data import disposal
-from ...module_utils._core.role.run.operations import BACKUP
 from ...module_utils._core.state.versions import may_have_v2_keys
 from .._action import Result
 from .._scope import BACKUP_HOST, writes
@@ -58,7 +57,7 @@ def _handle_failure(step: Step, result: Result) -> None:
     """`check` reports a failed rehearsal or off-site copy."""
     run, is_saved, message = step.run, "snapshot" in result, result.get("msg", "")
     if not disposal.may_continue(run, is_saved, result.get("refusal", {}).get("code", "")):
-        if run.operation is not BACKUP:
+        if not run.operation.only_backs_up:
             step.warn("The backup has failed. To continue without one, use -e etcd_cluster_backup_before_change=false.")
         raise End(result)
     step.warn(message if is_saved else disposal.missing_backup(run, disposal.planned(run), message.rstrip(".")))

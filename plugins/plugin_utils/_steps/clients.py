@@ -10,7 +10,6 @@ from __future__ import annotations
 from ...module_utils._core.options.clients import passwords
 from ...module_utils._core.role.clients import client_checks, clients
 from ...module_utils._core.role.run.conditions import authenticates
-from ...module_utils._core.role.run.operations import REMOVE
 from .._action import Result
 from .._scope import CLIENT, CONTROLLER, MOVE_QUERY_HOST, QUERY_HOST, reads, writes
 from .._step import Call, Step
@@ -55,7 +54,7 @@ def create_accounts(step: Step) -> Result:
 def before_update(step: Step) -> Result:
     """Clients that are moved to other endpoints are reloaded, and must then be able to log in."""
     run = step.run
-    step.when(clients.is_draining(run) and run.operation is not REMOVE, "endpoints are about to close")
+    step.when(clients.is_draining(run) and not run.operation.removes_member, "endpoints are about to close")
     return create_accounts(step)
 
 

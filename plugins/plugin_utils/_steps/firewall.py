@@ -7,7 +7,6 @@
 
 from __future__ import annotations
 
-from ...module_utils._core.role.run.operations import RECOVER
 from ...module_utils._core.role.run.pending import opens_firewall
 from .._action import Result
 from .._scope import EACH_HOST, writes
@@ -18,7 +17,7 @@ from .._step import End, Step
 def open_ports(step: Step, after_rehearsal: bool = False) -> Result:
     run, ports = step.run, step.run.desired["firewall_ports"]
     step.when(opens_firewall(run), "etcd_cluster_manage_firewall is set, and the playbook deploys")
-    step.when(after_rehearsal or run.operation is not RECOVER, "the playbook may change the hosts already")
+    step.when(after_rehearsal or not run.operation.uses_survivor, "the playbook may change the hosts already")
     closed = ensure_ports(step)
     if closed is not None:
         step.changed |= bool(closed)

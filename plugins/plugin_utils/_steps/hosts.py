@@ -19,7 +19,6 @@ from ...module_utils._core.role.install import addresses, files, jobs
 from ...module_utils._core.role.report.differences import host_differences
 from ...module_utils._core.role.run import cluster_checks, pending
 from ...module_utils._core.role.run.group import first_host, needs_raft_files
-from ...module_utils._core.role.run.operations import CHECK, DEPLOY, PLAN, STATUS
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.role.tls import certificates, signing
 from .. import _leases
@@ -82,7 +81,7 @@ def _observe(step: Step, call: Call) -> Result:
     """A run that holds the lease on the first host takes it here too."""
     if _leases.hosts():
         lease.take(step)
-    return evidence.inspect(step, call) if step.run.operation in (STATUS, CHECK) else step.call(call)
+    return evidence.inspect(step, call) if step.run.operation.diagnoses else step.call(call)
 
 
 @writes(EACH_HOST)
@@ -146,7 +145,7 @@ def check(step: Step, is_prepared: bool = False) -> Result:
     step.require(cluster_checks.preflight(run, lambda: settings_problems(run)))
     if run.operation.deploys and signing.keyless(run) and run.host == first_host(run):
         step.warn(signing.signing_note(run))
-    return {**checked, "differences": host_differences(run, identity.read) if run.operation in (DEPLOY, PLAN) else []}
+    return {**checked, "differences": host_differences(run, identity.read) if run.operation.reconciles else []}
 
 
 def _identify(step: Step) -> None:

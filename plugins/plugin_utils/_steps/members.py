@@ -15,7 +15,6 @@ from ...module_utils._core.refusals.failure import VERIFICATION_FAILED, Failure
 from ...module_utils._core.role.install.files import first_start_file
 from ...module_utils._core.role.run import pending
 from ...module_utils._core.role.run.group import other_host, query_host
-from ...module_utils._core.role.run.operations import REMOVE
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.state.versions import same_release
 from .._action import Result
@@ -50,7 +49,7 @@ def service(run: Run, state: str, **args: t.Any) -> Call:
 
 def stop_calls(run: Run, **args: t.Any) -> list[Call]:
     is_known = run.observed["service"]["known"]
-    return [service(run, "disabled" if run.operation is REMOVE else "stopped", **args)] if is_known else []
+    return [service(run, "disabled" if run.operation.removes_member else "stopped", **args)] if is_known else []
 
 
 def _start(step: Step, restart: str, **args: t.Any) -> Call:

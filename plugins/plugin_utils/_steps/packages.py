@@ -12,7 +12,6 @@ from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role.existing.neighbors import package_unit
 from ...module_utils._core.role.install.installation import hold_command
 from ...module_utils._core.role.run.host_prerequisites import binary_version, disk_space, download_failure
-from ...module_utils._core.role.run.operations import DOWNGRADE
 from .._step import Call, Step
 from . import change
 
@@ -32,7 +31,7 @@ def _apt(step: Step, **args: object) -> Call:
     wanted = {"name": options["packages"], "state": "present", "install_recommends": False}
     allowed = {
         "allow_change_held_packages": options["hold_packages"],
-        "allow_downgrade": step.run.operation is DOWNGRADE,
+        "allow_downgrade": step.run.operation.downgrades,
     }
     return Call("ansible.legacy.apt", {**wanted, **allowed, **args})
 
@@ -96,7 +95,7 @@ def download(step: Step) -> list[str]:
         step.call(Call("ansible.legacy.apt", {"update_cache": True}))
     flags = ["--download-only", "--yes", "--no-install-recommends", "install"]
     flags += ["--allow-change-held-packages"] if run.options["hold_packages"] else []
-    flags += ["--allow-downgrades"] if run.operation is DOWNGRADE else []
+    flags += ["--allow-downgrades"] if run.operation.downgrades else []
     with step.environment(APT_CONFIG=desired["apt_config"], DEBIAN_FRONTEND="noninteractive"):
         step.command("apt-get", *flags, *run.options["packages"])
     # apt-get ignores pins for an explicit version, but the apt module obeys them.

@@ -19,7 +19,6 @@ from ...module_utils._core.role.data import disposal, former_hosts, restoration,
 from ...module_utils._core.role.report import differences
 from ...module_utils._core.role.run import conditions
 from ...module_utils._core.role.run.cluster_checks import plan_scope, silent_members, unfinished_plan
-from ...module_utils._core.role.run.operations import DEPLOY, DOWNGRADE, PLAN
 from ...module_utils._core.role.run.pending import has_quorum
 from ...module_utils._core.role.run.requests import plan_request
 from ...module_utils._core.role.run.state import Run
@@ -40,7 +39,7 @@ _CUT_OFF = {"is_cut_off": True, "needs_review": False, "needs_completion": False
 
 
 def token(run: Run) -> str:
-    if not run.desired["restores"]:
+    if not run.operation.restores:
         return ""
     return restore_token(run.options["name"], run.options["restore_again"], run.hosts, run.snapshot["snapshot"])
 
@@ -95,7 +94,7 @@ def _query(step: Step) -> Result:
 def cluster(step: Step, may_defer_checks: bool = True, may_reset: bool = False) -> Result:
     """A member with an unusable certificate looks as if it had to be started, so that check precedes those here."""
     run = step.run
-    if run.operation in (DEPLOY, PLAN) and run.certificate_plan["cut_off"]:
+    if run.operation.reconciles and run.certificate_plan["cut_off"]:
         step.changed = True
         return {**step.show(run.certificate_plan["cut_off"]), **_CUT_OFF}
     if may_reset and root_password.plan_reset(step):
@@ -200,7 +199,7 @@ def verify_version(step: Step) -> Result:
         plan = t.cast(Planned, _query(step))
         step.verify(unfinished_plan(f"\n{plan['text']}") if plan["plan"] else None)
     # Even if no member changed: an earlier run may have been interrupted here.
-    if run.operation is DOWNGRADE and not run.check_mode:
+    if run.operation.downgrades and not run.check_mode:
         args = {"release": run.desired["version"], "wait_timeout": run.options["wait_timeout"]}
         step.call(step.etcd("etcd_downgrade", state="finished", **args))
     if not plan["changed"]:

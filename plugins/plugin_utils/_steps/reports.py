@@ -16,7 +16,6 @@ from ...module_utils._core.role.identity.identity_report import clusters_text
 from ...module_utils._core.role.report import changes
 from ...module_utils._core.role.report.summary import known_state, summary, summary_text
 from ...module_utils._core.role.run import cluster_checks
-from ...module_utils._core.role.run.operations import UNINSTALL
 from ...module_utils._core.role.tls import certificates
 from .._action import Result
 from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, reads, writes
@@ -75,7 +74,7 @@ def summarize(step: Step) -> Result:
         data = summary(run, None)
         return {"summary": data, **step.show(summary_text(data)), **changes.reported(run)}
     state = known_state(run)
-    if not (state and state.get("quorum")) and run.operation is not UNINSTALL:
+    if not (state and state.get("quorum")) and not run.operation.removes_cluster:
         state = t.cast(Membership, step.call(_info(step)))
     data = summary(run, state)
     stats = {"data": {"etcd_clusters": {run.options["group"]: data}}, "per_host": False, "aggregate": True}

@@ -20,7 +20,6 @@ from ...module_utils._core.role.data import disposal, restoration, revision
 from ...module_utils._core.role.install.files import recovery_marker
 from ...module_utils._core.role.run import conditions, host_prerequisites
 from ...module_utils._core.role.run.group import first_host
-from ...module_utils._core.role.run.operations import BACKUP, RECOVER
 from ...module_utils._core.role.run.requests import recovery_hosts
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.service.jobs import STATE_DIR
@@ -41,7 +40,7 @@ def copy_binary(step: Step) -> Result:
     run, desired = step.run, step.run.desired
     is_needed = (
         desired["backup"]["rehearse_with"] and run.maybe_observed
-        if run.operation is BACKUP
+        if run.operation.only_backs_up
         else not desired["read_only"]
     )
     step.when(desired["image"] and is_needed, "etcd runs in a container, and a rehearsal follows")
@@ -112,7 +111,7 @@ def record_revision(step: Step) -> Result:
     """Precedes the stop. If the restore is abandoned, the next one only starts at a higher revision."""
     run, text = step.run, f"{step.run.staged_data['revision']}\n"
     files = [{"path": revision.host_file(run), "content": text}]
-    if run.operation is RECOVER:
+    if run.operation.uses_survivor:
         files.append({"path": recovery_marker(run), "content": "quorum.etcd.recover has not finished.\n"})
     step.call(Call("etcd_host_files", {"directories": [{"path": STATE_DIR}], "files": files}))
     path = revision.controller_file(run)

@@ -34,9 +34,9 @@ class Mode(t.TypedDict):
     # Unlike ansible_check_mode, it follows the keyword `check_mode`.
     check_mode: bool
     read_only: bool
-    deploys: bool
-    restores: bool
-    installs: bool
+    is_foreign: bool
+    # What the run makes match the inventory on this host. All three are false if another tool manages the member.
+    manages_host: bool
     manages_authentication: bool
     manages_certificates: bool
     renew: str
@@ -135,7 +135,6 @@ class JobData(t.TypedDict):
 class Desired(Mode, Paths, Storage, Tls, Network, InstallationData):
     settings: Data
     lease_ttl: int
-    is_foreign: bool
     jobs: dict[str, JobData]
     # The jobs that this run may install or remove.
     managed_jobs: list[str]

@@ -20,7 +20,6 @@ from ...state.finding import Finding
 from ...tls.ca_state import TAKING_OVER, TRUSTED
 from ...tls.certificate_plan import ROTATE_CA
 from ..report.drift_findings import repair_step
-from ..run.operations import CHECK
 from ..run.pending import changed_parts
 from ..run.state import Run
 from ..tls.signing import signing_refusal
@@ -57,7 +56,7 @@ def _client_failure(lines: t.Sequence[str]) -> Failure | None:
 
 def inspected_clients(run: Run) -> Failure | None:
     """`check` reports these failures as findings."""
-    failed = [(target, state) for target, state in inspected(run) if _has_failed(state) and run.operation is not CHECK]
+    failed = [(target, state) for target, state in inspected(run) if _has_failed(state) and not run.operation.compares]
     return _client_failure([f"Cannot update the client {target['label']}: {state['msg']}" for target, state in failed])
 
 

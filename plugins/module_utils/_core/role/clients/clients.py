@@ -14,7 +14,6 @@ from ...records.clients import ClientData, ClientState, TargetData, Update
 from ...records.discovery import Data
 from ...refusals.refusal import WOULD_LOCK_OUT_CLIENTS
 from ...tls.renewal import EXPIRES_SOON
-from ..run.operations import CHECK, DEPLOY, REMOVE
 from ..run.state import Run
 from ..tls.host_certificates import ca_bundle
 from ..tls.signing import cannot_sign, keeps_trust, own_bundles
@@ -76,11 +75,11 @@ def _config(run: Run, target: TargetData) -> ClientConfig:
 
 def _changes_certificates(run: Run) -> bool:
     """`remove` changes only the endpoints, so that it needs no CA."""
-    return run.options["tls"] and run.operation is not REMOVE
+    return run.options["tls"] and not run.operation.removes_member
 
 
 def _bundle(run: Run) -> str:
-    if run.desired["host_certificates"] or not (run.operation is CHECK or keeps_trust(run)):
+    if run.desired["host_certificates"] or not (run.operation.compares or keeps_trust(run)):
         return ca_bundle(run, "ca")
     # While the members disagree, a rotation is unfinished, and the clients keep what they have.
     bundles = {text for host, one in run.reachable.items() for text in own_bundles(run.of(host), one)[:1] if text}
@@ -121,13 +120,13 @@ def access_request(run: Run) -> Data | None:
 
 def _watch(run: Run, target: TargetData) -> int:
     """The other types are recognized by their program."""
-    is_decisive = run.operation is CHECK or is_draining(run) or transition(run).closing
+    is_decisive = run.operation.compares or is_draining(run) or transition(run).closing
     return _WATCH_SECONDS if is_decisive and target["type"] == GENERIC else 0
 
 
 def _requirements(run: Run, config: ClientConfig) -> Data:
     required: Data = {"renew_before_days": run.options["renew_before_days"]}
-    if run.operation is CHECK:
+    if run.operation.compares:
         healthy = [member for member in run.status.get("members", ()) if member["healthy"]]
         addresses = {url.partition("://")[2] for member in healthy for url in member["client_urls"]}
         urls = [url for url in config.endpoints if url.startswith("https:") and url.partition("://")[2] in addresses]
@@ -168,7 +167,7 @@ def client_updates(run: Run) -> list[Update]:
     forced = {target["label"] for target, _process in endangered(run)} if run.handover else set()
     is_selective = run.handover and not transition(run).affects_all
     for target, state in inspected(run):
-        if target["label"] in skipped or (run.operation is REMOVE and not state["installed"]):
+        if target["label"] in skipped or (run.operation.removes_member and not state["installed"]):
             continue
         update: Update = {
             **target,
@@ -213,7 +212,7 @@ def client_phase(run: Run) -> str:
         return ""
     # The clients were inspected before any new CAs existed, and a second plan may have no moves.
     changes_cas = any(host["installs_ca"] for host in run.certificate_plan["hosts"])
-    if run.operation is DEPLOY and not (run.plan["plan"] or changes_cas or clients_need_work(run)):
+    if run.operation.reconciles and not (run.plan["plan"] or changes_cas or clients_need_work(run)):
         return ""
     # Running clients need their credentials first. New ones must not write before, or the cluster would count as used.
     return "before" if WOULD_LOCK_OUT_CLIENTS in run.options["accept"] else "after"

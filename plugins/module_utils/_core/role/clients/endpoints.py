@@ -11,7 +11,6 @@ import re
 import typing as t
 
 from ...records.cluster import MemberData, MoveData
-from ..run.operations import CHECK, MIGRATE_TLS, REMOVE
 from ..run.state import Run
 
 _LOOPBACK = re.compile(r"(?i)https?://(127[.]|localhost[:/]|\[::1\])")
@@ -19,7 +18,7 @@ _LOOPBACK = re.compile(r"(?i)https?://(127[.]|localhost[:/]|\[::1\])")
 
 def _inventory_urls(run: Run) -> dict[str, list[str]]:
     """By member name. During a TLS migration, these are the https URLs that the members do not advertise yet."""
-    options = run.before_migration["final_options"] if run.operation is MIGRATE_TLS else run.options_of
+    options = run.before_migration["final_options"] if run.operation.changes_scheme else run.options_of
     return {name: list(options[host]["client_urls"]) for name, host in run.host_of.items()}
 
 
@@ -58,8 +57,8 @@ def voter_endpoints(run: Run, members: t.Iterable[MemberData]) -> list[str]:
 
 def client_endpoints(run: Run) -> list[str]:
     """Empty if the members are unknown."""
-    if run.operation in (CHECK, REMOVE):
-        members = (run.status if run.operation is CHECK else run.removal).get("members", ())
+    if run.operation.uses_member_list:
+        members = (run.status if run.operation.compares else run.removal).get("members", ())
         return voter_endpoints(run, members)
     if run.maybe_move:
         return list(run.move["endpoints"])
@@ -81,7 +80,7 @@ def _served(run: Run, urls: t.Iterable[str], is_deployed: bool) -> set[str]:
             port = ":" + url.rpartition(":")[2]
             schemes[url.partition("://")[2]] = [one.partition("://")[0] for one in listeners if one.endswith(port)]
     # These two do not inspect the members' settings.
-    members = run.status.get("members", ()) if run.operation in (CHECK, REMOVE) else ()
+    members = run.status.get("members", ()) if run.operation.uses_member_list else ()
     for scheme, _separator, address in (url.partition("://") for member in members for url in member["client_urls"]):
         schemes.setdefault(address, []).append(scheme)
     parts = [url.partition("://") for url in urls]
@@ -118,7 +117,7 @@ class Transition(t.NamedTuple):
 
 def transition(run: Run) -> Transition:
     """The URLs of a member that is down work no longer, so its repair closes nothing."""
-    if run.operation in (CHECK, REMOVE) or not run.plan["plan"]:
+    if run.operation.uses_member_list or not run.plan["plan"]:
         return Transition(set(), set(), [])
     serving = [one for one in run.plan["members"] if one["healthy"] or one["name"] in run.plan["connected"]]
     before, final = served_now(run, voter_endpoints(run, serving)), _final_endpoints(run)

@@ -16,7 +16,6 @@ from ...refusals.advice import PLAYBOOK, wording
 from ...refusals.refusal import Refusal
 from ...rollout.limit import needs_all_hosts
 from ..identity.host_history import identification
-from ..run.operations import DEPLOY, PLAN
 from ..run.state import Run, is_foreign, unique
 
 # The errors that the right password would solve.
@@ -35,7 +34,7 @@ def is_reset_confirmed(run: Run) -> bool:
 
 
 def is_reset_requested(run: Run) -> bool:
-    is_accepted = run.operation in (DEPLOY, PLAN) and codes.ROOT_PASSWORD_LOST in run.options["accept"]
+    is_accepted = run.operation.reconciles and codes.ROOT_PASSWORD_LOST in run.options["accept"]
     return bool(is_accepted and run.root_password and identification(run).current)
 
 

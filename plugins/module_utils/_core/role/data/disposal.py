@@ -22,7 +22,6 @@ from ...refusals.advice import advise
 from ...refusals.refusal import Refusal
 from ...state.hosts import DATA
 from ...state.sizes import size_text
-from ..run.operations import REMOVE, RESTORE, UNINSTALL
 from ..run.pending import has_quorum
 from ..run.state import Run
 from . import uninstall
@@ -58,9 +57,9 @@ class Live(t.NamedTuple):
 def affected_hosts(run: Run) -> list[str]:
     """The hosts whose data the operation discards."""
     wiping = [one for one in run.everywhere if one.options.get("wipe_stale_data")]
-    if run.operation is UNINSTALL:
+    if run.operation.removes_cluster:
         return [one.host for one in wiping if uninstall.is_concerned(one)]
-    if run.operation is REMOVE:
+    if run.operation.removes_member:
         return [one.host for one in wiping if one.member_name == run.options["member"]]
     return [run.host_of[move["member"]["name"]] for move in run.plan["plan"] if move["action"] in ("wipe", "restore")]
 
@@ -69,7 +68,7 @@ def decide(run: Run, found: Found, live: Live | None, time: str, new_cluster_id:
     """`new_cluster_id` is that of a restore, whose data an interrupted run may have moved into place."""
     old = {host: data for host, data in found.items() if data["directories"] and data["cluster_id"] != new_cluster_id}
     fates = {host: _fate(run, data, old, live) for host, data in old.items()}
-    if run.operation is UNINSTALL:
+    if run.operation.removes_cluster:
         source = _backup_host(run, {host: old[host] for host in old if fates[host] == BACKED_UP})
         takes_backup = bool(source) or uninstall.takes_backup(run)
     else:
@@ -86,14 +85,14 @@ def decide(run: Run, found: Found, live: Live | None, time: str, new_cluster_id:
 
 def _promises_backup(run: Run) -> bool:
     """`recover` needs none, because it saves the survivor's data."""
-    return run.operation is RESTORE and run.options["backup_before_change"]
+    return run.operation.backs_up_first and run.options["backup_before_change"]
 
 
 def _fate(run: Run, data: StoredData, old: Found, live: Live | None) -> str:
     if run.operation.restores:
         return REPLACED
     is_replica = live is not None and _is_replica(data, live)
-    if run.operation is not UNINSTALL:
+    if not run.operation.removes_cluster:
         return REPLICA if is_replica else SET_ASIDE
     is_one_cluster = len({one["cluster_id"] for one in old.values()} - {None}) <= 1
     if not (is_replica if live else is_one_cluster):
@@ -147,14 +146,14 @@ def _backup_host(run: Run, due: Found) -> str:
 
 
 def planned(run: Run) -> Disposal:
-    if run.operation in (REMOVE, UNINSTALL):
+    if run.operation.removes_member or run.operation.removes_cluster:
         return run.disposal or NOTHING
     return run.plan.get("disposal", NOTHING) if run.maybe_plan else NOTHING
 
 
 def may_continue(run: Run, is_saved: bool, code: str) -> bool:
     """After a failed backup. A restore keeps the old data, and is the remedy for a damaged cluster."""
-    if run.operation is not RESTORE:
+    if not (run.operation.restores and run.operation.backs_up_first):
         return False
     # In a plan, members with an alarm do not count towards quorum.
     return is_saved or code in (codes.SNAPSHOT_DAMAGED, codes.NO_QUORUM) or not has_quorum(run.plan)

@@ -21,13 +21,12 @@ from ...refusals.refusal import Refusal
 from ..clients.clients import client_targets
 from ..existing.selection import is_unit
 from ..install.jobs import timer_of
-from ..run.operations import REMOVE, REPLACE
 from ..run.pending import has_quorum
 from ..run.state import Run, find_named
 
 
 def _before(run: Run) -> Membership:
-    return run.status if run.operation is REMOVE else run.plan
+    return run.status if run.operation.removes_member else run.plan
 
 
 def leaving(run: Run) -> MemberIdentity:
@@ -42,9 +41,9 @@ def leaving_host(run: Run) -> str:
     """Empty if it is unreachable or unknown, or if it stays. A host outside the group is only a candidate."""
     member = leaving(run)
     if run.options["member"] in run.host_of:
-        return run.host_of[run.options["member"]] if run.operation is REMOVE else ""
+        return run.host_of[run.options["member"]] if run.operation.removes_member else ""
     own = [host["name"] for host in run.hosts if host["data_dir"]["member_id"] == member["id"]]
-    if own and run.operation is REMOVE:
+    if own and run.operation.removes_member:
         return run.host_of[own[0]]
     names = {member["name"], *(urlsplit(url).hostname for url in member["peer_urls"])}
     candidates = () if run.desired["is_foreign"] else run.other_hosts
@@ -107,7 +106,7 @@ def _uses(instance: InstanceData, directory: str) -> bool:
 
 
 def plan_text(run: Run) -> str:
-    host = leaving_host(run) if run.operation is REPLACE else ""
+    host = leaving_host(run) if run.operation.replaces_member else ""
     return host and f"\nIf {host} is reachable, its etcd is disabled, and its secrets and timers are deleted.\n"
 
 

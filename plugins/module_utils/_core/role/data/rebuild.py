@@ -16,12 +16,11 @@ from ...refusals import refusal as codes
 from ...refusals.refusal import Refusal
 from ...state.hosts import INCOMPLETE
 from ...state.peer_urls import addresses
-from ..run.operations import REPLACE
 from ..run.state import Run
 
 
 def rebuilds_foreign(run: Run) -> bool:
-    return run.operation is REPLACE and run.desired["is_foreign"]
+    return run.operation.replaces_member and run.desired["is_foreign"]
 
 
 def data_location(desired: Desired) -> str:
@@ -53,7 +52,7 @@ def check_same_host(run: Run) -> t.Iterator[Refusal]:
 
 def mixed_group_steps(run: Run, others: t.Iterable[str]) -> t.Iterator[str]:
     """What to do instead of `replace` if another tool manages all but these hosts. `adopt` needs all data."""
-    if run.operation is not REPLACE:
+    if not run.operation.replaces_member:
         return
     if any(run.options_of[host]["is_deployed"] for host in others):
         yield (

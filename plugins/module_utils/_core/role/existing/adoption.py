@@ -18,7 +18,6 @@ from ...records.steps import CaImport
 from ...refusals import refusal as codes
 from ...refusals.refusal import Refusal
 from ...tls.ca_state import CAS
-from ..run.operations import ADOPT
 from ..run.state import Run
 from ..tls.host_certificates import HOST, ca_bundle
 from .unit_contents import unit_settings_of
@@ -147,7 +146,7 @@ def adoptable_group(run: Run) -> t.Iterator[Refusal]:
 def check_trusted_cas(run: Run) -> t.Iterator[Refusal]:
     """A member that gets its CAs from other files, as in a takeover, must keep trusting them."""
     options, desired, instance = run.options, run.desired, run.options["instance"]
-    is_imported = run.operation is ADOPT and desired["private_ca"] and not run.ca["exists"]
+    is_imported = run.operation.takes_over and desired["private_ca"] and not run.ca["exists"]
     has_member = (instance["running"] or instance["has_keys"]) if instance else options["is_deployed"]
     if not (has_member and options["tls"] and desired["manages_certificates"]) or is_imported:
         return

@@ -32,10 +32,6 @@ def foreign_state(options: Options, desired: Desired) -> Desired:
     metrics = [*options["metrics_urls"], *filter(None, settings.get("listen-client-http-urls", "").split(","))]
     return {
         **desired,
-        "is_foreign": True,
-        "deploys": False,
-        "manages_authentication": False,
-        "manages_certificates": False,
         "manages_tls": False,
         "private_ca": False,
         "given_certificates": False,

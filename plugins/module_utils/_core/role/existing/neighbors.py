@@ -17,7 +17,6 @@ from ...refusals import refusal as codes
 from ...refusals import terms
 from ...refusals.advice import advise
 from ...refusals.refusal import Refusal
-from ..run.operations import REBOOT
 from ..run.pending import changes_version, has_target_version
 from ..run.state import Run
 from .selection import describe, is_unit
@@ -61,7 +60,7 @@ def _written_binary(run: Run) -> str:
     """The one that the run installs or replaces if its plan starts this host's member."""
     desired = run.desired
     is_there = has_target_version(run) if desired["version"] else run.observed["version"]
-    if is_there or desired["is_foreign"] or not desired["installs"]:
+    if is_there or desired["is_foreign"] or not run.operation.installs:
         return ""
     return {"archive": desired["binary"], "package": PACKAGED_BINARY}.get(run.options["install_from"], "")
 
@@ -72,7 +71,7 @@ def neighbor_notes(run: Run) -> t.Iterator[str]:
     for user in users_of(run, binary) if binary else ():
         yield f"~ {user} gets the new {binary} at its next start"
     for one in _neighbors(run):
-        if one["running"] and run.operation is REBOOT:
+        if one["running"] and run.operation.reboots:
             returns = one["enabled"] or one["supervisor"]["kind"] == SYSTEMD
             yield f"~ {describe(one)} stops with the host, and {'is' if returns else 'is not'} started again"
         elif not one["running"] and _starters(run, one):
@@ -80,7 +79,7 @@ def neighbor_notes(run: Run) -> t.Iterator[str]:
 
 
 def _starters(run: Run, one: InstanceData) -> list[str]:
-    if run.operation is REBOOT and (one["enabled"] or one["running"] or "multi-user.target" in one["started_by"]):
+    if run.operation.reboots and (one["enabled"] or one["running"] or "multi-user.target" in one["started_by"]):
         return ["the host"]
     units = (f"{run.desired['unit']}.service", *run.observed["service"]["dependents"])
     return [unit for unit in units if unit in one["started_by"]]
@@ -99,7 +98,7 @@ def check_neighbors(run: Run) -> t.Iterator[Refusal]:
     for one in (one for one in run.everywhere if one.member_name in moved):
         yield from _check_binary(one) if changes_version(one) else ()
         yield from _check_starts(one)
-        yield from _check_quorum(one) if run.operation is REBOOT and one.member_name in run.plan["restart"] else ()
+        yield from _check_quorum(one) if run.operation.reboots and one.member_name in run.plan["restart"] else ()
 
 
 def _check_binary(run: Run) -> t.Iterator[Refusal]:

@@ -11,13 +11,13 @@ from ...config.sources import changed_settings
 from ...discovery.launch import normal_path
 from ...records.discovery import Discovery, InstanceData
 from ...records.options import Variables
-from ..run.operations import ADOPT, OPERATIONS
+from ..run.operations import OPERATIONS
 from .selection import describe, is_unit
 
 
 def reclaim_unit(found: Discovery, options: Variables, entry_point: str) -> tuple[Discovery, list[str]]:
     """For `adopt`, such a member is still the role's: nothing in the new unit is in effect. Also returns warnings."""
-    for one in found.get("instances", ()) if OPERATIONS[entry_point] is ADOPT else ():
+    for one in found.get("instances", ()) if OPERATIONS[entry_point].takes_over else ():
         if _is_overwritten(one, options):
             own: InstanceData = {
                 **one,

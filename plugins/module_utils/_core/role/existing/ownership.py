@@ -20,7 +20,7 @@ from ...refusals import refusal as codes
 from ...refusals.advice import advise
 from ...refusals.refusal import Refusal, run_checks
 from ...service.jobs import KINDS
-from ..run.operations import ADOPT, OPERATIONS, REPLACE, ROTATE_CERTIFICATES, UNINSTALL, Operation, operation_of
+from ..run.operations import OPERATIONS, Operation, operation_of
 from .adoption import adoption_obstacles
 from .instance_references import installation_conflicts, shared_directories, shared_urls
 from .selection import describe, is_unconfigured, is_unit, is_unused
@@ -46,9 +46,9 @@ def check_ownership(
         lambda: check_understood(options, unknown),
         lambda: _check_selection(options, instances),
     ]
-    if operation is UNINSTALL:
+    if operation.removes_cluster:
         return run_checks([*checks, lambda: _check_removable(options, instances)], ())
-    if operation is ADOPT and instance:
+    if operation.takes_over and instance:
         checks.append(lambda: _check_adoption(options, has_password))
     if desired["is_foreign"]:
         checks.append(lambda: _check_operation(instance, operation))
@@ -67,9 +67,9 @@ def _with_renewal(refusal: Refusal, options: Options, instances: t.Sequence[Inst
     operation, selected = operation_of(options), options["instance"]
     candidates = [selected] if selected else [] if options["is_deployed"] else instances
     instance = next((one for one in candidates if not one["managed"] and _has_certificates(one)), None)
-    if instance and operation is ROTATE_CERTIFICATES and refusal.code in _OF_ANOTHER_TOOL:
+    if instance and operation.rotates_certificates and refusal.code in _OF_ANOTHER_TOOL:
         return refusal._replace(next_step=renewal_advice([instance]))
-    if operation is ADOPT and blocking_files(selected):
+    if operation.takes_over and blocking_files(selected):
         first = advise("{} Without an adoption: ", refusal.next_step) if is_adoptable(selected) else ""
         message = f"{refusal.message}; also, {blocking_files(selected)[0]['path']} has expired"
         return refusal._replace(message=message, next_step=advise("{}{}", first, tool_renewal(selected)))
@@ -110,7 +110,7 @@ def _check_selection(options: Options, instances: t.Sequence[InstanceData]) -> R
                 describe(selected) if selected else f"the unit {options.get('service')} ({options.get('data_dir')})"
             )
             return Refusal(
-                codes.DATA_DIR_CHANGED if operation is UNINSTALL and other["managed"] else codes.MANAGED_ELSEWHERE,
+                codes.DATA_DIR_CHANGED if operation.removes_cluster and other["managed"] else codes.MANAGED_ELSEWHERE,
                 f"the run is about {subject}, but {names} would lead it to {describe(other)}",
                 _selection_advice(options, instances, other),
             )
@@ -118,7 +118,7 @@ def _check_selection(options: Options, instances: t.Sequence[InstanceData]) -> R
 
 
 def _writes_unit(options: Options) -> bool:
-    return options["desired"]["deploys"] or not operation_of(options).on_foreign
+    return options["desired"]["manages_host"] or not operation_of(options).on_foreign
 
 
 def _references(options: Options, selected: InstanceData, other: InstanceData) -> set[str]:
@@ -154,9 +154,9 @@ def _selection_advice(options: Options, instances: t.Sequence[InstanceData], oth
         return f"Correct or unset the directories and ports that do not belong to the selected etcd. {second}"
     if other["managed"]:
         return f"Set etcd_cluster_service to {supervisor['name']}, or disable that unit. {second}"
-    if operation_of(options) is UNINSTALL:
+    if operation_of(options).removes_cluster:
         return _REMOVE_ELSEWHERE
-    if operation_of(options).on_foreign or operation_of(options) is ADOPT:
+    if operation_of(options).on_foreign or operation_of(options).takes_over:
         return f"To select that etcd, correct or unset etcd_cluster_service, the directories and the ports. {second}"
     if supervisor["kind"] == SYSTEMD:
         return f"Take it over with quorum.etcd.adopt, or stop and disable that unit. {second}"
@@ -175,7 +175,7 @@ def _check_removable(options: Options, instances: t.Sequence[InstanceData]) -> R
 
 def check_job_units(options: Options) -> Refusal | None:
     desired = options["desired"]
-    names = desired["managed_jobs"] if desired["is_foreign"] or desired["deploys"] else ()
+    names = desired["managed_jobs"] if desired["is_foreign"] or desired["manages_host"] else ()
     for job in (desired["jobs"][name] for name in names):
         if job["calendar"] and job["conflicts"]:
             return Refusal(
@@ -189,7 +189,7 @@ def check_job_units(options: Options) -> Refusal | None:
 def _check_replaceable(options: Options) -> Refusal | None:
     """The problems that prevent any takeover."""
     instance = options["instance"]
-    code = codes.NOT_ADOPTABLE if operation_of(options) is ADOPT else codes.MANAGED_ELSEWHERE
+    code = codes.NOT_ADOPTABLE if operation_of(options).takes_over else codes.MANAGED_ELSEWHERE
     subject = f"cannot replace {describe(instance)}"
     if instance["image"]:
         step = "docs/guides/adopt.md lists the playbooks that work without adoption."
@@ -212,7 +212,7 @@ def _refuse_distribution(instance: InstanceData, operation: Operation) -> Refusa
 def _check_operation(instance: InstanceData, operation: Operation) -> Refusal | None:
     if instance["distribution"]:
         return None if operation.on_distribution else _refuse_distribution(instance, operation)
-    if operation is REPLACE and instance["supervisor"]["kind"] == STATIC_POD:
+    if operation.replaces_member and instance["supervisor"]["kind"] == STATIC_POD:
         return Refusal(
             codes.MANAGED_ELSEWHERE,
             f"cannot rebuild a member that runs as {describe(instance)}",
@@ -247,7 +247,7 @@ def _start_problems(instance: InstanceData) -> t.Iterator[tuple[str, str]]:
 def _check_adoption(options: Options, has_password: bool) -> Refusal | None:
     instance = options["instance"]
     if instance["distribution"]:
-        return _refuse_distribution(instance, ADOPT)
+        return _refuse_distribution(instance, operation_of(options))
     problems = (*adoption_obstacles(options, has_password), *_start_problems(instance))
     subject = f"cannot adopt {describe(instance)}"
     return next((Refusal(codes.NOT_ADOPTABLE, f"{subject}: {cause}", step) for cause, step in problems), None)

@@ -18,7 +18,7 @@ from ...records.options import HostFacts, Variables
 from ...refusals import refusal as codes
 from ...refusals.refusal import Refusal
 from ...state.peer_urls import are_loopback
-from ..run.operations import ADOPT, OPERATIONS, REPLACE
+from ..run.operations import OPERATIONS
 
 _FIRST_LOGIN_UID = 1000
 _CONFIG_DIR = "/etc/quorum-etcd"
@@ -39,7 +39,7 @@ def select_instance(
     `explicit` has the names of the options that the user has set. They may describe an `unknown` unit.
     """
     named = [one for one in instances if is_unit(one, options.get("service", ""))]
-    if not (OPERATIONS[entry_point].on_foreign or OPERATIONS[entry_point] is ADOPT):
+    if not (OPERATIONS[entry_point].on_foreign or OPERATIONS[entry_point].takes_over):
         return next((one for one in named if not one["managed"]), InstanceData())
     given: Data = {name: value for name, value in options.items() if name in explicit}
     # The inventory still describes the cluster that is gone, and not one that has run beside it.
@@ -62,7 +62,7 @@ def select_instance(
             f"the host has {len(candidates)} etcd instances: {'; '.join(map(describe, candidates))}",
             "Select one with etcd_cluster_service or etcd_cluster_data_dir.",
         )
-    described = (one for one in unknown if one["settings"] and OPERATIONS[entry_point] is not ADOPT)
+    described = (one for one in unknown if one["settings"] and not OPERATIONS[entry_point].takes_over)
     return next(
         iter((*candidates, *described, *(one for one in named if _is_new_host(one, entry_point)))), InstanceData()
     )
@@ -75,7 +75,7 @@ def operates(instance: InstanceData, entry_point: str) -> bool:
 
 def _is_new_host(instance: InstanceData, entry_point: str) -> bool:
     """The host that takes a member's place may have the default member of a package."""
-    return OPERATIONS[entry_point] is REPLACE and not instance["managed"] and is_unconfigured(instance)
+    return OPERATIONS[entry_point].replaces_member and not instance["managed"] and is_unconfigured(instance)
 
 
 def host_facts(found: Discovery, service: str, instance: InstanceData) -> HostFacts:
@@ -168,10 +168,10 @@ def discovered_variables(instance: InstanceData, entry_point: str) -> Data:
     if not instance:
         return {}
     credentials = {f"host_{name}": path for name, path in instance["client"].items()}
-    if OPERATIONS[entry_point] is REPLACE and are_loopback(instance["peer_urls"]):
+    if OPERATIONS[entry_point].replaces_member and are_loopback(instance["peer_urls"]):
         # The data is that of a first start with etcd's defaults. The rebuilt member has the configured URLs.
         instance = {**instance, "peer_urls": urls_of(instance["settings"])["peer_urls"]}
-    keeps_layout = OPERATIONS[entry_point] is ADOPT or operates(instance, entry_point)
+    keeps_layout = OPERATIONS[entry_point].takes_over or operates(instance, entry_point)
     return {**credentials, **layout_of(instance)} if keeps_layout else credentials
 
 

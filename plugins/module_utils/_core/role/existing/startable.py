@@ -16,7 +16,7 @@ from ...refusals import refusal as codes
 from ...refusals.advice import joined
 from ...refusals.refusal import Refusal
 from ...state.finding import FAILURE, Finding
-from ..run.operations import ADOPT, operation_of
+from ..run.operations import operation_of
 from ..run.state import Run
 from .takeover import replaces_unit
 
@@ -30,7 +30,9 @@ def check_units(run: Run) -> t.Iterator[Refusal]:
 
 def check_hidden_unit(options: Options, found: Discovery) -> Refusal | None:
     """A takeover reads another tool's unit together with the options, before `check_units` could refuse."""
-    if options.get("service") in found.get("masked", ()) and (operation_of(options) is ADOPT or replaces_unit(options)):
+    if options.get("service") in found.get("masked", ()) and (
+        operation_of(options).takes_over or replaces_unit(options)
+    ):
         return _refusal([_mask(options["service"], "this host")])
     return None
 

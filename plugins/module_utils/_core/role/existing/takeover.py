@@ -26,7 +26,7 @@ from ...refusals import terms
 from ...refusals.advice import advise, joined
 from ...refusals.refusal import Refusal
 from ...service.jobs import KINDS
-from ..run.operations import ADOPT, REPLACE, operation_of
+from ..run.operations import operation_of
 from .selection import describe, is_unconfigured
 from .unit_contents import DEPENDENCY, IMPLIED, OWNED
 
@@ -62,7 +62,7 @@ def replaces_unit(options: Options) -> bool:
 def has_member(options: Options) -> bool:
     """Whether the instance has a member that the run keeps."""
     instance = options["instance"]
-    is_rebuilt = operation_of(options) is REPLACE and options.get("member") == options["member_name"]
+    is_rebuilt = operation_of(options).replaces_member and options.get("member") == options["member_name"]
     return (instance["running"] or instance["has_keys"]) and not is_rebuilt
 
 
@@ -72,7 +72,7 @@ def check_losses(options: Options, unit: str) -> Refusal | None:
     if not losses:
         return None
     steps = list(dict.fromkeys(one.next_step for one in losses))
-    adopt = [] if operation_of(options) is ADOPT else ["Run quorum.etcd.adopt, which keeps what it can."]
+    adopt = [] if operation_of(options).takes_over else ["Run quorum.etcd.adopt, which keeps what it can."]
     return Refusal(
         codes.WOULD_DROP_SETTINGS,
         f"replacing {describe(options['instance'])} would drop {'; '.join(one.subject for one in losses)}",

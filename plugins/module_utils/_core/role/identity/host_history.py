@@ -17,7 +17,6 @@ from ...service.jobs import STATE_DIR
 from ...state.hosts import ABSENT, EMPTY
 from ...tls.ca_state import Reader
 from ..existing.adoption import saved_variables
-from ..run.operations import ADOPT, UNINSTALL
 from ..run.state import Run
 from ..tls.signing import keeps_trust
 
@@ -113,9 +112,9 @@ def unloaded_variables(run: Run) -> dict[str, list[str]]:
 def _due_inputs(run: Run) -> Inputs | None:
     """Only a run that applies all variables shows which ones the cluster has."""
     if not run.operation.deploys:
-        return None if run.operation is UNINSTALL else recorded_inputs(run)
+        return None if run.operation.removes_cluster else recorded_inputs(run)
     sources = Sources(**run.options["sources"])
-    if run.operation is ADOPT:
+    if run.operation.takes_over:
         saved = saved_variables(run)
         sources = sources.saving({*saved["groups"][run.options["group"]], *saved["hosts"][run.host]})
     return next_inputs(recorded_inputs(run), sources)
@@ -123,7 +122,7 @@ def _due_inputs(run: Run) -> Inputs | None:
 
 def keeps_history(run: Run) -> bool:
     """A run records the name and the CAs that it installs. Data that outlives its unit needs the name too."""
-    leaves_data = run.operation is UNINSTALL and not run.options["wipe_stale_data"]
+    leaves_data = run.operation.removes_cluster and not run.options["wipe_stale_data"]
     return run.desired["manages_certificates"] or leaves_data
 
 

@@ -23,7 +23,7 @@ from ...state.hosts import STAGED
 from ...state.model import LOGIN_ERRORS, REJECTIONS
 from ...tls.ca_state import Reader
 from ..clients.root_password import PASSWORD_ERRORS, login_step
-from ..run.operations import DEPLOY, DOWNGRADE, PLAN, RECOVER, REMOVE, REPLACE, RESTORE, UNINSTALL, Guard
+from ..run.operations import Guard
 from ..run.state import Run
 from .host_history import evidence, history_file, host_cas, identification, recorded_inputs, unloaded_variables
 from .identity_advice import is_restore_unfinished, separation
@@ -67,7 +67,7 @@ def host_problems(run: Run) -> t.Iterator[Problem]:
 def variable_problems(run: Run) -> t.Iterator[Problem]:
     found = unloaded_variables(run)
     # A cancellation changes no file.
-    if not found or (run.operation is DOWNGRADE and run.options["downgrade_cancel"]):
+    if not found or (run.operation.downgrades and run.options["downgrade_cancel"]):
         return
     names = sorted({name for some in found.values() for name in some})
     invocation = t.cast(Inputs, recorded_inputs(run.of(next(iter(found)))))["invocations"][0]
@@ -98,8 +98,8 @@ def lacks_variables(run: Run) -> bool:
 
 def _may_wipe(run: Run, hosts: t.Iterable[str]) -> bool:
     """Whether the user has agreed that these hosts lose their data and join as new members."""
-    rebuilt = run.host_of.get(run.options["member"]) if run.operation is REPLACE else None
-    return run.operation in (DEPLOY, PLAN, REPLACE) and all(
+    rebuilt = run.host_of.get(run.options["member"]) if run.operation.replaces_member else None
+    return (run.operation.reconciles or run.operation.replaces_member) and all(
         not run.reachable[host]["host"]["running"] and (run.options["wipe_stale_data"] or host == rebuilt)
         for host in hosts
     )
@@ -122,7 +122,7 @@ def _other_clusters(run: Run) -> t.Iterator[Problem]:
 
 
 def _recovers_predecessor(run: Run, found: Identification) -> bool:
-    survivor = run.host_of.get(run.options["recover_from"]) if run.operation is RECOVER else None
+    survivor = run.host_of.get(run.options["recover_from"]) if run.operation.uses_survivor else None
     return any(one.host == survivor for cluster in found.others if found.successor_of(cluster) for one in cluster.hosts)
 
 
@@ -130,7 +130,7 @@ def _other_names(run: Run) -> t.Iterator[Problem]:
     """Together with this, a confirmation that matches the inventory also matches the hosts."""
     found, name = identification(run), run.options.get("name", "")
     # The data of stopped clusters is wiped with consent or left alone, unless this run would act on it.
-    is_spared = found.runs_only_current and not (run.operation.restores or run.operation is REMOVE)
+    is_spared = found.runs_only_current and not (run.operation.restores or run.operation.removes_member)
     spared = found.other_hosts if is_spared else set()
     others = [one for one in evidence(run) if one.name not in ("", name) and one.host not in spared]
     if not others:
@@ -147,7 +147,7 @@ def _other_names(run: Run) -> t.Iterator[Problem]:
             others[0].name,
             rename,
         ),
-        binding=run.operation not in (DEPLOY, PLAN),
+        binding=not run.operation.reconciles,
     )
     yield Problem(Guard.NAME if "name" in run.options["explicit"] else Guard.DEFAULT_NAME, refusal)
 
@@ -189,8 +189,8 @@ def _rejection(run: Run, response: Response) -> t.Iterator[Problem]:
         return
     step: Text = login_step(run) if error["code"] in PASSWORD_ERRORS else error["next_step"]
     # These need the cluster only for their backup.
-    if run.operation in (RESTORE, UNINSTALL) and not run.options["backup_before_change"]:
+    if run.operation.backs_up_first and not run.options["backup_before_change"]:
         return
-    if run.operation in (RESTORE, UNINSTALL):
+    if run.operation.backs_up_first:
         step += " To continue without another backup, use -e etcd_cluster_backup_before_change=false."
     yield Problem(Guard.LOGIN, Refusal(error["code"], error["message"], step))

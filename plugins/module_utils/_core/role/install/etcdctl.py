@@ -14,7 +14,6 @@ from ...discovery.units import ROLE_HEADER
 from ...records.desired import FileData
 from ..clients.endpoints import inventory_endpoints, voter_endpoints
 from ..run.group import installed_credentials
-from ..run.operations import REMOVE
 from ..run.state import Run
 
 _FLAGS = {"ca_cert": "cacert", "client_cert": "cert", "client_key": "key"}
@@ -62,7 +61,9 @@ def script_text(run: Run) -> str:
     if flags and not options["validate_certs"]:
         flags["insecure-skip-tls-verify"] = "true"
     defaults = (f'has --{flag} "$@" || set -- --{flag}={quote(value)} "$@"\n' for flag, value in flags.items())
-    endpoints = voter_endpoints(run, run.removal["members"]) if run.operation is REMOVE else inventory_endpoints(run)
+    endpoints = (
+        voter_endpoints(run, run.removal["members"]) if run.operation.removes_member else inventory_endpoints(run)
+    )
     return _SCRIPT.format(
         header=ROLE_HEADER,
         service=options["service"],
@@ -80,7 +81,7 @@ def lacks_script(run: Run) -> bool:
 def due_script(run: Run) -> FileData | None:
     """The file to write. Only a deployment installs it. Other changes keep an existing one current."""
     path, operation = script_path(run), run.operation
-    updates = (operation.changes_version or operation is REMOVE) and not lacks_script(run)
+    updates = (operation.changes_version or operation.removes_member) and not lacks_script(run)
     if not path or not (operation.deploys or updates):
         return None
     text = script_text(run)

@@ -17,7 +17,6 @@ from ...records.discovery import Data
 from ...service.jobs import STATE_DIR
 from ...tls.trust import TRUST_MARK
 from ..run.desired import LEAF_FILES
-from ..run.operations import RECOVER
 from ..run.pending import changed_parts, stages_certificates
 from ..run.state import PREFIX, Run
 from ..tls.certificates import CA_BY_KIND, planned_certificates
@@ -97,7 +96,7 @@ def recovery_marker(run: Run) -> str:
 
 
 def _obsolete_markers(run: Run) -> list[str]:
-    return [*uninstall_markers(run), *([] if run.operation is RECOVER else [recovery_marker(run)])]
+    return [*uninstall_markers(run), *([] if run.operation.uses_survivor else [recovery_marker(run)])]
 
 
 def _obsolete_directory(run: Run) -> str:

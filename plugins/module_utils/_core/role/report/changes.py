@@ -14,7 +14,6 @@ import typing as t
 from ...records.steps import HistoryData, OutcomeData
 from ...service.jobs import KINDS
 from ..install.etcdctl import due_script, lacks_script
-from ..run.operations import REBOOT
 from ..run.pending import stages_certificates
 from ..run.state import Run, label
 from .differences import HISTORY
@@ -128,4 +127,4 @@ def _notable(run: Run) -> t.Iterator[tuple[str, str]]:
         implied.update({action: set(run.host_of) for action in _MINOR})
     for action, name in recorded:
         if action in _WORDS and name not in implied.get(action, ()):
-            yield "reboot" if (run.operation, action) == (REBOOT, "restart") else action, name
+            yield run.operation.restart_action if action == "restart" else action, name

@@ -69,7 +69,7 @@ def _deploy(run: Run) -> Notes:
 
 def _secrets(run: Run, removed: t.Sequence[str]) -> Notes:
     """What has become of the secrets on the hosts of these members."""
-    retired = run.retired if run.operation in (REMOVE, REPLACE) else None
+    retired = run.retired if run.operation.removes_member or run.operation.replaces_member else None
     if retired and retired["deleted"]:
         yield _change(f"Deleted the role's secrets and timers on {retired['host']}.")
     if retired and retired["remaining"]:
@@ -287,7 +287,7 @@ def notes(run: Run) -> Notes:
     yield from _BY_OPERATION.get(run.operation, lambda _run: ())(run)
     if run.operation.restores:
         yield from _restored_access(run)
-    if run.operation.restores or run.operation is UNINSTALL:
+    if run.operation.restores or run.operation.removes_cluster:
         yield from map(_change, disposal.warnings(run, disposal.planned(run)))
     if run.excluded and run.plan["deferred"] and not run.operation.selects_members:
         yield _next(f"The change is pending on {', '.join(run.plan['deferred'])}. Run the playbook without --limit.")
@@ -295,9 +295,9 @@ def notes(run: Run) -> Notes:
         yield _change(f"This run has backed up the cluster to {run.backup_run['snapshot']['path']}.")
     if is_new(run, run.maybe_backup_run) and run.backup_run.get("removed"):
         yield _change(f"Deleted the backups beyond the retention: {', '.join(run.backup_run['removed'])}.")
-    if run.operation is UNINSTALL:
+    if run.operation.removes_cluster:
         return
-    without = [one.host for one in run.everywhere if one.desired["deploys"] and not script_path(one)]
+    without = [one.host for one in run.everywhere if one.desired["manages_host"] and not script_path(one)]
     if without and applied(run):
         yield _next(
             f"{', '.join(without)} has no etcdctl script: /usr/local/bin is not writable, or its name is taken."

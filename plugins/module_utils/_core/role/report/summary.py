@@ -16,7 +16,6 @@ from ...state.quorum import Quorum
 from ..clients.endpoints import voter_endpoints
 from ..install.etcdctl import script_path
 from ..run.group import query_host
-from ..run.operations import ADOPT, BACKUP, RECOVER, REMOVE, RESTART, UNINSTALL, UPGRADE
 from ..run.state import Run, label, unique
 from ..tls.signing import keyless
 from .changes import applied, changes
@@ -27,14 +26,14 @@ from .uninstall_summary import affected, remains
 def known_state(run: Run) -> Membership | None:
     """The last result that describes the cluster, if no change has followed it."""
     operation = run.operation
-    if operation.deploys and operation is not RECOVER and run.maybe_plan:
+    if operation.deploys and not operation.uses_survivor and run.maybe_plan:
         history = run.of(query_host(run)).history
         return (history.get("status") if history else None) if run.plan["plan"] else run.plan
-    if operation is RESTART and run.plan["restart"]:
+    if operation.selects_members and not operation.reboots and run.plan["restart"]:
         return run.of_member(run.plan["restart"][-1]).restart
-    if operation is REMOVE:
+    if operation.removes_member:
         return run.removal
-    return run.verified if operation is UPGRADE else None
+    return run.verified if operation.upgrades else None
 
 
 def _to_back_up(run: Run) -> t.Iterator[str]:
@@ -42,9 +41,9 @@ def _to_back_up(run: Run) -> t.Iterator[str]:
     if desired["private_ca"] and not (run.maybe_checked and keyless(run)):
         host = f" on {desired['ca_host']}" if desired["ca_is_remote"] else ""
         yield from [f"The CA keys: {options['ca_dir']}{host}"] if options.get("ca_dir") else ()
-    if run.operation is ADOPT and run.saved and run.saved["files"]:
+    if run.operation.takes_over and run.saved and run.saved["files"]:
         yield f"The variables: {', '.join(run.saved['files'])}"
-    if run.operation is BACKUP:
+    if run.operation.only_backs_up:
         yield f"The snapshots: {options['backup_dir']}"
     elif options.get("backup_schedule"):
         yield f"The snapshots: {options['backup_host_dir']} on the hosts"
@@ -61,7 +60,7 @@ def _etcdctl(run: Run) -> list[str]:
 
 def summary(run: Run, state: Membership | None) -> SummaryData:
     """`state` describes the cluster at the end. Check mode and other previews have only next steps."""
-    left: SummaryData = {"remains": remains(run), "affected": affected(run)} if run.operation is UNINSTALL else {}
+    left: SummaryData = {"remains": remains(run), "affected": affected(run)} if run.operation.removes_cluster else {}
     if run.desired["read_only"]:
         return {**left, "next_steps": preview_notes(run)}
     own, members = list(notes(run)), state.get("members", []) if state else []

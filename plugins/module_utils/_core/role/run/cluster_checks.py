@@ -25,7 +25,6 @@ from ..tls.signing import check_signing, keyless, lacks_keys, unusable_ca_dir
 from . import limit
 from .group import first_host, query_host
 from .host_prerequisites import client_certificate, host_preflight
-from .operations import ADOPT, MIGRATE_TLS, REBOOT, REPLACE, RESTART, ROTATE_CERTIFICATES
 from .state import Run, find_named, label
 
 _DEPLOY_PLAINTEXT = "Run quorum.etcd.deploy with -e etcd_cluster_tls=false -e etcd_cluster_allow_plaintext=true first."
@@ -36,7 +35,7 @@ _COMPLETE_GROUP = (
 
 
 def tls_options(run: Run) -> t.Iterator[Refusal]:
-    rotates = run.operation is ROTATE_CERTIFICATES
+    rotates = run.operation.rotates_certificates
     if rotates and not run.options["tls"]:
         yield Refusal(
             codes.INVALID_VARIABLE,
@@ -169,15 +168,16 @@ def plan_scope(run: Run) -> t.Iterator[Refusal]:
         return
     # A stopped member is a symptom, which gets a diagnosis.
     differs = codes.MEMBER_UNHEALTHY if plan["start"] else codes.INVENTORY_DIFFERS
-    if operation is REPLACE:
+    exceeds = operation.allowed_moves and actions - operation.allowed_moves
+    if operation.replaces_member:
         yield from _replacement(run)
-    elif operation is REBOOT:
+    elif operation.reboots:
         yield from _reboot(run, actions)
-    elif operation is MIGRATE_TLS and actions - {"restart", "update_peer_urls"}:
-        yield Refusal(differs, "the cluster differs from the inventory in more than TLS", _DEPLOY_PLAINTEXT)
-    elif operation is ADOPT or (operation is RESTART and run.desired["is_foreign"]):
+    elif operation.takes_over or (operation.selects_members and run.desired["is_foreign"]):
         yield from _only_existing_members(run)
-    elif operation in (RESTART, ROTATE_CERTIFICATES) and actions - {"restart"}:
+    elif exceeds and operation.changes_scheme:
+        yield Refusal(differs, "the cluster differs from the inventory in more than TLS", _DEPLOY_PLAINTEXT)
+    elif exceeds:
         step = "Run quorum.etcd.deploy, which also restarts members whose settings have changed."
         yield Refusal(differs, "the cluster differs from the inventory", step)
     elif run.desired["renew"] == "ca" and plan["unlisted"]:
@@ -222,7 +222,7 @@ def _only_existing_members(run: Run) -> t.Iterator[Refusal]:
     """Members with data may be restarted, or started if they are stopped."""
     plan = run.plan
     # etcd ignores a changed peer URL in its configuration, which only a single member survives.
-    updates = run.operation is ADOPT and (len(plan["members"]) == 1 or "peer_urls" in run.options["explicit"])
+    updates = run.operation.takes_over and (len(plan["members"]) == 1 or "peer_urls" in run.options["explicit"])
     allowed = ("restart", "update_peer_urls") if updates else ("restart",)
     names = {label(move["member"]) for move in plan["sequence"] if move["action"] not in allowed} | {*plan["bootstrap"]}
     if names:

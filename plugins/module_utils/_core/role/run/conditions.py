@@ -14,7 +14,6 @@ from ..clients.clients import has_clients
 from ..clients.root_password import is_reset_requested
 from ..install import jobs
 from .group import lacks_binaries
-from .operations import RECOVER
 from .pending import certificates_are_due, has_quorum, installation, needs_staging
 from .state import Run
 
@@ -69,7 +68,7 @@ def conditions(run: Run) -> Conditions:
         # Whether a new member can join, or read a snapshot, depends on the version that is installed.
         "needs_version": lacks_binaries(run)
         and not run.check_mode
-        and bool(plan["cluster_id"] or run.operation is RECOVER),
+        and bool(plan["cluster_id"] or run.operation.uses_survivor),
         "needs_staging": any(map(needs_staging, run.everywhere)),
         "needs_completion": bool(has_schedule or (has_features and not run.check_mode)),
     }

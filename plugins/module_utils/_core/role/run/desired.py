@@ -43,7 +43,8 @@ def desired_state(parsed: t.Mapping[str, t.Any], entry_point: str, check_mode: b
     """An option that could not be parsed counts as empty. Only entry points that do not need it get this far."""
     options, operation = t.cast(Options, defaultdict(str, parsed)), ops.OPERATIONS[entry_point]
     paths = _paths(options)
-    mode = _mode(options, operation, check_mode)
+    is_foreign = operates(options["instance"], entry_point)
+    mode = _mode(options, operation, check_mode, is_foreign)
     tls = _tls(options, paths["pki"])
     desired: Desired = {
         **mode,
@@ -55,9 +56,8 @@ def desired_state(parsed: t.Mapping[str, t.Any], entry_point: str, check_mode: b
         "settings": _settings(options, paths, tls["tls_settings"]),
         # A move waits up to three times, and the lease must outlast it.
         "lease_ttl": 3 * (options["wait_timeout"] or 0) + 60 + _reboot_seconds(options, operation),
-        "is_foreign": False,
         "jobs": {name: desired_job(options, name) for name in KINDS},
-        "managed_jobs": managed_jobs(options, operation, operates(options["instance"], entry_point)),
+        "managed_jobs": managed_jobs(options, operation, is_foreign),
         "supervisor": {"kind": SYSTEMD, "name": options["service"]},
         "unit": options["service"],
         "manifest": "",
@@ -65,9 +65,9 @@ def desired_state(parsed: t.Mapping[str, t.Any], entry_point: str, check_mode: b
         "member_files": [paths["settings_file"], paths["unit_file"], f"{paths['pki']}/server.crt"],
         "backup": _backup(options, operation, _rehearsal_binary(options, operation, paths["binary"])),
     }
-    if options["instance"] and operation is ops.ADOPT:
+    if options["instance"] and operation.takes_over:
         desired["member_files"] += options["instance"]["files"]
-    if operates(options["instance"], entry_point):
+    if is_foreign:
         desired = foreign_state(options, desired)
         desired["backup"] = _backup(options, operation, desired["binary"])
     return desired
@@ -76,23 +76,22 @@ def desired_state(parsed: t.Mapping[str, t.Any], entry_point: str, check_mode: b
 def _reboot_seconds(options: Options, operation: ops.Operation) -> int:
     """ansible.builtin.reboot applies its timeout twice."""
     seconds = str((options["reboot_options"] or {}).get("reboot_timeout", _REBOOT_TIMEOUT))
-    return 2 * int(seconds) if operation is ops.REBOOT and seconds.isdecimal() else 0
+    return 2 * int(seconds) if operation.reboots and seconds.isdecimal() else 0
 
 
-def _mode(options: Options, operation: ops.Operation, check_mode: bool) -> Mode:
+def _mode(options: Options, operation: ops.Operation, check_mode: bool, is_foreign: bool) -> Mode:
     """The differences between the entry points, which share their task files."""
-    lacks_consent = operation is ops.RECOVER and not options["recover_from"]
+    lacks_consent = operation.uses_survivor and not options["recover_from"]
     return {
         "entry_point": operation.name,
         "check_mode": check_mode,
         "read_only": check_mode or operation.is_preview or lacks_consent,
-        "deploys": operation.deploys,
-        "restores": operation.restores,
-        "installs": operation.installs,
-        "manages_authentication": operation.manages_authentication,
-        "manages_certificates": operation.manages_certificates,
-        "renew": ("ca" if options["rotate_ca"] else "all") if operation is ops.ROTATE_CERTIFICATES else "due",
-        "version": {ops.UPGRADE: options["upgrade_to"], ops.DOWNGRADE: options["downgrade_to"]}.get(operation, ""),
+        "is_foreign": is_foreign,
+        "manages_host": operation.deploys and not is_foreign,
+        "manages_authentication": operation.enables_authentication and not is_foreign,
+        "manages_certificates": operation.installs_certificates and not is_foreign,
+        "renew": ("ca" if options["rotate_ca"] else "all") if operation.rotates_certificates else "due",
+        "version": options[operation.version_option] if operation.version_option else "",
     }
 
 
@@ -212,7 +211,7 @@ def _settings(options: Options, paths: Paths, tls_settings: dict[str, str]) -> D
 
 def _rehearsal_binary(options: Options, operation: ops.Operation, binary: str) -> str:
     """The member's present binary, because a backup precedes the installation of another one."""
-    if operation is ops.BACKUP and "program_dir" in options["explicit"]:
+    if operation.only_backs_up and "program_dir" in options["explicit"]:
         return binary
     return options["unit_binary"] or (options["instance"] or {}).get("binary") or binary
 
@@ -220,8 +219,8 @@ def _rehearsal_binary(options: Options, operation: ops.Operation, binary: str) -
 def _backup(options: Options, operation: ops.Operation, binary: str) -> BackupOptions:
     """The options of a backup to the controller."""
     # Retention could delete the snapshot that is about to be restored.
-    keeps_all = operation is ops.RESTORE
-    existing = options["rehearse_from"] if operation is ops.BACKUP else ""
+    keeps_all = operation.restores and operation.backs_up_first
+    existing = options["rehearse_from"] if operation.only_backs_up else ""
     return {
         "keep": _KEEP_ALL_BACKUPS if keeps_all else options["backup_keep"],
         "keep_days": 0 if keeps_all else options["backup_keep_days"],
@@ -244,7 +243,8 @@ def discovery_query(
     query["uninstalled_file"] = desired["uninstalled_file"]
     if "data_dir" in explicit:
         query.update(data_dir=parsed["data_dir"], wal_dir=desired["custom_wal_dir"] or None)
-    if ops.OPERATIONS[entry_point] is ops.DEPLOY:
+    operation = ops.OPERATIONS[entry_point]
+    if operation.reconciles and not operation.is_preview:
         query["lease"] = parsed.get("service", "")
     address = {
         "settings_file": desired["settings_file"],

@@ -10,7 +10,6 @@ from __future__ import annotations
 from ...records.discovery import Data
 from ...records.hosts import HostData
 from ...state.versions import minor_of
-from .operations import REMOVE, UPGRADE
 from .state import Run, unique
 
 # The newer version of each pair cannot read every WAL entry of the older one.
@@ -41,7 +40,7 @@ def lacks_binaries(run: Run) -> bool:
 
 def needs_raft_files(run: Run) -> bool:
     """Whether a newer etcd is about to read the members' WAL entries. Inspecting them takes seconds."""
-    if run.operation is UPGRADE:
+    if run.operation.upgrades:
         return any(minor_of(run.desired["version"]) in pair for pair in _WAL_CHANGES)
     installed = {minor_of(host["release"] or "") for host in run.hosts}
     joining = {minor_of(host["release"] or "") for host in run.hosts if host["data_dir"]["state"] != "data"}
@@ -58,7 +57,7 @@ def query_host(run: Run) -> str:
     """The host from which to query the cluster: preferably a running member, which has valid certificates."""
     plan = run.certificate_plan if run.maybe_checked else None
     unusable = (*plan["unusable"], *plan.get("former", ())) if plan else ()
-    leaving = run.options["member"] if run.operation is REMOVE else None
+    leaving = run.options["member"] if run.operation.removes_member else None
 
     def drawbacks(host: HostData) -> tuple[bool, ...]:
         one = run.of_member(host["name"])

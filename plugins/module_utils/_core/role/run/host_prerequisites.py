@@ -59,8 +59,8 @@ def host_preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> t.
     yield from check_trusted_cas(run)
     # A restore is not held up by a setting, and verifies those that it starts the members with.
     yield from overridden_settings(run) if run.desired["manages_authentication"] else ()
-    yield from check_own_address(run) if run.desired["deploys"] else ()
-    yield from check_source(run) if run.desired["installs"] else ()
+    yield from check_own_address(run) if run.desired["manages_host"] else ()
+    yield from check_source(run) if run.operation.installs else ()
     # etcd silently ignores unknown settings. A version change has checked them against its target.
     if run.options["settings"] and observed["version"] and not run.desired["version"]:
         yield from invalid_variables(settings_problems())
@@ -82,7 +82,7 @@ def _missing_unit(run: Run) -> t.Iterator[Refusal]:
     """systemd keeps the process of a unit whose file is gone, for example because a mask has replaced it."""
     service, is_foreign = run.observed["service"], run.desired["is_foreign"]
     is_lost = run.desired["unit"] and run.observed["host"]["running"] and not (service["known"] or service["masked"])
-    if is_lost and (is_foreign or not run.operation.manages_certificates):
+    if is_lost and not run.desired["manages_certificates"]:
         message = f"the unit {run.desired['unit']} on {run.host} has no file, so etcd could not start again"
         if is_foreign:
             yield Refusal(codes.MANAGED_ELSEWHERE, message, "Restore the file, and run systemctl daemon-reload.")
@@ -117,7 +117,7 @@ def _foreign_files(run: Run) -> t.Iterator[Refusal]:
                 f"{one['path']} on {run.host} has expired, so the member could not rejoin after a restart",
                 renewal_advice(list(instances_of(run).values())),
             )
-    if run.desired["restores"] and not (run.observed["version"] or run.desired["image"]):
+    if run.operation.restores and not (run.observed["version"] or run.desired["image"]):
         yield missing_binary(run)
 
 

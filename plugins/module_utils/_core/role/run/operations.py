@@ -53,25 +53,79 @@ class Operation(t.NamedTuple):
     # On another tool's cluster, it stops or starts members.
     stops_members: bool = False
     starts_members: bool = False
-    # It makes the hosts' files match the inventory.
+    # With --limit, it inspects the other hosts of the group by delegation, and does not change them.
+    supports_limit: bool = False
+    # It can do without a host whose configuration cannot be read.
+    tolerates_unreadable_hosts: bool = False
+
+    # It ends with the members and the features that the inventory describes.
     deploys: bool = False
+    # It lists every difference from the inventory, and accepts the consents that resolve one.
+    reconciles: bool = False
     # It plans for hosts without a member, which may need an address.
     adds_members: bool = False
     # It plans for hosts that lack etcd, or the requested version of it.
     installs: bool = False
-    changes_version: bool = False
+    # The only actions that its plan may have, if they are restricted.
+    allowed_moves: frozenset[str] = frozenset()
+    # The option that has the target version, which is also an option of the planner.
+    version_option: t.Literal["", "upgrade_to", "downgrade_to"] = ""
+    # It restarts the members in etcd_cluster_members, or reboots their hosts.
+    selects_members: bool = False
+    reboots: bool = False
+    # What happens to the member in etcd_cluster_member, or to all members.
+    removes_member: bool = False
+    replaces_member: bool = False
+    removes_cluster: bool = False
+    # It makes another tool's members the role's own.
+    takes_over: bool = False
+
     # It creates a new cluster from a snapshot, which has its own users and authentication state.
     restores: bool = False
-    manages_authentication: bool = False
-    manages_certificates: bool = True
+    # That snapshot is made from the data of a surviving member.
+    uses_survivor: bool = False
+    # It backs up the cluster before it discards the data, and needs the running members only for that.
+    backs_up_first: bool = False
+    # The backup is its purpose, so it has further options and no alternative.
+    only_backs_up: bool = False
+
+    # These two apply only to the role's own members. Rules read the result in `Run.desired`.
+    enables_authentication: bool = False
+    installs_certificates: bool = True
     # Its plan lists the certificates that are due.
     shows_certificates: bool = False
-    # It restarts the members in etcd_cluster_members.
-    selects_members: bool = False
+    # It renews certificates that are not due.
+    rotates_certificates: bool = False
+    # It moves the members' URLs from http to https.
+    changes_scheme: bool = False
     # Its plan shows and checks what changes for the clients.
     plans_clients: bool = False
-    # With --limit, it inspects the other hosts of the group by delegation, and does not change them.
-    supports_limit: bool = False
+
+    # It collects the evidence for a diagnosis in its inspection.
+    diagnoses: bool = False
+    # It compares the hosts and the clients with the inventory, and reports what fails as findings.
+    compares: bool = False
+
+    @property
+    def changes_version(self) -> bool:
+        return bool(self.version_option)
+
+    @property
+    def downgrades(self) -> bool:
+        return self.version_option == "downgrade_to"
+
+    @property
+    def upgrades(self) -> bool:
+        return self.version_option == "upgrade_to"
+
+    @property
+    def uses_member_list(self) -> bool:
+        """Whether the clients' endpoints follow from the members, because there is no plan."""
+        return self.compares or self.removes_member
+
+    @property
+    def restart_action(self) -> str:
+        return "reboot" if self.reboots else "restart"
 
     @property
     def playbook(self) -> str:
@@ -86,7 +140,7 @@ _INSTALLS_NOTHING = Guard.CAS | Guard.DEFAULT_NAME
 _USES_API = _INSTALLS_NOTHING | Guard.STOPPED_CLUSTERS
 _RETENTION = ("backup_keep", "backup_keep_days")
 
-_DEPLOYMENT = Operation("", deploys=True, installs=True, manages_authentication=True)
+_DEPLOYMENT = Operation("", deploys=True, installs=True, enables_authentication=True)
 _REPORT = Operation("", only_reads=True, on_foreign=True, on_distribution=True)
 _RESTART = Operation(
     "",
@@ -94,7 +148,7 @@ _RESTART = Operation(
     on_foreign=True,
     stops_members=True,
     starts_members=True,
-    manages_certificates=False,
+    installs_certificates=False,
     selects_members=True,
     supports_limit=True,
 )
@@ -106,42 +160,60 @@ _RESTORE = _DEPLOYMENT._replace(
     starts_members=True,
     adds_members=True,
     restores=True,
-    manages_authentication=False,
+    enables_authentication=False,
     shows_certificates=True,
 )
-_VERSION_CHANGE = Operation("", exempt=Guard.CAS, installs=True, changes_version=True, manages_certificates=False)
+_VERSION_CHANGE = Operation("", exempt=Guard.CAS, installs=True, installs_certificates=False)
 
 DEPLOY = _DEPLOYMENT._replace(
-    name="main", adds_members=True, shows_certificates=True, plans_clients=True, supports_limit=True
+    name="main", reconciles=True, adds_members=True, shows_certificates=True, plans_clients=True, supports_limit=True
 )
 PLAN = DEPLOY._replace(name="plan", is_preview=True)
-ADOPT = _DEPLOYMENT._replace(name="adopt", shows_certificates=True)
-MIGRATE_TLS = _DEPLOYMENT._replace(name="migrate_tls")
-REPLACE = _DEPLOYMENT._replace(
-    name="replace", on_foreign=True, stops_members=True, starts_members=True, adds_members=True, plans_clients=True
+ADOPT = _DEPLOYMENT._replace(name="adopt", takes_over=True, shows_certificates=True)
+MIGRATE_TLS = _DEPLOYMENT._replace(
+    name="migrate_tls", changes_scheme=True, allowed_moves=frozenset(("restart", "update_peer_urls"))
 )
-STATUS = _REPORT._replace(name="status", exempt=_REPORTS_ONLY, is_preview=True)
-CHECK = _REPORT._replace(name="check", exempt=_REPORTS_ONLY)
-BACKUP = _REPORT._replace(name="backup", exempt=_USES_API | Guard.HISTORY | Guard.VARIABLES, relies_on=_RETENTION)
-MONITOR = _REPORT._replace(name="monitor", exempt=_REPORTS_ONLY, on_distribution=False)
+REPLACE = _DEPLOYMENT._replace(
+    name="replace",
+    replaces_member=True,
+    on_foreign=True,
+    stops_members=True,
+    starts_members=True,
+    adds_members=True,
+    plans_clients=True,
+)
+STATUS = _REPORT._replace(name="status", exempt=_REPORTS_ONLY, is_preview=True, diagnoses=True)
+CHECK = _REPORT._replace(name="check", exempt=_REPORTS_ONLY, diagnoses=True, compares=True)
+BACKUP = _REPORT._replace(
+    name="backup", only_backs_up=True, exempt=_USES_API | Guard.HISTORY | Guard.VARIABLES, relies_on=_RETENTION
+)
+MONITOR = _REPORT._replace(name="monitor", exempt=_REPORTS_ONLY, on_distribution=False, tolerates_unreadable_hosts=True)
 MAINTAIN = Operation(
     "maintain", exempt=_USES_API | Guard.VARIABLES, relies_on=("compact",), on_foreign=True, on_distribution=True
 )
-RESTART = _RESTART._replace(name="restart")
-REBOOT = _RESTART._replace(name="reboot", on_distribution=True)
+RESTART = _RESTART._replace(name="restart", allowed_moves=frozenset(("restart",)))
+REBOOT = _RESTART._replace(name="reboot", reboots=True, on_distribution=True)
 REMOVE = Operation(
     "remove",
     exempt=Guard.CAS | Guard.STOPPED_CLUSTERS | Guard.VARIABLES,
     relies_on=("clients",),
+    removes_member=True,
     on_foreign=True,
     stops_members=True,
 )
-RESTORE = _RESTORE._replace(name="restore")
-RECOVER = _RESTORE._replace(name="recover")
-UPGRADE = _VERSION_CHANGE._replace(name="upgrade", supports_limit=True)
-DOWNGRADE = _VERSION_CHANGE._replace(name="downgrade")
-ROTATE_CERTIFICATES = Operation("rotate_certificates")
-UNINSTALL = Operation("uninstall", exempt=Guard.CAS | Guard.VARIABLES, relies_on=_RETENTION, manages_certificates=False)
+RESTORE = _RESTORE._replace(name="restore", backs_up_first=True)
+RECOVER = _RESTORE._replace(name="recover", uses_survivor=True)
+UPGRADE = _VERSION_CHANGE._replace(name="upgrade", version_option="upgrade_to", supports_limit=True)
+DOWNGRADE = _VERSION_CHANGE._replace(name="downgrade", version_option="downgrade_to")
+ROTATE_CERTIFICATES = Operation("rotate_certificates", rotates_certificates=True, allowed_moves=frozenset(("restart",)))
+UNINSTALL = Operation(
+    "uninstall",
+    exempt=Guard.CAS | Guard.VARIABLES,
+    relies_on=_RETENTION,
+    removes_cluster=True,
+    backs_up_first=True,
+    installs_certificates=False,
+)
 
 _ALL = (
     *(DEPLOY, PLAN, ADOPT, MIGRATE_TLS, REPLACE, STATUS, CHECK, BACKUP, MAINTAIN, REBOOT, MONITOR),

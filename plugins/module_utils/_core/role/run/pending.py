@@ -16,7 +16,6 @@ from ..data.rebuild import rebuilds_foreign
 from ..install.addresses import needs_address
 from ..tls.certificates import keys_need_restart, keys_to_encrypt, planned_certificates
 from .group import needs_raft_files
-from .operations import ROTATE_CERTIFICATES
 from .state import Run
 
 
@@ -105,7 +104,7 @@ def needs_staging(run: Run) -> bool:
         return False
     if run.operation.changes_version:
         return changes_version(run) and not run.check_mode
-    return run.operation.manages_certificates or (is_restarted(run) and bool(changed_parts(run) or needs_trial(run)))
+    return run.desired["manages_certificates"] or (is_restarted(run) and bool(changed_parts(run) or needs_trial(run)))
 
 
 def can_test(run: Run) -> bool:
@@ -131,7 +130,7 @@ def needs_enabling(run: Run) -> bool:
     if any(move["action"] == "bootstrap" for move in moves) and not run.observed["host"]["running"]:
         return False
     has_unit = _is_configured(run) or (not run.check_mode and run.observed["host"]["running"])
-    return bool(run.desired["deploys"] and has_unit and (not service["enabled"] or service["need_daemon_reload"]))
+    return bool(run.desired["manages_host"] and has_unit and (not service["enabled"] or service["need_daemon_reload"]))
 
 
 def rolling_renewals(run: Run) -> list[str]:
@@ -139,7 +138,7 @@ def rolling_renewals(run: Run) -> list[str]:
     rolling = run.certificate_plan["rolling"] if stages_certificates(run) else []
     rolling = [name for name in rolling if not keys_need_restart(run.of_member(name))]
     # A rotation has waited for all members, including those that were unhealthy when it was planned.
-    all_healthy = run.operation is ROTATE_CERTIFICATES
+    all_healthy = run.operation.rotates_certificates
     return [name for name in rolling if all_healthy or name in run.plan["connected"]]
 
 
@@ -173,7 +172,7 @@ def lacks_raft_files(run: Run) -> bool:
 
 
 def opens_firewall(run: Run) -> bool:
-    return bool(run.desired["deploys"] and run.options["manage_firewall"])
+    return bool(run.desired["manages_host"] and run.options["manage_firewall"])
 
 
 def preparations(run: Run) -> list[str]:

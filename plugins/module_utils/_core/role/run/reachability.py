@@ -14,7 +14,6 @@ from ...refusals import refusal as codes
 from ...refusals import terms
 from ...refusals.advice import Advice, Text, advise, joined
 from ...refusals.refusal import Refusal
-from .operations import RESTORE, UNINSTALL
 from .state import Run
 
 _ERROR_LENGTH = 500
@@ -71,7 +70,7 @@ def _choices(run: Run, hosts: str, members: t.Sequence[MemberData]) -> Text:
             "the whole cluster is lost, put new hosts in the group and restore a backup ({}).",
             restore,
         )
-    if own.operation is RESTORE:
+    if own.operation.restores and not own.operation.uses_survivor:
         return f"Or make sure that etcd cannot run there, and {leave}."
     if not member_hosts(run):
         template = "No reachable host has a member. For a new cluster, you can {}. For a lost one, do that and run {}."
@@ -95,7 +94,7 @@ def _choices(run: Run, hosts: str, members: t.Sequence[MemberData]) -> Text:
         return f"etcd is still healthy there ({', '.join(map(_name, absent))}), so check Ansible's address and login."
     removals = joined("; ", (terms.playbook("remove", member=_name(one)) for one in dead))
     remove = advise("If the loss is permanent, run {}, and then {}.", removals, leave)
-    return remove if own.operation is UNINSTALL else remove + _replacement(hosts, dead, len(absent))
+    return remove if own.operation.removes_cluster else remove + _replacement(hosts, dead, len(absent))
 
 
 def _replacement(hosts: str, dead: t.Sequence[MemberData], absent: int) -> Advice:

@@ -14,14 +14,13 @@ from ...records.discovery import Data
 from ...records.hosts import HostData
 from ..data.rebuild import rebuild_notes, usable_data
 from ..existing.neighbors import neighbor_notes
-from .operations import DOWNGRADE, MIGRATE_TLS, REBOOT, RECOVER, REPLACE, UPGRADE
 from .state import Run, unique
 
 
 def plan_request(run: Run) -> Data:
     """The options of etcd_cluster_plan apart from its connection and its restore token."""
     options, operation, is_first = run.options, run.operation, not run.second_pass
-    rebuilds = operation is REPLACE and options["member"] in run.host_of
+    rebuilds = operation.replaces_member and options["member"] in run.host_of
     # After `uninstall` has wiped the data, the CAs are no sign of a lost cluster.
     was_wiped = any(one.observed["files"][one.desired["wiped_file"]] for one in run.everywhere)
     return {
@@ -29,18 +28,18 @@ def plan_request(run: Run) -> Data:
         "limit": [one.member_name for one in run.everywhere] if run.excluded else None,
         "cluster_name": options["name"],
         "wipe_stale_data": options["wipe_stale_data"],
-        "upgrade_to": run.desired["version"] if operation is UPGRADE else None,
-        "downgrade_to": run.desired["version"] if operation is DOWNGRADE else None,
-        "restore_from": run.snapshot["snapshot"] if run.desired["restores"] else None,
-        "assume_stopped": operation is RECOVER,
-        "remove_unlisted": not rebuilds if operation is REPLACE else options["remove_unlisted"],
+        "upgrade_to": run.desired["version"] if operation.upgrades else None,
+        "downgrade_to": run.desired["version"] if operation.downgrades else None,
+        "restore_from": run.snapshot["snapshot"] if run.operation.restores else None,
+        "assume_stopped": operation.uses_survivor,
+        "remove_unlisted": not rebuilds if operation.replaces_member else options["remove_unlisted"],
         "rebuild": options["member"] if rebuilds else None,
         "certificates": run.certificate_plan["due"] if is_first and operation.shows_certificates else [],
         "ca_dir": options["ca_dir"] if run.desired["private_ca"] and run.ca["exists"] and not was_wiped else None,
         # Consent to a recovery gives up the rest of the old cluster.
-        "forget": options["name"] if operation is RECOVER else options["forget"],
-        "take_snapshots": is_first and operation is UPGRADE and options["upgrade_take_snapshots"],
-        "serve_both": operation is MIGRATE_TLS and _current_scheme(run) == "http:",
+        "forget": options["name"] if operation.uses_survivor else options["forget"],
+        "take_snapshots": is_first and operation.upgrades and options["upgrade_take_snapshots"],
+        "serve_both": operation.changes_scheme and _current_scheme(run) == "http:",
     }
 
 
@@ -51,7 +50,7 @@ def planned_hosts(run: Run) -> list[Data]:
     hosts = [{**_with_notes(run, host), "changes": _changes(run, host)} for host in run.hosts]
     if not run.operation.selects_members:
         return hosts
-    reason = "reboot" if run.operation is REBOOT else "requested"
+    reason = "reboot" if run.operation.reboots else "requested"
     names = run.options["members"] or run.host_of
     return [
         *({**host, "outdated": [reason]} for host in hosts if host["name"] in names),

@@ -15,7 +15,6 @@ from ..clients.clients import has_clients
 from ..clients.endpoints import endpoints_after
 from ..data.rebuild import joining_members, rebuilds_foreign
 from ..data.removal import can_stop_first
-from .operations import REBOOT, RECOVER
 from .pending import rolling_renewals, unused_tls_files
 from .state import Run, find_named
 
@@ -42,7 +41,7 @@ def planned_moves(run: Run) -> list[Turn]:
         action for action, names in (("bootstrap", plan["bootstrap"]), ("start_existing", plan["start"])) if names
     ]
     if plan["restore"]:
-        actions += ["save_survivor"] if run.operation is RECOVER else []
+        actions += ["save_survivor"] if run.operation.uses_survivor else []
         actions += ["restore", "start_all", "verify_restore"]
     return [*(_step(run, action) for action in actions), *_sequence(run)]
 
@@ -67,7 +66,7 @@ def _sequence(run: Run) -> t.Iterator[Turn]:
 def _step(run: Run, action: str, name: str = "") -> Turn:
     return {
         "action": action,
-        "file": "reboot" if (run.operation, action) == (REBOOT, "restart") else _TASK_FILES.get(action, action),
+        "file": run.operation.restart_action if action == "restart" else _TASK_FILES.get(action, action),
         "name": name,
         "host": run.host_of.get(name, ""),
         "label": f"{action} {name}".strip(),

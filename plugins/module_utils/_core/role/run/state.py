@@ -41,7 +41,7 @@ from ...records.steps import (
     Wiped,
 )
 from ..identity.directories import with_directories
-from .operations import ADOPT, Operation, operation_of
+from .operations import Operation, operation_of
 
 T = t.TypeVar("T")
 _Named = t.TypeVar("_Named", MemberData, HostData, HostCertificatesData, RaftSnapshot)
@@ -313,7 +313,7 @@ def is_foreign(options: Options | None) -> bool:
     """Whether another tool manages the host's member, which is so until an adoption has finished."""
     if options is None or "desired" not in options:
         return False
-    return options["desired"]["is_foreign"] or (operation_of(options) is ADOPT and bool(options["instance"]))
+    return options["desired"]["is_foreign"] or (operation_of(options).takes_over and bool(options["instance"]))
 
 
 def find_named(items: t.Iterable[_Named], name: str) -> _Named | None:

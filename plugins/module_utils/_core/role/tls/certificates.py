@@ -20,7 +20,6 @@ from ...records.hosts import HostData
 from ...tls.ca_state import CAS, SETTLED
 from ...tls.key_types import ECDSA, required_key_type
 from ..clients.clients import certificates_to_issue
-from ..run.operations import CHECK
 from ..run.state import Run, find_named, unique
 from .host_certificates import key_pair
 from .signing import keeps_trust, lacks_keys
@@ -222,7 +221,7 @@ def renewal_handshakes(run: Run) -> Data:
 def handshakes(run: Run) -> list[Data]:
     """The TLS handshakes of a client and a peer. `check` tries the healthy members, at the URLs that they use."""
     members: t.Sequence[HostData | MemberData] = run.hosts
-    if run.operation is CHECK:
+    if run.operation.compares:
         members = [one for one in run.status.get("members", ()) if one["healthy"] and one["name"] in run.host_of]
     own = next((one for one in members if one["name"] == run.member_name), None)
     if own is None:
