@@ -30,7 +30,9 @@ class ActionModule(Action):
         function, scope = STEPS[arguments["name"]]
         step = Step(self, task_vars, scope)
         try:
-            if scope.renews_lease and not step.on_controller:
+            if scope.place.renews_all:
+                lease.renew_all(step)
+            elif scope.renews_lease and not step.on_controller:
                 lease.renew(step)
             if scope.place.condition:
                 step.when(step.host == scope.place.host(step.run), scope.place.condition)

@@ -43,7 +43,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 because:
-  description: The conditions under which the step ran. A skipped step has C(skip_reason) instead.
+  description: The conditions under which the step ran. If one is not met, the step has C(skip_reason) instead.
   type: list
   elements: str
   returned: if the step has conditions

@@ -21,6 +21,7 @@ from ..module_utils._core.role.run.consents import with_earlier_consents
 from ..module_utils._core.role.run.state import EXCLUDED_HOST, OPTIONS, is_foreign
 from ._compat import fail_with_text
 from ._excluded import as_excluded_host
+from ._progress import task_start
 from ._secrecy import conceal_commands, hidden_if_sensitive, without_credentials
 from ._target import CALLER_CONTEXT, Target, controller, other_host
 
@@ -39,6 +40,7 @@ class Action(ActionBase):  # type: ignore[misc]
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> Result:
         variables = task_vars or {}
+        task_start()
         conceal_commands(self._connection)
         self.context = variables.get(CALLER_CONTEXT) or self._advice_context(variables)
         if self.context != advice.MODULE:

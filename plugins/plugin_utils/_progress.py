@@ -8,6 +8,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import threading
 import time
 import typing as t
@@ -18,21 +19,31 @@ INTERVAL_SECONDS = 10.0
 _NESTED: list[t.Callable[[], str]] = []
 
 
-def report(text: str, seconds: float) -> None:
+@functools.cache
+def task_start() -> float:
+    """The time of the first call. Ansible forks a process for each task and host."""
+    return time.monotonic()
+
+
+def _elapsed() -> float:
+    return time.monotonic() - task_start()
+
+
+def report(text: str) -> None:
     """Writes to standard error, which no callback uses for machine-readable output."""
-    Display().display(f"{text} ({seconds:.0f} s)", stderr=True)
+    Display().display(f"{text} ({_elapsed():.0f} s)", stderr=True)
 
 
 @contextlib.contextmanager
 def progress(describe: t.Callable[[], str]) -> t.Iterator[None]:
-    """Prints the innermost description at intervals. A step that ends within the first one prints nothing."""
-    began, done = time.monotonic(), threading.Event()
+    """Prints the innermost description at intervals of the task's time. A shorter task prints nothing."""
+    done = threading.Event()
 
     def repeat() -> None:
-        while not done.wait(INTERVAL_SECONDS):
+        while not done.wait(INTERVAL_SECONDS - _elapsed() % INTERVAL_SECONDS):
             with contextlib.suppress(OSError):
                 if _NESTED[-1] is describe:
-                    report(describe(), time.monotonic() - began)
+                    report(describe())
 
     thread = threading.Thread(target=repeat, daemon=True)
     _NESTED.append(describe)

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 
 from ..module_utils._core.role.data.disposal import planned
 from ..module_utils._core.role.data.former_hosts import leaving_host
-from ..module_utils._core.role.run.group import lease_host, query_host
+from ..module_utils._core.role.run.group import lease_host, other_host, query_host
 from ..module_utils._core.role.run.requests import survivor_host
 from ..module_utils._core.role.run.state import Run
 
@@ -22,14 +22,17 @@ Function = t.TypeVar("Function", bound=t.Callable[..., t.Any])
 class Place(t.NamedTuple):
     # None is the controller.
     host: t.Callable[[Run], str | None]
-    # With a condition, the task runs on every host to renew its lease, and is then skipped on the others.
+    # With a condition, the task runs on every host to renew its lease, and then does nothing on the others.
     condition: str = ""
     is_ca_host: bool = False
+    # The task runs once, and renews the leases of all hosts.
+    renews_all: bool = False
 
 
 EACH_HOST = Place(lambda run: run.host)
 MOVE_HOST = Place(lambda run: run.move["host"], "the move concerns this host's member")
-MOVE_QUERY_HOST = Place(query_host, "the cluster is queried from this host")
+MOVE_QUERY_HOST = Place(query_host, renews_all=True)
+MOVE_OTHER_HOST = Place(lambda run: other_host(run.of(run.move["host"])), renews_all=True)
 CONTROLLER = Place(lambda _run: None)
 CA_HOST = Place(lambda run: run.desired["ca_host"] if run.desired["ca_is_remote"] else None, is_ca_host=True)
 QUERY_HOST = Place(query_host)

@@ -61,7 +61,7 @@ class Step:
         self._notes: Result = {}
 
     def result(self, returned: t.Mapping[str, t.Any]) -> Result:
-        # It may be an earlier result, whose task was skipped.
+        # It may be an earlier result. Only Ansible itself may report a task as skipped.
         replaced = (*self._collected, "ansible_facts", "ran_on", "skipped", "skip_reason")
         own = {**{name: value for name, value in returned.items() if name not in replaced}, **self._notes}
         collected: Result = {name: found for name, found in self._collected.items() if found}
@@ -70,9 +70,9 @@ class Step:
         return {**own, **collected, **({"ansible_facts": self._facts} if self._facts else {}), "changed": self.changed}
 
     def when(self, is_true: t.Any, condition: str, keep: t.Mapping[str, t.Any] | None = None) -> None:
-        """Skips the task unless the condition holds. -v shows it either way. `keep` stays registered after a skip."""
+        """Ends the step unless the condition holds. -v shows it either way. `keep` is then its result."""
         if not is_true:
-            self._notes = {"skipped": True, "skip_reason": f"Not the case: {condition}"}
+            self._notes = {"skip_reason": f"Not the case: {condition}"}
             raise End(dict(keep or {}))
         self._collected["because"].append(condition)
 
@@ -153,6 +153,16 @@ class Step:
         plugin = lookup_loader.get(name, loader=self._action._loader, templar=self._action._templar)
         variables = {**self.variables, "ansible_search_path": self.task.get_search_path()}
         return str(plugin.run([term], variables=variables, **options)[0])
+
+    @contextlib.contextmanager
+    def on(self, host: str) -> t.Iterator[None]:
+        """Moves the step to another host."""
+        before = self.host, dict(self._notes)
+        self.host = host
+        try:
+            yield
+        finally:
+            self.host, self._notes = before
 
     @contextlib.contextmanager
     def environment(self, **variables: str) -> t.Iterator[None]:

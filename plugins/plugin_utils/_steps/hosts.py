@@ -113,12 +113,6 @@ def inspect_again(step: Step) -> Result:
     return inspect(step)
 
 
-@writes(EACH_HOST)
-def renew_lease(_step: Step) -> Result:
-    """Every step that writes does that first."""
-    return {}
-
-
 @reads(EACH_HOST)
 def require_tls(step: Step) -> Result:
     step.require(cluster_checks.tls_options(step.run))

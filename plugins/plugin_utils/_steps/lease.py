@@ -14,7 +14,7 @@ from ...module_utils._core.role.run.pending import has_dependents
 from .. import _leases
 from .._action import Result
 from .._holder import this_run
-from .._scope import EACH_HOST, FIRST_HOST, LEASED_HOST, reads, writes
+from .._scope import EACH_HOST, FIRST_HOST, LEASED_HOST, MOVE_QUERY_HOST, reads, writes
 from .._step import Call, Step
 
 
@@ -57,6 +57,18 @@ def renew(step: Step, force: bool = False) -> None:
     if held and (force or now is None or held.renewed_at is None or not is_fresh(now - held.renewed_at, held.ttl)):
         step.call(_call(held.service, state="renewed", ttl=held.ttl))
         _leases.update(step.host, renewed_at=now)
+
+
+def renew_all(step: Step) -> None:
+    for host in _leases.hosts():
+        with step.on(host):
+            renew(step)
+
+
+@writes(MOVE_QUERY_HOST)
+def keep(_step: Step) -> Result:
+    """Renews the leases outside --limit, where no task runs. Every step with this scope does that first."""
+    return {}
 
 
 def run_id(step: Step) -> str | None:

@@ -19,7 +19,7 @@ from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.state.versions import same_release
 from .._action import Result
 from .._progress import INTERVAL_SECONDS, report
-from .._scope import EACH_HOST, MOVE_HOST, MOVE_QUERY_HOST, writes
+from .._scope import EACH_HOST, MOVE_HOST, MOVE_OTHER_HOST, MOVE_QUERY_HOST, writes
 from .._step import Call, End, Step, tolerated
 from . import change, discard, lease, packages
 
@@ -102,9 +102,9 @@ def _reach(step: Step, run: Run) -> Call:
     return Call("ansible.legacy.wait_for", args)
 
 
-@writes(EACH_HOST)
+@writes(MOVE_OTHER_HOST)
 def check_reachable(step: Step) -> Result:
-    step.when(_reach_calls(step), "this host checks a member that was started")
+    step.when(_reach_calls(step), "the role has started a unit, and the cluster has another host")
     return step.calls(*_reach_calls(step))[-1]
 
 
@@ -207,7 +207,7 @@ def add(step: Step) -> Result:
 @writes(MOVE_HOST)
 def join(step: Step) -> Result:
     """The next move waits until the member has caught up."""
-    run, added = step.run, step.run.of(query_host(step.run)).joining
+    run, added = step.run, step.run.joining
     if run.desired["is_foreign"]:
         identity = {"member_id": f"0x{added['member']['id']}", "cluster_id": f"0x{added['cluster_id']}"}
         return step.call(_rejoin(run, "joined", **identity))
@@ -237,10 +237,10 @@ def promote(step: Step) -> Result:
             return result
         refusal = result.get("refusal", {})
         if refusal.get("code") == "peer_url_unreachable":
-            report("The voting members cannot connect to the learner", time.monotonic() - began)
+            report("The voting members cannot connect to the learner")
             return step.call(attempt(max(left(), 1)))
         position = refusal.get("progress", {})
-        report(learner_progress(position), time.monotonic() - began)
+        report(learner_progress(position))
         positions.append(position.get("raft_index"))
     return step.call(attempt(max(left(), 1) if positions else options["wait_timeout"]))
 
@@ -253,15 +253,11 @@ def learner_progress(position: Result) -> str:
     return "The learner has {raft_index} of {leader_raft_index} raft entries ({percent}%)".format(**position)
 
 
-def stop_safely(step: Step) -> Result:
+@writes(MOVE_HOST)
+def stop(step: Step) -> Result:
+    """Before a removal, if that costs no more fault tolerance."""
     step.calls(gate(step, "stoppable", step.run.member_name), *stop_calls(step.run))
     return {}
-
-
-@writes(MOVE_HOST)
-def stop_before_removal(step: Step) -> Result:
-    step.when(step.run.move["stops_first"], "the stop costs no more fault tolerance than the removal")
-    return stop_safely(step)
 
 
 @writes(MOVE_QUERY_HOST)
@@ -296,7 +292,7 @@ def update_peer_urls(step: Step) -> Result:
 @writes(MOVE_HOST)
 def commit_peer_urls(step: Step) -> Result:
     """Once the cluster has the new peer URLs, the previous files must not be restored."""
-    move, update = step.run.move, step.run.of(query_host(step.run)).update
+    move, update = step.run.move, step.run.update
     step.when(move["is_restarted"], "the member was restarted with its new peer URLs")
     if "refusal" in update:
         return step.call(change.call(step, "rolled_back", cause=update["msg"].strip(".")))

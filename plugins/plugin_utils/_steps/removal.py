@@ -48,7 +48,7 @@ def stop_first(step: Step) -> Result:
     run = step.run
     step.when(is_leaving(run) and not run.check_mode, "this host's member is being removed")
     step.when(leaving_member(run)["stops_first"], "the stop costs no more fault tolerance than the removal")
-    return members.stop_safely(step)
+    return members.stop(step)
 
 
 @writes(QUERY_HOST)

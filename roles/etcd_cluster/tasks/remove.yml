@@ -30,7 +30,7 @@
 
     - name: Take the member off the clients
       ansible.builtin.include_tasks: moves/update_clients.yml
-      when: etcd_cluster__has_clients and etcd_cluster__removal is not skipped
+      when: etcd_cluster__has_clients and etcd_cluster__removal.members is defined
       vars:
         etcd_cluster__draining: true
 

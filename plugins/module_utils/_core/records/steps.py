@@ -105,7 +105,6 @@ class _Details(t.TypedDict, total=False):
     peer_urls: list[str]
     has_new_peer_urls: bool
     is_restarted: bool
-    stops_first: bool
     snapshot: RaftSnapshot
 
 

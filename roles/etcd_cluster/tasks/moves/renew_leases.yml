@@ -1,7 +1,4 @@
 ---
 - name: Renew the leases outside the limit
-  quorum.etcd.role_step: {name: hosts.renew_lease}
-  loop: "{{ lookup('quorum.etcd.role_value', 'outside_limit') }}"
-  loop_control:
-    loop_var: etcd_cluster__excluded_host
+  quorum.etcd.role_step: {name: lease.keep}
   run_once: true

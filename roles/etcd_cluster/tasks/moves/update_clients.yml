@@ -1,6 +1,7 @@
 ---
 - name: Create the users and roles of clients that move to other endpoints
   quorum.etcd.role_step: {name: clients.before_update}
+  run_once: true
   any_errors_fatal: true
 
 - &inspect

@@ -205,7 +205,7 @@ def test_packages_are_unpacked_only_if_there_is_space(free, word):
     assert word in end.value.result["msg"]
 
 
-@pytest.mark.parametrize(("running", "outcome"), [(["h3"], "failed"), ([], "skipped")])
+@pytest.mark.parametrize(("running", "outcome"), [(["h3"], "failed"), ([], "skip_reason")])
 def test_a_recovery_checks_the_space_while_a_member_still_runs(running, outcome):
     run = Run("recover")
     for host in HOSTS:
@@ -244,4 +244,4 @@ def test_an_installation_does_not_inherit_the_skip_of_an_inspection():
     run = Run()
     run.observed().update(skipped=True, system={"user": False, "group": False, "not_held": []})
     step = Recorder(run.context())
-    assert (step.result(install.host(step)).get("skipped", False), step.modules) == (False, ["etcd_host_files"])
+    assert (step.result(install.host(step)).get("skip_reason", False), step.modules) == (False, ["etcd_host_files"])

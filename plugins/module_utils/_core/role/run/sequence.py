@@ -60,6 +60,8 @@ def _sequence(run: Run) -> t.Iterator[Turn]:
             yield {**_step(run, "update_clients"), "endpoints": endpoints_after(run, sequence[: index + 1])}
         if run.excluded:
             yield _step(run, "renew_leases")
+        if move["action"] == "remove" and can_stop_first(run, run.plan["members"], move["member"]):
+            yield _member_move(run, "stop", move["member"])
         yield _member_move(run, move["action"], move["member"])
 
 
@@ -83,7 +85,6 @@ def _member_move(run: Run, action: str, member: MemberIdentity) -> Turn:
         "peer_urls": member["peer_urls"],
         "has_new_peer_urls": member["id"] in updated,
         "is_restarted": name in (*plan["restart"], *plan["start"]),
-        "stops_first": action == "remove" and can_stop_first(run, plan["members"], member),
     }
     snapshot = find_named(plan["snapshots"], name)
     return {**turn, "snapshot": snapshot} if snapshot else turn

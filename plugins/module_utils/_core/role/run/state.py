@@ -59,7 +59,7 @@ class _Value(t.Generic[T]):
     """An attribute of Run that is read once, from the variable of its name."""
 
     def __init__(self, key: str = "", *, shared: bool = False, name: str = "") -> None:
-        """A result without `key` is that of a skipped or failed task. A `shared` one is the same on all hosts."""
+        """A result without `key` is that of a step that had nothing to do, or has failed. A `shared` one is the same on all hosts."""
         self.key, self.shared, self.name = key, shared, name
 
     def __set_name__(self, _owner: type, attribute: str) -> None:
@@ -113,8 +113,8 @@ class Run:
     enabled = _Optional[Enabled](shared=True)
     change = _Optional[ChangeData]("staged")
     started = _Optional[OutcomeData]("staged")
-    joining = _Required[Added]("environment")
-    update = _Required[Data]()
+    joining = _Required[Added]("environment", shared=True)
+    update = _Required[Data](shared=True)
     restart = _Optional[Membership]("version")
     removal = _Required[Membership]("members", shared=True)
     wiped = _Optional[Wiped]("deleted")

@@ -155,7 +155,7 @@ def test_steps_write_the_keys_of_their_results():
     paths = [
         path
         for folder in ("plugin_utils/_steps", "module_utils/_core/role")
-        for path in (ROOT / "plugins" / folder).glob("*.py")
+        for path in (ROOT / "plugins" / folder).rglob("*.py")
     ]
     paths.append("module_utils/_module/etcd_certificate_plan.py")
     records = [one for one in vars(steps).values() if t.is_typeddict(one) and one.__module__ == steps.__name__]

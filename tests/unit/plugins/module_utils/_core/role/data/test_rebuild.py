@@ -64,7 +64,7 @@ def test_the_default_member_of_a_package_marks_a_new_host_unless_there_is_anothe
 def test_the_member_is_fenced_before_its_removal_and_keeps_its_data_until_it_joins():
     run = foreign()
     run.moves(*REBUILD)
-    assert [step["file"] for step in moves(run.context())] == ["fence", "remove", "join", "promote"]
+    assert [step["file"] for step in moves(run.context())] == ["fence", "stop", "remove", "join", "promote"]
     assert list(plan_scope(run.context())) == []
 
 

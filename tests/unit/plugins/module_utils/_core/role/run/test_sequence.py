@@ -144,7 +144,7 @@ def test_a_member_stops_before_its_removal_if_that_costs_no_fault_tolerance(memb
     assert leaving_member(run.context(status={"members": members}))["stops_first"] is stops_first
     run.plan["members"] = members
     run.moves(move("remove", 3))
-    assert moves(run.context())[0]["stops_first"] is stops_first
+    assert [one["action"] for one in moves(run.context())] == (["stop", "remove"] if stops_first else ["remove"])
 
 
 def test_a_reboot_takes_the_place_of_each_restart():
