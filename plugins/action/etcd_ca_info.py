@@ -11,7 +11,9 @@ import typing as t
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import lookup_loader
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_ca_info import ARGUMENTS, Result, read_cas
 from ansible_collections.quorum.etcd.plugins.plugin_utils._secrecy import conceal_commands
+from ansible_collections.quorum.etcd.plugins.plugin_utils._target import CONTROLLER_CONNECTION
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
@@ -22,15 +24,20 @@ class ActionModule(ActionBase):  # type: ignore[misc]
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         conceal_commands(self._connection)
         result = super().run(tmp, task_vars)
-        found = self._execute_module(task_vars=task_vars)
+        found = self._read(self._task.args, task_vars)
         vaulted = [name for name, protection in found.get("keys", {}).items() if protection == "vault"]
         if vaulted and self._connection.transport == "local":
             # Without the vault password, the module reports the problem.
             with contextlib.suppress(AnsibleError):
                 decrypted = {name: self._decrypted(name, task_vars) for name in vaulted}
-                arguments = {**self._task.args, "decrypted_keys": decrypted}
-                found = self._execute_module(module_args=arguments, task_vars=task_vars)
+                found = self._read({**self._task.args, "decrypted_keys": decrypted}, task_vars)
         return {**result, **found}
+
+    def _read(self, arguments: Result, task_vars: Result | None) -> Result:
+        """The role's connection to the controller has the user and the Python of this process."""
+        if self._connection.ansible_name != CONTROLLER_CONNECTION:
+            return t.cast(Result, self._execute_module(module_args=arguments, task_vars=task_vars))
+        return read_cas({**{name: option.get("default") for name, option in ARGUMENTS.items()}, **arguments})
 
     def _decrypted(self, name: str, task_vars: dict[str, t.Any] | None) -> str:
         """Decrypts a key in memory only."""

@@ -29,7 +29,7 @@ class ActionModule(Action):
             "after": f"the binaries of the archive in {arguments['dest'] or arguments['staging_dir']}\n",
         }
         try:
-            result = {"changed": True} if self._task.check_mode else self._unpack(arguments, task_vars)
+            result: Result = {"changed": True} if self._task.check_mode else self._unpack(arguments, task_vars)
         finally:
             self._remove_tmp_path(directory)
         if result.get("failed"):
@@ -38,7 +38,7 @@ class ActionModule(Action):
                 "failed": True,
                 "msg": f"Cannot stage the etcd binaries on {host}. No member was restarted. {cause}",
             }
-        return {**result, "diff": diff}
+        return {**result, "diff": [*result["diff"], diff] if result.get("diff") else diff}
 
     def _unpack(self, arguments: Result, task_vars: dict[str, t.Any]) -> Result:
         source, checksum, host = arguments["archive"], arguments["checksum"], task_vars["inventory_hostname"]

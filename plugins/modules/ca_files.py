@@ -23,6 +23,16 @@ attributes:
   idempotent:
     support: full
 options:
+  directory:
+    description: A directory to create first, with O(group).
+    type: path
+  directory_mode:
+    description: The mode of O(directory).
+    type: str
+    default: "0700"
+  gitignore:
+    description: The path of a file to write that excludes its directory from Git.
+    type: path
   create:
     description: The paths of the CAs, without a suffix. An existing file is never replaced.
     type: list
@@ -48,7 +58,7 @@ options:
     type: str
     required: true
   group:
-    description: The group of a new key.
+    description: The group of a new key, and of O(directory).
     type: str
 """
 

@@ -203,14 +203,9 @@ error:
     next_step: Use a user with the root role.
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (
-    CONNECTION,
-    CONNECTION_TOGETHER,
-    KEEP_EMPTY,
-    VERBATIM,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION, CONNECTION_TOGETHER
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_backup import stage_backup
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import KEEP_EMPTY, VERBATIM, EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
 

@@ -437,11 +437,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments impo
     ACCEPT,
     CONNECTION,
     CONNECTION_TOGETHER,
-    KEEP_EMPTY,
     WAIT,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_member import ensure_member
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import KEEP_EMPTY, EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module
 
 

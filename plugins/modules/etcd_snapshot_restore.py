@@ -276,8 +276,7 @@ refusal:
     next_step: "Use another snapshot, or take this one again with etcd_snapshot (force: true)."
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import VERBATIM
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
+from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import VERBATIM, EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_snapshot_restore import (
     REVISIONS_AHEAD,
     restore_member,

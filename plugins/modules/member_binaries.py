@@ -55,6 +55,11 @@ options:
     description:
       - The version that the archive must contain.
     type: str
+  host_files:
+    description:
+      - Options of M(quorum.etcd.etcd_host_files), to apply before the archive is unpacked.
+    type: dict
+    version_added: 0.3.0
 """
 
 EXAMPLES = r"""

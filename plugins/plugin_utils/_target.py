@@ -28,6 +28,7 @@ from ._secrecy import conceal_commands, redacted_failure
 
 # Set for an action that another one runs. The caller handles its failure, and has selected the wording of advice.
 CALLER_CONTEXT = "etcd_cluster__caller_context"
+CONTROLLER_CONNECTION = "quorum.etcd.controller"
 _PYTHON = "ansible_python_interpreter"
 _NO_ROOM = re.compile("No usable temporary directory|No space left on device")
 _MEMORY_DIR = "/dev/shm"  # noqa: S108  # Ansible creates a private directory in it
@@ -102,6 +103,6 @@ def other_host(caller: t.Any, host: str, is_ca_host: bool) -> Target:
 def controller(caller: t.Any) -> Target:
     """No variable of the user applies."""
     context = PlayContext()
-    connection = plugin_loader.connection_loader.get("quorum.etcd.controller", context)
+    connection = plugin_loader.connection_loader.get(CONTROLLER_CONNECTION, context)
     variables = {"inventory_hostname": "localhost", _PYTHON: as_data(sys.executable)}
     return Target(caller, connection, context, caller._templar, variables)

@@ -10,7 +10,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.stored_members import Members, StoredMember
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.offline import read_database
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.database_file import read_database
 
 from etcd_testbed import waiting
 from etcd_testbed.catalogue import minor

@@ -16,11 +16,7 @@ from .._client.auth.password_file import root_login
 from .._client.endpoint import Connection
 from .._client.net.addresses import InvalidEndpoint
 from .._core.refusals.refusal import ACCEPTABLE
-
-# Parts of option specifications. option_forms.py describes `context`.
-KEEP_EMPTY = {"context": {"keep_empty": True}}
-VERBATIM = {"context": {"form": "verbatim"}}
-EXACT = {"context": {"form": "exact", "keep_empty": True}}
+from .etcd_module import KEEP_EMPTY
 
 
 def set_in_environment(variable: str) -> str:

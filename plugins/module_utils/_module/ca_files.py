@@ -17,6 +17,9 @@ from .._operations.tls.issuing import Signer, ca_certificate, encrypted_key, new
 
 _PATHS = {"type": "list", "elements": "path", "default": []}
 _OPTIONS = {
+    "directory": {"type": "path"},
+    "directory_mode": {"type": "str", "default": "0700"},
+    "gitignore": {"type": "path"},
     "create": _PATHS,
     "encrypt": _PATHS,
     "organization": {"type": "str"},
@@ -31,11 +34,16 @@ def main() -> None:
     module = AnsibleModule(argument_spec=_OPTIONS, supports_check_mode=True)
     params, passphrase = module.params, module.params["passphrase"]
     missing = [ca for ca in params["create"] if not os.path.lexists(f"{ca}.crt")]
+    is_new = bool(params["directory"]) and not os.path.isdir(params["directory"])
     try:
         # An existing file is never replaced, so the CA that an interrupted run has completed must be usable.
         for ca in sorted({*params["create"]} - {*missing}):
             Signer(f"{ca}.crt", f"{ca}.key", None, passphrase)
         if not module.check_mode:
+            if params["directory"]:
+                _make_directory(module, params["directory"])
+            if params["gitignore"]:
+                _write(module, params["gitignore"], "*\n", "0644", None)
             for ca in params["encrypt"]:
                 _write(module, f"{ca}.key", encrypted_key(f"{ca}.key", passphrase), params["mode"], params["group"])
             _create(module, missing)
@@ -43,7 +51,16 @@ def main() -> None:
         module.fail_json(msg=str(problem))
     except (OSError, ValueError) as error:
         module.fail_json(msg=f"Cannot write the CAs: {error}. Correct that, or use another directory for them.")
-    module.exit_json(changed=bool(missing or params["encrypt"]))
+    module.exit_json(changed=bool(is_new or missing or params["encrypt"]))
+
+
+def _make_directory(module: AnsibleModule, path: str) -> None:
+    """New parents get the same group and mode."""
+    if not os.path.isdir(os.path.dirname(path)):
+        _make_directory(module, os.path.dirname(path))
+    os.makedirs(path, 0o700, exist_ok=True)
+    module.set_group_if_different(os.path.realpath(path), module.params["group"], False)
+    module.set_mode_if_different(os.path.realpath(path), module.params["directory_mode"], False)
 
 
 def _create(module: AnsibleModule, cas: list[str]) -> None:

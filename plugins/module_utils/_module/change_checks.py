@@ -12,19 +12,11 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-
 from .commands import runner_of
+from .etcd_module import validated
 
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
-
-
-def validated(module: AnsibleModule, spec: dict[str, t.Any], given: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    result = ArgumentSpecValidator(spec).validate({name: value for name, value in given.items() if value is not None})
-    if result.error_messages:
-        module.fail_json(msg=result.error_messages[0])
-    return t.cast("dict[str, t.Any]", result.validated_parameters)
 
 
 def check_certificates(module: AnsibleModule, staged: t.Mapping[str, str]) -> None:

@@ -19,9 +19,9 @@ from .._operations.clients.delivery import Client, Delivery
 from .._operations.clients.history import History
 from .._operations.clients.processes import running_processes
 from .._operations.host.host_files import HostFileProblem
-from .._operations.host.service import Runner
-from .arguments import VERBATIM
+from .._operations.host.programs import Runner
 from .etcd_host_files import diff_of
+from .etcd_module import VERBATIM
 from .results import Result
 
 _STRINGS = {"type": "list", "elements": "str", "default": [], **VERBATIM}

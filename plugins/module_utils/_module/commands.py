@@ -16,7 +16,7 @@ from .._operations.host.programs import search_path
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
 
-    from .._operations.host.service import Runner
+    from .._operations.host.programs import Runner
 
 
 def runner_of(module: AnsibleModule) -> Runner:

@@ -17,7 +17,7 @@ from .._formats.pki.x509 import InvalidCertificate, read_certificate
 from .._operations.host.atomic import replace_file
 from .._operations.host.file_facts import read_bytes
 from .._operations.tls.ca_extension import CannotExtend, extend
-from .arguments import VERBATIM
+from .etcd_module import VERBATIM
 
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule

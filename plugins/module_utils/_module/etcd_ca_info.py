@@ -46,20 +46,22 @@ class UnusableFiles(Exception):
 
 
 def describe_cas(module: AnsibleModule) -> None:
-    """Exits with the state of the CAs, or fails if one of their files cannot be read."""
+    result = read_cas(module.params)
+    for warning in result.pop("warnings", ()):
+        module.warn(warning)
+    (module.fail_json if result.pop("failed", False) else module.exit_json)(**result)
+
+
+def read_cas(params: t.Mapping[str, t.Any]) -> Result:
+    """The module's result. It has failed if a file of the CAs cannot be read."""
     try:
-        result = (
-            _given(module.params) if module.params["files"] or module.params["bundles"] else _private(module.params)
-        )
+        return {"changed": False, **(_given(params) if params["files"] or params["bundles"] else _private(params))}
     except OSError as error:
         next_step = "Change its owner, or run this as a user with read access."
         message = f"{error.filename} cannot be read: {error.strerror}. {next_step}"
-        module.fail_json(msg=message, permission_denied=isinstance(error, PermissionError))
+        return {"failed": True, "msg": message, "permission_denied": isinstance(error, PermissionError)}
     except UnusableFiles as problem:
-        module.fail_json(msg=str(problem))
-    for warning in result.pop("warnings", ()):
-        module.warn(warning)
-    module.exit_json(changed=False, **result)
+        return {"failed": True, "msg": str(problem)}
 
 
 def _given(params: t.Mapping[str, t.Any]) -> Result:

@@ -28,8 +28,8 @@ from .._core.state.quorum import is_healthy, is_healthy_cluster
 from .._operations.admin.deployment import Decision, Planner, decide
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import Refused
-from .arguments import ACCEPT, CONNECTION, CONNECTION_TOGETHER, VERBATIM, connection_of
-from .etcd_module import EtcdModule
+from .arguments import ACCEPT, CONNECTION, CONNECTION_TOGETHER, connection_of
+from .etcd_module import VERBATIM, EtcdModule
 from .identity_options import peer_urls_of
 from .results import Result, failure, run_module
 

@@ -13,14 +13,13 @@ import typing as t
 
 from .._operations.host.accounts import ensure_account
 from .._operations.host.host_files import Access, Difference, Directory, File, HostFileProblem, Rename, ensure_files
-from .arguments import VERBATIM
 from .commands import runner_of
-from .etcd_module import UnloggedModule
+from .etcd_module import VERBATIM, UnloggedModule
 
 if t.TYPE_CHECKING:
-    from ansible.module_utils.basic import AnsibleModule
+    from .._operations.host.programs import Runner
 
-    from .results import Result
+Result = t.Dict[str, t.Any]
 
 _ACCESS: dict[str, t.Any] = {
     "path": {"type": "path", "required": True, **VERBATIM},
@@ -61,7 +60,7 @@ OPTIONS: dict[str, t.Any] = {
     # Separate from `files`: Ansible logs the repr of a list, in which it fails to mask a multiline secret.
     "secrets": {"type": "dict", "default": {}, "no_log": True, **VERBATIM},
 }
-ACCOUNT: dict[str, t.Any] = {
+_ACCOUNT: dict[str, t.Any] = {
     "type": "dict",
     "options": {
         "user": {"type": "str", "required": True},
@@ -69,25 +68,24 @@ ACCOUNT: dict[str, t.Any] = {
         "home": {"type": "path", "required": True},
     },
 }
+ALL_OPTIONS = {**OPTIONS, "account": _ACCOUNT}
 
 
 def main() -> None:
-    module = UnloggedModule(argument_spec={**OPTIONS, "account": ACCOUNT}, supports_check_mode=True)
-    ensure_host_files(module)
-
-
-def ensure_host_files(module: AnsibleModule) -> None:
-    """Exits with the differences, or fails with the error."""
-    account, check = module.params["account"], module.check_mode
+    module = UnloggedModule(argument_spec=ALL_OPTIONS, supports_check_mode=True)
     try:
-        # Invalid paths fail before the account is created.
-        settled(module.params, check=True)
-        created = ensure_account(runner_of(module), **account, check=check) if account else []
-        result = settled(module.params, check)
-        result["diff"][:0] = map(diff_of, created)
-        module.exit_json(**{**result, "changed": result["changed"] or bool(created)})
+        module.exit_json(**provided(module.params, runner_of(module), module.check_mode))
     except HostFileProblem as problem:
         module.fail_json(msg=f"{problem}.")
+
+
+def provided(params: t.Mapping[str, t.Any], run: Runner, check: bool) -> Result:
+    """The account, the directories and the files. Raises HostFileProblem."""
+    # Invalid paths fail before the account is created.
+    settled(params, check=True)
+    created = ensure_account(run, **params["account"], check=check) if params["account"] else []
+    result = settled(params, check)
+    return {**result, "changed": result["changed"] or bool(created), "diff": [*map(diff_of, created), *result["diff"]]}
 
 
 def wanted_files(params: t.Mapping[str, t.Any]) -> tuple[list[Directory], list[File], list[Rename]]:

@@ -22,16 +22,16 @@ from .._core.tls.trust import TRUST_MARK, bundle_digest
 from .._formats.pki.pem import certificates_only
 from .._operations.cluster.exceptions import Refused
 from .._operations.data.data_dir import has_wal, inspect_data_dir, is_in_use, set_aside, wal_directory
+from .._operations.data.database_file import read_database
 from .._operations.discovery.host_files import read_text
 from .._operations.host.disks import find_disks
 from .._operations.host.file_facts import CertificateSpec, certificate_due, checksum, expiring, is_usable, text_of
 from .._operations.host.history import read_history
 from .._operations.host.host_files import access_of
+from .._operations.host.programs import Runner, binary_version
 from .._operations.host.service import (
     DataPaths,
-    Runner,
     Service,
-    binary_version,
     can_sandbox,
     configured_data_paths,
     environment,
@@ -43,13 +43,9 @@ from .._operations.host.service import (
 from .._operations.host.system_facts import has_group, has_user, packages_not_held
 from .._operations.service.dependents import active_dependents, record_path, recorded_dependents
 from .._operations.service.supervisor import supervisor_of
-from .arguments import VERBATIM
 from .commands import runner_of
 from .deprecation import DEPRECATED
-from .etcd_module import UnloggedModule
-
-if t.TYPE_CHECKING:
-    from .._formats.bbolt.database_content import DatabaseContent
+from .etcd_module import VERBATIM, UnloggedModule
 
 Result = t.Dict[str, t.Any]
 
@@ -220,7 +216,9 @@ def _evidence(params: t.Mapping[str, t.Any], run: Runner, service: Service, pid:
 
 def _history(params: t.Mapping[str, t.Any]) -> Result:
     unit_file = f"/etc/systemd/system/{params['service']}.service"
-    return read_history(params["history_file"], unit_file, params["data_dir"], params["wal_dir"] or "")
+    found = read_history(params["history_file"], unit_file, params["data_dir"], params["wal_dir"] or "")
+    database = read_database(params["data_dir"])
+    return {**found, "revision": database.revision if database else None}
 
 
 def _service(params: t.Mapping[str, t.Any], run: Runner) -> Service:
@@ -340,7 +338,7 @@ def _prior_config(params: t.Mapping[str, t.Any], pid: int) -> Result:
 def _data_dir(path: str, wal_dir: str, is_running: bool) -> Result:
     found = inspect_data_dir(path, wal_dir)
     # A running member reports its versions through the API, which is cheaper.
-    content = None if is_running or found.state != DATA else _database(path)
+    content = None if is_running or found.state != DATA else read_database(path)
     return {
         "path": os.path.normpath(path),
         "wal_dir": wal_directory(path, wal_dir),
@@ -353,19 +351,12 @@ def _data_dir(path: str, wal_dir: str, is_running: bool) -> Result:
     }
 
 
-def _database(data_dir: str) -> DatabaseContent | None:
-    # Most runs do not need it.
-    from .._operations.data.offline import read_database  # pylint: disable=import-outside-toplevel
-
-    return read_database(data_dir)
-
-
 def _raft_files(params: t.Mapping[str, t.Any]) -> Result:
     # Only an upgrade needs it.
     from .._operations.data.raft_files import examine_raft_files  # pylint: disable=import-outside-toplevel
 
     found = examine_raft_files(params["data_dir"], params["wal_dir"] or "")
-    content = _database(params["data_dir"])
+    content = read_database(params["data_dir"])
     return {
         "snapshot_index": found.snapshot_index,
         "last_v2_request_index": found.last_v2_request_index,

@@ -12,6 +12,12 @@ import sys
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
+
+# Parts of option specifications. option_forms.py describes `context`.
+KEEP_EMPTY = {"context": {"keep_empty": True}}
+VERBATIM = {"context": {"form": "verbatim"}}
+EXACT = {"context": {"form": "exact", "keep_empty": True}}
 
 
 class EtcdModule(AnsibleModule):  # type: ignore[misc]
@@ -63,6 +69,14 @@ class UnloggedModule(EtcdModule):
 
     def fail_json(self, msg: str, **result: t.Any) -> t.Any:
         super().fail_json(msg, **result, invocation={})
+
+
+def validated(module: AnsibleModule, spec: dict[str, t.Any], given: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """The options of another module, with their defaults."""
+    result = ArgumentSpecValidator(spec).validate({name: value for name, value in given.items() if value is not None})
+    if result.error_messages:
+        module.fail_json(msg=result.error_messages[0])
+    return t.cast("dict[str, t.Any]", result.validated_parameters)
 
 
 def is_canonical(option: t.Mapping[str, t.Any], value: object) -> bool:

@@ -22,9 +22,9 @@ from .._operations.service.dependents import start_dependents
 from .._operations.service.staged_files import STAGED, Change
 from .._operations.service.supervisor import supervisor_of
 from .arguments import ACCEPT, CONNECTION, CONNECTION_TOGETHER, WAIT, connection_of
+from .change_access import opened, require_lease
 from .commands import runner_of
 from .etcd_module import EtcdModule
-from .member_change import opened, require_lease
 from .outcome import outcome_data
 from .results import Result, run_module
 

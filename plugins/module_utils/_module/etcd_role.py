@@ -15,7 +15,8 @@ from .._core.access.roles import RoleGoal, role_text
 from .._operations.admin.roles import ensure_role
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .access import COMMON, plan_data
-from .arguments import EXACT, connection_of
+from .arguments import connection_of
+from .etcd_module import EXACT
 from .results import Result
 
 ARGUMENTS: dict[str, dict[str, t.Any]] = {

@@ -22,7 +22,7 @@ from .._operations.backup.snapshot_records import record_warnings
 from .._operations.backup.verification import path_error
 from .._operations.cluster.exceptions import Refused
 from .._operations.data.data_dir import is_locked
-from .._operations.data.offline import read_database_file
+from .._operations.data.database_file import read_database_file
 from .._operations.restore.paths import nearest_existing, require_replaceable, resolve_layout
 from .._operations.restore.restore import RestoreRequest, RestoreResult, restore, stage
 from .._operations.restore.root_password import find_match, new_hash, stored_hash

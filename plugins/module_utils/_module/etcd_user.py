@@ -15,7 +15,8 @@ from .._core.deploy.authentication import MAX_PASSWORD_BYTES
 from .._operations.admin.users import ensure_user
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .access import COMMON, plan_data
-from .arguments import KEEP_EMPTY, connection_of
+from .arguments import connection_of
+from .etcd_module import KEEP_EMPTY
 from .results import Result
 
 _WHICH_PASSWORD = "The option password belongs to the connection; the password of the managed user is user_password"

@@ -16,9 +16,8 @@ from .._operations.host.file_facts import read_bytes
 from .._operations.host.host_files import HostFileProblem
 from .._operations.tls.ca_extension import CannotExtend, load_signing_key
 from .._operations.tls.expired import install, renewed
-from .arguments import VERBATIM
 from .etcd_host_files import diff_of
-from .etcd_module import UnloggedModule
+from .etcd_module import VERBATIM, UnloggedModule
 
 _TEXTS = {"type": "list", "elements": "str", "default": [], **VERBATIM}
 _OPTIONS: dict[str, t.Any] = {

@@ -15,10 +15,12 @@ from ansible.module_utils.basic import AnsibleModule
 
 from .._core.state.versions import same_release
 from .._operations.host.host_files import Access, Directory, HostFileProblem, Rename, ensure_files
+from .._operations.host.programs import Runner, binary_version
 from .._operations.host.release_archive import checksum_of, unpack
 from .._operations.host.selinux import restore_contexts
-from .._operations.host.service import Runner, binary_version
+from . import etcd_host_files
 from .commands import runner_of
+from .etcd_module import validated
 
 Result = t.Dict[str, t.Any]
 
@@ -28,6 +30,7 @@ OPTIONS: dict[str, t.Any] = {
     "staging_dir": {"type": "path", "required": True},
     "dest": {"type": "path"},
     "version": {"type": "str"},
+    "host_files": {"type": "dict"},
 }
 
 
@@ -39,7 +42,12 @@ def run_binaries(module: AnsibleModule) -> None:
     if module.check_mode:
         module.exit_json(changed=True)
     try:
-        module.exit_json(**_provide(module.params, runner_of(module)))
+        params, run = module.params, runner_of(module)
+        _verify(params["archive"], params["checksum"])
+        first = etcd_host_files.provided(
+            validated(module, etcd_host_files.ALL_OPTIONS, params["host_files"] or {}), run, check=False
+        )
+        module.exit_json(**_provide(params, run), diff=first["diff"])
     except HostFileProblem as problem:
         module.fail_json(msg=f"{problem}.")
     except OSError as error:
@@ -49,7 +57,6 @@ def run_binaries(module: AnsibleModule) -> None:
 def _provide(params: t.Mapping[str, t.Any], run: Runner) -> Result:
     """`archive` is a file on this host. Raises HostFileProblem, OSError."""
     staging = params["staging_dir"]
-    _verify(params["archive"], params["checksum"])
     try:
         result = _stage(params, run)
         if params["dest"]:

@@ -7,25 +7,22 @@
 
 from __future__ import annotations
 
-import contextlib
 import os
 import typing as t
 
 from .._client.errors import EtcdError
-from .._core.deploy.run_lease import check_still_held
-from .._core.refusals.refusal import Refusal
 from .._operations.cluster.exceptions import Refused
 from .._operations.discovery.schedule import is_role_file
+from .._operations.host.history import completed
 from .._operations.host.host_files import HostFileProblem
 from .._operations.host.service import find_service, replaced_binary
-from .._operations.lease import lease_file
 from .._operations.service.activation import ALWAYS, IF_CHANGED, UNLESS_READY, Activation
-from .._operations.service.staged_files import Change, open_change
+from .._operations.service.staged_files import Change
 from . import change_checks, etcd_host_files
 from .advice_context import in_context
-from .arguments import VERBATIM
+from .change_access import opened, require_lease
 from .commands import runner_of
-from .etcd_module import UnloggedModule
+from .etcd_module import VERBATIM, UnloggedModule, validated
 from .results import Result, failure, run_module
 
 if t.TYPE_CHECKING:
@@ -44,6 +41,7 @@ OPTIONS: dict[str, t.Any] = {
     "settings_file": {"type": "path"},
     "data_dir": {"type": "path"},
     "live_files": {"type": "list", "elements": "dict", "default": [], **VERBATIM},
+    "history": {"type": "dict", **VERBATIM},
     "only": {"type": "list", "elements": "path", **VERBATIM},
     "obsolete": {"type": "list", "elements": "path", "default": [], **VERBATIM},
     "restart": {"type": "str", "default": UNLESS_READY, "choices": [ALWAYS, IF_CHANGED, UNLESS_READY]},
@@ -62,8 +60,6 @@ REQUIRED_IF = (
     ("state", "started", ("listen_urls",)),
     ("state", "rolled_back", ("cause",)),
 )
-# A task holds the lock while it waits for the start and the health of a member, and again after a rollback.
-_WAITS_PER_TASK = 4
 
 
 def main() -> None:
@@ -87,8 +83,10 @@ def change_member(module: AnsibleModule) -> Result:
         else:
             if params["handshakes"]:
                 change_checks.verify_handshakes(module)
-            written = _write_live_files(module)
-            result = {"changed": _advance(module, change)["changed"] or written["changed"], "diff": written["diff"]}
+            written = _write(module, params["live_files"])
+            results = [written, _advance(module, change), _record_history(module)]
+            diffs = [diff for one in results for diff in one.get("diff", ())]
+            result = {"changed": any(one["changed"] for one in results), "diff": diffs}
         pending = os.path.exists(change.record)
         return {
             **result,
@@ -99,21 +97,17 @@ def change_member(module: AnsibleModule) -> Result:
         }
 
 
-@contextlib.contextmanager
-def opened(module: AnsibleModule, record: str) -> t.Iterator[Change]:
-    """The locked change. A file error fails the module."""
-    try:
-        with open_change(record, module.params["service"], _WAITS_PER_TASK * module.params["wait_timeout"]) as change:
-            yield change
-    except HostFileProblem as problem:
-        module.fail_json(msg=f"{problem}.")
-    except OSError as error:
-        module.fail_json(msg=f"{error.filename or record}: {error.strerror}. Correct that, then run this again.")
-
-
-def _write_live_files(module: AnsibleModule) -> Result:
-    options = change_checks.validated(module, etcd_host_files.OPTIONS, {"files": module.params["live_files"]})
+def _write(module: AnsibleModule, files: list[Result], directories: t.Sequence[Result] = ()) -> Result:
+    options = validated(module, etcd_host_files.OPTIONS, {"files": files, "directories": list(directories)})
     return etcd_host_files.settled(options, check=False)
+
+
+def _record_history(module: AnsibleModule) -> Result:
+    given = module.params["history"]
+    text = completed(given["record"], given["data_dir"], given["wal_dir"] or "") if given else ""
+    if not text:
+        return {"changed": False}
+    return _write(module, [{"path": given["path"], "content": text}], [{"path": os.path.dirname(given["path"])}])
 
 
 def _stage(module: AnsibleModule, change: Change) -> Result:
@@ -193,18 +187,3 @@ def _advance(module: AnsibleModule, change: Change) -> Result:
         # The caller has failed already, or is about to plan the repair.
         module.warn(in_context(failure(error)["msg"]))
     return {"changed": existed}
-
-
-def require_lease(module: AnsibleModule, unit: str) -> None:
-    """The run that started this task may have been killed while it waited, and another may have taken over.
-
-    Raises Refused.
-    """
-    try:
-        refusal = lease_file.change(
-            lease_file.DIRECTORY, unit, lambda found, _now: check_still_held(found, module.params["run_id"]), check=True
-        )
-    except lease_file.LeaseProblem as problem:
-        module.fail_json(msg=f"{problem}.")
-    if isinstance(refusal, Refusal):
-        raise Refused(refusal)

@@ -11,8 +11,8 @@ from ansible.module_utils.basic import AnsibleModule
 
 from .._operations.backup.past_revisions import past_revisions
 from .._operations.data.data_copy import digest_data, was_copied
+from .._operations.data.database_file import database_path
 from .._operations.data.member_data import describe_data, keep_data, revisions_set_aside, stored_key_count
-from .._operations.data.offline import database_path
 from .._operations.host.disks import find_disks, remove_leftovers
 
 _DIGEST = {

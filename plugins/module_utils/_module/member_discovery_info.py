@@ -27,13 +27,13 @@ from .._operations.discovery.schedule import foreign_job_units
 from .._operations.discovery.scripts import find_script
 from .._operations.host.interfaces import describe_interfaces
 from .._operations.host.local_address import is_local
-from .._operations.host.service import Runner, find_service, read_environment_file
+from .._operations.host.programs import Runner
+from .._operations.host.service import find_service, read_environment_file
 from .._operations.host.system_facts import describe_system
 from .._operations.lease import lease_file
 from .._operations.service.dependencies import STARTED_BY, follow
-from .arguments import VERBATIM
 from .commands import runner_of
-from .etcd_module import UnloggedModule
+from .etcd_module import VERBATIM, UnloggedModule
 
 Result = t.Dict[str, t.Any]
 

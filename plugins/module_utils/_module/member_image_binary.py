@@ -11,7 +11,7 @@ import os
 import typing as t
 
 from .._operations.host.image_binary import copy_binary
-from .._operations.host.service import Runner
+from .._operations.host.programs import Runner
 from .results import Result
 
 

@@ -15,7 +15,8 @@ from .._core.refusals.refusal import PATH_UNUSABLE, Refusal
 from .._operations.cluster.exceptions import Refused
 from .._operations.data.rejoin import Rejoin
 from .._operations.host.atomic import replace_file, sync_directory
-from .._operations.host.service import Runner, find_service
+from .._operations.host.programs import Runner
+from .._operations.host.service import find_service
 from .._operations.restore.paths import resolve_layout
 from .._operations.restore.swap import require_stopped, staged_database, swap
 from .._operations.service.dependents import record_dependents, start_dependents, stopped_dependents

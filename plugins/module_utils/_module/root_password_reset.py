@@ -15,8 +15,7 @@ from .._client.net.tls_loading import as_file
 from .._core.deploy.authentication import diff_text
 from .._operations.admin.authentication import reset_root_password
 from .._operations.cluster.endpoint_pool import EndpointPool
-from .arguments import VERBATIM
-from .etcd_module import UnloggedModule
+from .etcd_module import VERBATIM, UnloggedModule
 from .results import Result, run_module
 
 

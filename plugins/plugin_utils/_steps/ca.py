@@ -16,6 +16,7 @@ from ...module_utils._core.role.clients.clients import certificates_to_issue
 from ...module_utils._core.role.existing.adoption import ca_imports
 from ...module_utils._core.role.identity.directories import check_ca_directory
 from ...module_utils._core.role.run import pending
+from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.role.tls import certificates, signing
 from ...module_utils._core.tls.ca_state import CAS
 from .._action import Result
@@ -52,8 +53,8 @@ def _check_directory(step: Step) -> None:
             step.warn(warning)
 
 
-def _access(step: Step, kind: str) -> Result:
-    return {"mode": step.run.ca["access"][kind], "group": step.run.ca["access"]["group"] or None}
+def _key_access(step: Step) -> Result:
+    return {"mode": step.run.ca["access"]["key"], "group": step.run.ca["access"]["group"] or None}
 
 
 def _write(step: Step, name: str, content: str, **access: t.Any) -> None:
@@ -61,11 +62,11 @@ def _write(step: Step, name: str, content: str, **access: t.Any) -> None:
     step.call(Call("ansible.legacy.copy", args))
 
 
-def _make_directory(step: Step, path: str) -> None:
-    step.call(Call("ansible.legacy.file", {"path": path, "state": "directory", **_access(step, "directory")}))
+def _directory(run: Run, path: str) -> Result:
+    """The options with which ca_files creates it."""
     # Only once, so that the user can delete the file to keep the CAs in Git.
-    if not step.run.ca["exists"]:
-        _write(step, ".gitignore", "*\n")
+    gitignore = None if run.ca["exists"] else f"{run.options['ca_dir']}/.gitignore"
+    return {"directory": path, "directory_mode": run.ca["access"]["directory"], "gitignore": gitignore}
 
 
 @writes(CA_HOST)
@@ -89,13 +90,14 @@ def create(step: Step) -> Result:
 
 def _create(step: Step, directory: str) -> None:
     options = step.run.options
-    _make_directory(step, directory)
     paths = [f"{directory}/{name}" for name in CAS]
-    _write_cas(step, create=paths, organization=options["name"], days=options["ca_days"])
+    _write_cas(
+        step, **_directory(step.run, directory), create=paths, organization=options["name"], days=options["ca_days"]
+    )
 
 
 def _write_cas(step: Step, **args: t.Any) -> None:
-    step.call(Call("ca_files", {**args, "passphrase": step.run.ca_passphrase or None, **_access(step, "key")}))
+    step.call(Call("ca_files", {**args, "passphrase": step.run.ca_passphrase or None, **_key_access(step)}))
 
 
 def _vaulted(step: Step, path: str) -> str:
@@ -163,10 +165,10 @@ def read_key(step: Step) -> Result:
 def store(step: Step) -> Result:
     """Makes the CAs of an adopted cluster the role's private CAs."""
     run = step.run
-    _make_directory(step, run.options["ca_dir"])
+    _write_cas(step, **_directory(run, run.options["ca_dir"]))
     for key in (one for one in (run.imported_keys["results"] if run.imported_keys else ()) if "content" in one):
         with step.secret():
-            _write(step, f"{key['name']}.key", base64.b64decode(key["content"]).decode(), **_access(step, "key"))
+            _write(step, f"{key['name']}.key", base64.b64decode(key["content"]).decode(), **_key_access(step))
     # Last, because they mark the import as complete.
     for one in ca_imports(run):
         _write(step, f"{one['name']}.crt", one["text"])
@@ -182,7 +184,7 @@ def prepare_new(step: Step) -> Result:
     directory, lost = step.run.options["ca_dir"], signing.keyless(step.run)
     if lost:
         # First, because they include the new CAs of an earlier rotation that the hosts depend on.
-        _make_directory(step, directory)
+        _write_cas(step, **_directory(step.run, directory))
         for name, text in lost.common_cas.items():
             _write(step, f"{name}.crt", text)
     step.remove(*(f"{directory}/new-{stage}" for stage in ("prepared", "trusted", "signing")))

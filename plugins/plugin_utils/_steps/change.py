@@ -14,8 +14,7 @@ import typing as t
 from ...module_utils._core.records.cluster import StatusData
 from ...module_utils._core.records.desired import FileData
 from ...module_utils._core.records.discovery import Data
-from ...module_utils._core.role.data.rebuild import joining_members
-from ...module_utils._core.role.identity.host_history import keeps_history
+from ...module_utils._core.role.identity.host_history import NEW_CLUSTER_ID, final_record, history_file
 from ...module_utils._core.role.install import files
 from ...module_utils._core.role.install.etcdctl import due_script
 from ...module_utils._core.role.report.changes import history
@@ -124,25 +123,19 @@ def record(step: Step) -> Result:
     return dict(history(step.run))
 
 
-def _commit_calls(step: Step, *live_files: FileData) -> list[Call]:
+def _commit(step: Step, *live_files: FileData) -> None:
     """The remaining files need no restart, for example a unit whose [Unit] section has changed."""
-    if pending.needs_commit(step.run):
-        calls = [call(step, "committed", live_files=list(live_files))]
+    run, files = step.run, list(live_files)
+    record = final_record(run, identity.read)
+    if pending.needs_commit(run) or (record and record["cluster_id"] == NEW_CLUSTER_ID):
+        due = record and {"path": history_file(run), "record": record, **data_paths(run)}
+        step.call(call(step, "committed", live_files=files, history=due))
     else:
-        calls = [Call("etcd_host_files", {"files": list(live_files)})] if live_files else []
-    if pending.needs_enabling(step.run):
-        calls.append(Call("member_service", {"state": "enabled", "service": step.run.options["service"]}))
-    return calls
-
-
-def _record_history(step: Step) -> None:
-    run = step.run
-    plan = run.maybe_plan
-    has_new_data = plan and (plan["bootstrap"] or plan["restore"] or run.member_name in joining_members(run))
-    if not keeps_history(run) or (has_new_data and run.check_mode):
-        return
-    host = (step.call(Call("etcd_host_info", member_data(run))) if has_new_data else run.observed)["host"]
-    identity.record(step, host["data_dir"]["cluster_id"])
+        step.calls(
+            *([Call("etcd_host_files", {"files": files})] if files else []), *identity.history_calls(run, record)
+        )
+    if pending.needs_enabling(run):
+        step.call(Call("member_service", {"state": "enabled", "service": run.options["service"]}))
 
 
 def script_files(run: Run) -> list[FileData]:
@@ -153,8 +146,7 @@ def script_files(run: Run) -> list[FileData]:
 
 @writes(EACH_HOST)
 def commit(step: Step) -> Result:
-    step.calls(*_commit_calls(step))
-    _record_history(step)
+    _commit(step)
     return dict(history(step.run))
 
 
@@ -176,8 +168,7 @@ def finish(step: Step, release: bool = True) -> Result:
     """Commits the change, verifies the result, and releases the lease unless work follows. Returns the history."""
     step.when(step.run.maybe_plan, "the cluster could be planned", keep=step.run.history)
     run = step.run
-    step.calls(*_commit_calls(step, *script_files(run)))
-    _record_history(step)
+    _commit(step, *script_files(run))
     jobs.correct_installed(step)
     step.calls(*_tls_calls(run))
     verifies = run.operation.deploys and run.plan["has_moves"] and step.host == query_host(run)

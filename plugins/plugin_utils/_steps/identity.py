@@ -10,10 +10,12 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._client.errors import PUBLIC_CODES, EtcdError
+from ...module_utils._core.records.hosts import HistoryRecord
 from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role.identity import host_history, identity
 from ...module_utils._core.role.run import cluster_checks
 from ...module_utils._core.role.run.operations import Guard
+from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.service.jobs import STATE_DIR
 from ...module_utils._core.tls.trust import Chain
 from ...module_utils._module.etcd_certificate_plan import read_chain
@@ -73,8 +75,6 @@ def verify(step: Step, queries: bool = True) -> Result:
     return query(step, step.etcd("etcd_cluster_info", expires_within_days=0)._replace(required=False))
 
 
-def record(step: Step, cluster_id: str | None) -> None:
-    due = host_history.due_record(step.run, cluster_id, read)
-    if due:
-        file = {"path": host_history.history_file(step.run), "content": HISTORY.encode(due)}
-        step.call(Call("etcd_host_files", {"directories": [{"path": STATE_DIR}], "files": [file]}))
+def history_calls(run: Run, record: HistoryRecord | None) -> list[Call]:
+    files = [{"path": host_history.history_file(run), "content": HISTORY.encode(record)}] if record else []
+    return [Call("etcd_host_files", {"directories": [{"path": STATE_DIR}], "files": files})] if files else []

@@ -30,10 +30,10 @@ def download(step: Step) -> Result:
     return {"archives": [{**step.call(Call("release_archive", one)), "release": one} for one in releases]}
 
 
-def _unpack(step: Step, dest: str | None = None) -> list[str]:
+def _unpack(step: Step, **more: object) -> list[str]:
     desired, archive = step.run.desired, installation.archive(step.run)
     args = {"archive": archive["path"], "checksum": archive["checksum"], "staging_dir": desired["staging_dir"]}
-    result = step.call(Call("member_binaries", {**args, "version": desired["archive_version"] or None, "dest": dest}))
+    result = step.call(Call("member_binaries", {**args, "version": desired["archive_version"] or None, **more}))
     return list(result["binaries"])
 
 
@@ -65,16 +65,17 @@ def host(step: Step) -> Result:
     step.when(is_due, "this host lacks its account, directories or binaries", keep=run.observed)
     if work.resume:
         _resume(step)
+    account = _account(step, work)
     if run.check_mode or not work.binaries:
-        step.calls(*_account(step, work))
+        step.calls(*account)
         return dict(run.observed)
     if source == "present":
         step.refuse(missing_binary(run))
-    step.calls(*_account(step, work))
     if source == "package":
+        step.calls(*account)
         packages.install(step)
     else:
-        _unpack(step, run.options["program_dir"])
+        _unpack(step, dest=run.options["program_dir"], host_files=account[0].args if account else None)
     observed = hosts.with_own_trust(run, step.call(hosts.inspection(run)))
     # The version is known only now. A refusal still comes before any membership change.
     installed = run.updated(observed=observed)

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from ...module_utils._core.discovery.units import ROLE_HEADER
 from ...module_utils._core.role.data import disposal, uninstall
+from ...module_utils._core.role.identity.host_history import final_record
 from ...module_utils._core.role.install import jobs
 from ...module_utils._core.role.install.distributions import family_of, with_packages
 from ...module_utils._core.role.run.pending import needs_resuming
@@ -57,7 +58,7 @@ def begin(step: Step) -> Result:
     step.when(uninstall.is_installed(run), "the role has installed a member on this host")
     if needs_resuming(run):
         step.call(change.call(step, "absent"))
-    identity.record(step, run.observed["host"]["data_dir"]["cluster_id"])
+    step.calls(*identity.history_calls(run, final_record(run, identity.read)))
     return step.call(_marker(run.desired["uninstalled_file"], "quorum.etcd.uninstall has run on this host."))
 
 

@@ -11,10 +11,8 @@ import tracemalloc
 import zipfile
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.offline import (
-    read_data_directory,
-    read_database,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.database_file import read_database
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.offline import read_data_directory
 
 from etcd_testbed import Cluster, releases
 from tests.integration.modules.restoring import URLS, edited, refusal, restored, small_snapshot

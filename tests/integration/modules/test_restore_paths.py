@@ -11,10 +11,8 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.deployment import deploy
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import Host, Overrides, PriorConfig
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.data_dir import inspect_data_dir
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.offline import (
-    read_data_directory,
-    read_database,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.database_file import read_database
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.offline import read_data_directory
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import paths, swap
 
 from tests.integration.modules.restoring import BUMP, URLS, refusal, restored, small_snapshot

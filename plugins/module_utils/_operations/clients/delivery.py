@@ -18,7 +18,7 @@ from ..._client.errors import PREFLIGHT_FAILED, RESTART_FAILED, EtcdError
 from ..._core.config.client_config import manifest_problem, with_flags
 from ..host.file_facts import text_of
 from ..host.host_files import Access, Difference, Directory, File, ensure_files
-from ..host.service import Runner
+from ..host.programs import Runner
 from ..host.user_command import run_user_command
 from ..service.dependencies import sparing_etcd
 from ..service.static_pod import StaticPod

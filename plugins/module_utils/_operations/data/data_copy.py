@@ -14,7 +14,7 @@ from ..._core.records.disposal import Digests
 from ..._formats.bbolt.database import InvalidDatabase
 from ..._formats.bbolt.database_pages import DamagedPage
 from ..._formats.bbolt.key_digests import Changing, key_digests
-from .offline import database_path, read_database
+from .database_file import database_path, read_database
 from .raft_files import Unreadable, read_raft
 
 # The term of the Raft snapshot that a restore writes. No leader has it.

@@ -19,7 +19,7 @@ from ..._formats.bbolt.database_pages import DamagedPage
 from ..._formats.bbolt.key_count import count_keys
 from ..host.atomic import sync_directory
 from .data_dir import inspect_data_dir, is_locked, real_directories
-from .offline import database_path, read_database, read_database_file
+from .database_file import database_path, read_database, read_database_file
 from .raft_files import read_v2_keys
 
 

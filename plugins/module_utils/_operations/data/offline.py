@@ -10,25 +10,22 @@ If the member is running, the result is valid only for the time of the read.
 
 from __future__ import annotations
 
-import fcntl
 import os
 import time
 import typing as t
-from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import replace
 
 from ..._core.state import versions
 from ..._core.state.data_directory import DataDirectory, known_commit
 from ..._core.state.model import Member
 from ..._formats.bbolt.database import InvalidDatabase, ReadAt, newest_meta
-from ..._formats.bbolt.database_content import DatabaseContent, read_content
+from ..._formats.bbolt.database_content import DatabaseContent
 from ..._formats.bbolt.database_pages import DamagedPage
 from ..._formats.raft.stored_members import InvalidMember, Members, StoredMember, applied, members_in_v2
 from .data_dir import inspect_data_dir
+from .database_file import database_path, open_database, read_database, stable_content
 from .raft_files import Raft, Unreadable, read_raft
 
-# A running member commits to its database at most ten times per second, and only after a change.
-_ATTEMPTS = 5
 _LOG_WRITE_SECONDS = 1.0
 
 
@@ -93,9 +90,9 @@ def _gap(data_dir: str, raft: Raft, directory: DataDirectory) -> str:
 def inspect_database(path: str, counts_keys: bool) -> tuple[DatabaseContent | None, DataDirectory]:
     directory = DataDirectory()
     try:
-        with _open_database(path) as (read_at, size, in_use):
+        with open_database(path) as (read_at, size, in_use):
             directory = replace(directory, in_use=in_use)
-            content = _stable_content(read_at, in_use)
+            content = stable_content(read_at, in_use)
             directory = _with_content(directory, content)
             if content.size > size:
                 directory = _damaged(directory, f"{path} has {size} bytes, but its pages require {content.size}")
@@ -119,60 +116,6 @@ def _with_counts(directory: DataDirectory, path: str, read_at: ReadAt, content: 
     if directory.in_use:
         return directory
     return replace(directory, database_keys=count.keys, database_in_use=count.pages * content.page_size)
-
-
-def read_database(data_dir: str) -> DatabaseContent | None:
-    """The content of a member's database, or None if it is unreadable."""
-    return read_database_file(database_path(data_dir))
-
-
-def read_database_file(path: str) -> DatabaseContent | None:
-    try:
-        with _open_database(path) as (read_at, _size, in_use):
-            return _stable_content(read_at, in_use)
-    except (OSError, InvalidDatabase):
-        return None
-
-
-def database_path(data_dir: str) -> str:
-    return os.path.join(data_dir, "member", "snap", "db")
-
-
-@contextmanager
-def etcd_locked_out(data_dir: str) -> t.Iterator[None]:
-    """Delays the next attempt of a restart loop, which would write to the database. A running etcd is not affected."""
-    with ExitStack() as stack:
-        with suppress(OSError):
-            stack.enter_context(_open_database(database_path(data_dir)))
-        yield
-
-
-@contextmanager
-def _open_database(path: str) -> t.Iterator[tuple[ReadAt, int, bool]]:
-    """Yields a read function, the file size and whether etcd has the database open.
-
-    A starting etcd blocks until the context exits, because bbolt locks the same file (bbolt 1.5.0 bolt_unix.go flock).
-    """
-    with open(path, "rb") as file:
-        descriptor = file.fileno()
-        try:
-            fcntl.flock(descriptor, fcntl.LOCK_SH | fcntl.LOCK_NB)
-            in_use = False
-        except BlockingIOError:
-            in_use = True
-        yield lambda position, size: os.pread(descriptor, size, position), os.fstat(descriptor).st_size, in_use
-
-
-def _stable_content(read_at: ReadAt, in_use: bool) -> DatabaseContent:
-    """Reads the content as of a single transaction.
-
-    A transaction's pages are not reused before the next one commits (bbolt 1.5.0 tx.go Commit).
-    """
-    for _attempt in range(_ATTEMPTS if in_use else 1):
-        content = read_content(read_at)
-        if not in_use or newest_meta(read_at).transaction == content.transaction:
-            return content
-    raise InvalidDatabase("etcd modified it during every read attempt")
 
 
 def _with_content(directory: DataDirectory, content: DatabaseContent) -> DataDirectory:

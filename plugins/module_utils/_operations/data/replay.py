@@ -20,7 +20,8 @@ from ..._formats.raft.raft_log import RaftLog
 from ..._formats.raft.snapshot_file import named
 from ..._formats.raft.stored_members import Members, applied
 from ..._formats.wire_format import Malformed
-from .offline import database_path, inspect_database, read_data_directory, read_database, to_members
+from .database_file import database_path, read_database
+from .offline import inspect_database, read_data_directory, to_members
 from .raft_files import Unreadable, read_entries
 
 # A database from the leader, which etcd has not yet moved into place.

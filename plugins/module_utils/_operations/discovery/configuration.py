@@ -18,7 +18,7 @@ from ..._core.discovery.files import Files
 from ..._core.discovery.origins import KUBELET_CONFIG, MANIFEST_DIRS
 from ..._core.discovery.pods import live_name
 from ..._core.discovery.units import PROPERTIES, Unit, parse_units
-from ..host.service import Runner
+from ..host.programs import Runner
 from .host_files import read_text
 
 _UNIT_DIRS = ("/etc/systemd/system", "/run/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system")

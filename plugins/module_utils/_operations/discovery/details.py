@@ -25,9 +25,9 @@ from ..._core.discovery.pods import is_api_server_of
 from ..._core.discovery.supervisors import STATIC_POD
 from ..._core.discovery.units import Unit
 from ..data.data_dir import has_stored_keys, inspect_data_dir
-from ..data.offline import read_database
+from ..data.database_file import read_database
 from ..host.local_address import is_local
-from ..host.service import Runner, binary_version
+from ..host.programs import Runner, binary_version
 from ..service.static_pod import kubelet_runs
 from .configuration import manifests
 from .credentials import client_files, describe_ca, expired_files, has_stale_ca

@@ -17,8 +17,10 @@ from ..._core.service.etcd_log import complaints, exit_reason
 from ..._core.state.model import Member, hex_id
 from ..._core.state.peer_urls import addresses
 from ..data.data_dir import has_wal, is_in_use, wal_directory
-from ..data.offline import read_data_directory, read_database, to_members
-from ..host.service import Runner, Service
+from ..data.database_file import read_database
+from ..data.offline import read_data_directory, to_members
+from ..host.programs import Runner
+from ..host.service import Service
 from . import files, logs, ports, process
 
 # A younger process may be the next attempt of a restart loop.

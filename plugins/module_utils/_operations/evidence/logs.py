@@ -16,7 +16,7 @@ import typing as t
 
 from ..._core.diagnosis.crashes import WINDOW_SECONDS, crashes_in, with_oom_kills
 from ..._core.records.evidence import Crash
-from ..host.service import Runner
+from ..host.programs import Runner
 
 # After a fault, Go prints the stack of every goroutine.
 _LINES = 5000

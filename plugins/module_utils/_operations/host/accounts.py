@@ -13,7 +13,7 @@ from .host_files import Difference, HostFileProblem
 from .system_facts import has_group, has_user
 
 if t.TYPE_CHECKING:
-    from .service import Runner
+    from .programs import Runner
 
 
 def ensure_account(run: Runner, user: str, group: str, home: str, check: bool) -> list[Difference]:

@@ -12,7 +12,8 @@ import typing as t
 
 from ..service.unit_control import systemctl
 from .host_files import remove_path
-from .service import Runner, find_service
+from .programs import Runner
+from .service import find_service
 
 Names = t.Sequence[str]
 

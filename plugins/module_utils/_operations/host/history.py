@@ -14,8 +14,7 @@ import typing as t
 
 from ..._core.state.model import hex_id
 from ..cluster.exceptions import Refused
-from ..data.data_dir import KEPT_INFIX, real_directories, wal_cluster_id
-from ..data.offline import read_database
+from ..data.data_dir import KEPT_INFIX, inspect_data_dir, real_directories, wal_cluster_id
 from ..discovery.host_files import read_text
 from .stored_format import Fields, StoredFormat, field
 
@@ -35,14 +34,20 @@ def read_history(record_file: str, unit_file: str, data_dir: str, wal_dir: str) 
         record = HISTORY.read(record_file, _parse)
     except Refused as refused:
         error = {name: getattr(refused.refusal, name) for name in ("code", "message", "next_step")}
-    described, database = _DESCRIPTION.search(read_text(unit_file)), read_database(data_dir)
+    described = _DESCRIPTION.search(read_text(unit_file))
     return {
         "record": record,
         "error": error,
         "unit_name": described[1] if described else None,
         "set_aside_ids": _set_aside_ids(data_dir, wal_dir),
-        "revision": database.revision if database else None,
     }
+
+
+def completed(record: Fields, data_dir: str, wal_dir: str) -> str:
+    """The text of a record, with the cluster ID of the host's data. Empty if there is no data."""
+    number = inspect_data_dir(data_dir, wal_dir).cluster_id
+    replaced = [one for one in record["replaced_ids"] if one != hex_id(number)]
+    return HISTORY.encode({**record, "cluster_id": hex_id(number), "replaced_ids": replaced}) if number else ""
 
 
 def _parse(fields: Fields) -> dict[str, t.Any]:

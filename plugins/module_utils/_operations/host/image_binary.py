@@ -16,7 +16,8 @@ from ..._client.errors import PREFLIGHT_FAILED, EtcdError
 from ..._core.discovery.containers import ENGINES
 from ..discovery.processes import database_holder
 from .atomic import replacing
-from .service import Runner, open_binary
+from .programs import Runner
+from .service import open_binary
 
 _SEARCH_PATH = ("usr/local/bin", "usr/bin", "bin")
 _CONTAINER = "quorum-etcd-binary"

@@ -16,7 +16,8 @@ from ..._core.backup.backups import HostBackups, backup_seconds, from_status
 from ..._core.service.jobs import TIMER_STAMP
 from ..cluster.exceptions import Refused
 from ..discovery.host_files import read_text
-from .service import Runner, find_service
+from .programs import Runner
+from .service import find_service
 from .stored_format import Fields, StoredFormat, field, warning_text
 
 LAST_RUN = "last_run.json"

@@ -3,11 +3,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Where programs are looked up on a host."""
+"""Finds and runs programs on a host."""
 
 from __future__ import annotations
 
 import os
+import typing as t
+
+# Runs a command and returns its exit code, stdout and stderr.
+Runner = t.Callable[[t.List[str]], t.Tuple[int, str, str]]
 
 # sudo's secure_path omits /usr/local on RHEL, and a user's PATH omits sbin on Debian.
 _DIRECTORIES = ("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin", "/opt/bin", "/snap/bin")
@@ -16,3 +20,10 @@ _DIRECTORIES = ("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/
 def search_path() -> str:
     """PATH, followed by the usual directories that it lacks."""
     return os.pathsep.join(dict.fromkeys(filter(None, (*os.get_exec_path(), *_DIRECTORIES))))
+
+
+def binary_version(run: Runner, binary: str) -> str:
+    """The etcd version of a binary, such as 3.5.16; empty if the binary does not exist."""
+    code, output, _errors = run([binary, "--version"])
+    words = output.split("etcd Version:", 1)
+    return words[1].split()[0] if code == 0 and len(words) == 2 and words[1].split() else ""

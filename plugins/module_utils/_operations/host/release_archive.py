@@ -18,7 +18,7 @@ from .digest import file_digest
 from .host_files import HostFileProblem
 
 if t.TYPE_CHECKING:
-    from .service import Runner
+    from .programs import Runner
 
 BINARIES = ("etcd", "etcdctl", "etcdutl")
 _ZSTD_MAGIC = b"\x28\xb5\x2f\xfd"

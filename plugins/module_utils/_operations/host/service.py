@@ -18,9 +18,7 @@ from ..._core.config.architecture import UNSUPPORTED_ARCH
 from ..._core.config.environment import environment_of
 from ..._core.config.sources import parse_environment_file, process_settings
 from ..data.data_dir import wal_directory
-
-# Runs a command and returns its exit code, stdout and stderr.
-Runner = t.Callable[[t.List[str]], t.Tuple[int, str, str]]
+from .programs import Runner
 
 # The environment variables that concern etcd. Bootstrap variables apply only to the first start, so they never require
 # a restart.
@@ -260,10 +258,3 @@ def read_environment_file(path: str) -> dict[str, str]:
             return parse_environment_file(file.read())
     except FileNotFoundError:
         return {}
-
-
-def binary_version(run: Runner, binary: str) -> str:
-    """The etcd version of a binary, such as 3.5.16; empty if the binary does not exist."""
-    code, output, _errors = run([binary, "--version"])
-    words = output.split("etcd Version:", 1)
-    return words[1].split()[0] if code == 0 and len(words) == 2 and words[1].split() else ""

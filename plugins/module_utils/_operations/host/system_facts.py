@@ -14,7 +14,7 @@ import pwd
 import re
 import typing as t
 
-from .service import Runner
+from .programs import Runner
 
 # Matches the optional version or suite in an apt package specification.
 _VERSION_OR_SUITE = re.compile(r"[=/].*")

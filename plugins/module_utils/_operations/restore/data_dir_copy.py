@@ -21,7 +21,7 @@ from ..._formats.bbolt.database_changes import Transaction, empty_database
 from ..._formats.raft.bootstrap_files import WAL_NAME, NewCluster, initial_snapshot, members_bucket, raft_state
 from ..._formats.raft.continuation import Continuation, ReplayWriter
 from ..data.data_dir import wal_directory
-from ..data.offline import database_path
+from ..data.database_file import database_path
 from ..data.raft_files import Unreadable, read_entries
 from .writer import WAL_SEGMENT_BYTES
 

@@ -31,7 +31,7 @@ from ..backup.snapshot_input import append_checksum
 from ..backup.snapshot_records import PARTIAL_SUFFIX, require_replaceable, time_text, write_record
 from ..backup.verification import path_error, verify_contents
 from ..cluster.exceptions import Refused
-from ..data.offline import database_path, etcd_locked_out, read_database
+from ..data.database_file import database_path, etcd_locked_out, read_database
 from ..data.raft_files import Unreadable
 from ..data.replay import read_with_replay
 from ..host.throwaway import UNREACHABLE_URL

@@ -19,7 +19,7 @@ from ..._client.errors import EtcdError
 from ..._client.gateway.http1 import HttpConnection, NotHttp
 from ..._core.service.etcd_log import failure_cause
 from ..._formats.prometheus_text import samples
-from ..data.offline import read_database
+from ..data.database_file import read_database
 from ..host.throwaway import UNREACHABLE_URL, NotReady, NotStarted, Throwaway, running
 
 _APPLIED = "etcd_server_proposals_applied_total"

@@ -22,7 +22,7 @@ from ..._core.state.hosts import DATA, DataDir
 from ..._core.state.model import hex_id
 from ..cluster.exceptions import Refused
 from ..data.data_dir import STAGED_SUFFIX, inspect_data_dir
-from ..data.offline import read_database_file
+from ..data.database_file import read_database_file
 from .paths import Layout, nearest_existing
 from .rehearsal import rehearse
 from .root_password import stored_hash

@@ -18,9 +18,8 @@ from ..._client.net.tcp import open_tcp
 from ..._core.config.sources import settings_not_in_effect
 from ..._core.rollout import rollback
 from ..._core.service.etcd_log import failure_cause
+from ..host.programs import Runner, binary_version
 from ..host.service import (
-    Runner,
-    binary_version,
     command_line,
     environment,
     find_service,
@@ -245,7 +244,7 @@ class Activation:
                 return ""
             binary = change.program
         # Only a rollback needs the database readers, which are slow to compile.
-        from ..data.offline import read_database  # pylint: disable=import-outside-toplevel
+        from ..data.database_file import read_database  # pylint: disable=import-outside-toplevel
 
         database = read_database(change.data_dir)
         local = (database.storage_version, database.cluster_version) if database else ()

@@ -11,7 +11,7 @@ import os
 import typing as t
 
 from ..._core.discovery.launch import is_etcd
-from ..host.service import Runner
+from ..host.programs import Runner
 
 STOPS = ("RequiredBy", "RequisiteOf", "BoundBy", "ConsistsOf", "PropagatesStopTo")
 STARTS = ("Wants", "Requires", "BindsTo", "Upholds")

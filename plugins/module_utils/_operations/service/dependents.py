@@ -16,7 +16,8 @@ import os
 from ..._client.errors import RESTART_FAILED, EtcdError
 from ..._core.service.jobs import STATE_DIR
 from ..discovery.schedule import is_role_file
-from ..host.service import Runner, find_service
+from ..host.programs import Runner
+from ..host.service import find_service
 from ..host.stored_format import StoredFormat, field
 from .dependencies import STOPS, follow, show_units
 

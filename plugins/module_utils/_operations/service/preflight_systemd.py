@@ -13,8 +13,9 @@ import typing as t
 
 from ..._core.service.preflight import PreflightFailed
 from ..._core.service.unit_check import new_conditions, new_requirements, verify_errors
+from ..host.programs import Runner
 from ..host.scratch import NoSpace, scratch_directory
-from ..host.service import Runner, find_service
+from ..host.service import find_service
 
 _UNIT_STEP = "Correct etcd_cluster_unit_settings."
 _NOT_INSTALLED = 127

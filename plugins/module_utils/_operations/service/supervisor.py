@@ -16,7 +16,8 @@ import typing as t
 from ..._client.errors import RESTART_FAILED, EtcdError
 from ..data.data_dir import is_in_use
 from ..discovery.processes import database_holder
-from ..host.service import Runner, Service, find_service
+from ..host.programs import Runner
+from ..host.service import Service, find_service
 from .dependents import record_dependents
 from .unit_control import restart_unit, systemctl
 

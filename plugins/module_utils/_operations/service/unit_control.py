@@ -13,7 +13,8 @@ from ..._client.errors import RESTART_FAILED, EtcdError
 from ..._core.diagnosis.exits import exit_of
 from ..._core.refusals.advice import joined
 from ..._core.service.etcd_log import failure_cause
-from ..host.service import Runner, find_service
+from ..host.programs import Runner
+from ..host.service import find_service
 
 # The exit code of timeout(1).
 _TIMED_OUT = 124

@@ -16,10 +16,13 @@ from ...records.hosts import HistoryRecord, Inputs
 from ...service.jobs import STATE_DIR
 from ...state.hosts import ABSENT, EMPTY
 from ...tls.ca_state import Reader
+from ..data.rebuild import joining_members
 from ..existing.adoption import saved_variables
 from ..run.state import Run
 from ..tls.signing import keeps_trust
 
+# Only the host knows the cluster ID of the data that the run has created. The module that writes the record adds it.
+NEW_CLUSTER_ID = "new"
 NO_RECORD = HistoryRecord(name="", cluster_id="", replaced_ids=[], trusted_cas=[], incoming_cas=[], retired_cas=[])
 
 
@@ -146,6 +149,14 @@ def due_record(run: Run, cluster_id: str | None, read: Reader) -> HistoryRecord 
     if inputs:
         record["inputs"] = inputs
     return None if record == _record(run) else record
+
+
+def final_record(run: Run, read: Reader) -> HistoryRecord | None:
+    """`due_record` after the moves of a plan."""
+    plan = run.maybe_plan
+    if plan and (plan["bootstrap"] or plan["restore"] or run.member_name in joining_members(run)):
+        return None if run.check_mode else due_record(run, NEW_CLUSTER_ID, read)
+    return due_record(run, run.observed["host"]["data_dir"]["cluster_id"], read)
 
 
 def _past_ids(run: Run) -> t.Iterator[str]:

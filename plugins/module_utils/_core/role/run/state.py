@@ -59,7 +59,7 @@ class _Value(t.Generic[T]):
     """An attribute of Run that is read once, from the variable of its name."""
 
     def __init__(self, key: str = "", *, shared: bool = False, name: str = "") -> None:
-        """A result without `key` is that of a step that had nothing to do, or has failed. A `shared` one is the same on all hosts."""
+        """A result without `key` is that of an idle or failed step. A `shared` one is the same on all hosts."""
         self.key, self.shared, self.name = key, shared, name
 
     def __set_name__(self, _owner: type, attribute: str) -> None:

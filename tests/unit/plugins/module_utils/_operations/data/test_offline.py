@@ -15,7 +15,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.data_directory import DataDirectory
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Member
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.data import offline
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data import database_file
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.offline import read_data_directory
 
 from tests.unit.plugins.module_utils._formats.database_tree import DatabaseTree
@@ -215,8 +215,8 @@ def test_locked_database_is_reported_as_in_use(disk):
 
 
 def test_constantly_changing_database_is_reported(disk, monkeypatch):
-    newest = offline.newest_meta
-    monkeypatch.setattr(offline, "newest_meta", lambda read_at: newest(read_at)._replace(transaction=99))
+    newest = database_file.newest_meta
+    monkeypatch.setattr(database_file, "newest_meta", lambda read_at: newest(read_at)._replace(transaction=99))
     assert disk.read().revision == 199
     with (disk.snap / "db").open("rb") as file:
         fcntl.flock(file, fcntl.LOCK_EX)

@@ -24,9 +24,9 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.file_
     is_usable,
     text_of,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.programs import binary_version
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service import (
     DataPaths,
-    binary_version,
     configured_data_paths,
     find_service,
     marker_variables,

@@ -1,0 +1,73 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Opens a member's database without changing it, also while etcd runs."""
+
+from __future__ import annotations
+
+import fcntl
+import os
+import typing as t
+from contextlib import ExitStack, contextmanager, suppress
+
+from ..._formats.bbolt.database import InvalidDatabase, ReadAt, newest_meta
+from ..._formats.bbolt.database_content import DatabaseContent, read_content
+
+# A running member commits to its database at most ten times per second, and only after a change.
+_ATTEMPTS = 5
+
+
+def read_database(data_dir: str) -> DatabaseContent | None:
+    """The content of a member's database, or None if it is unreadable."""
+    return read_database_file(database_path(data_dir))
+
+
+def read_database_file(path: str) -> DatabaseContent | None:
+    try:
+        with open_database(path) as (read_at, _size, in_use):
+            return stable_content(read_at, in_use)
+    except (OSError, InvalidDatabase):
+        return None
+
+
+def database_path(data_dir: str) -> str:
+    return os.path.join(data_dir, "member", "snap", "db")
+
+
+@contextmanager
+def etcd_locked_out(data_dir: str) -> t.Iterator[None]:
+    """Delays the next attempt of a restart loop, which would write to the database. A running etcd is not affected."""
+    with ExitStack() as stack:
+        with suppress(OSError):
+            stack.enter_context(open_database(database_path(data_dir)))
+        yield
+
+
+@contextmanager
+def open_database(path: str) -> t.Iterator[tuple[ReadAt, int, bool]]:
+    """Yields a read function, the file size and whether etcd has the database open.
+
+    A starting etcd blocks until the context exits, because bbolt locks the same file (bbolt 1.5.0 bolt_unix.go flock).
+    """
+    with open(path, "rb") as file:
+        descriptor = file.fileno()
+        try:
+            fcntl.flock(descriptor, fcntl.LOCK_SH | fcntl.LOCK_NB)
+            in_use = False
+        except BlockingIOError:
+            in_use = True
+        yield lambda position, size: os.pread(descriptor, size, position), os.fstat(descriptor).st_size, in_use
+
+
+def stable_content(read_at: ReadAt, in_use: bool) -> DatabaseContent:
+    """Reads the content as of a single transaction.
+
+    A transaction's pages are not reused before the next one commits (bbolt 1.5.0 tx.go Commit).
+    """
+    for _attempt in range(_ATTEMPTS if in_use else 1):
+        content = read_content(read_at)
+        if not in_use or newest_meta(read_at).transaction == content.transaction:
+            return content
+    raise InvalidDatabase("etcd modified it during every read attempt")
