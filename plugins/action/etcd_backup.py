@@ -8,29 +8,27 @@ import os
 import typing as t
 
 from ansible.utils.display import Display
-from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.snapshots import Retention, Snapshot
-from ansible_collections.quorum.etcd.plugins.module_utils._core.options import converters
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.sizes import size_text
-from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import InvalidOption, parse_options
-from ansible_collections.quorum.etcd.plugins.module_utils._module.results import failure
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.backups import (
+
+from ..module_utils._core.backup.snapshots import Retention, Snapshot
+from ..module_utils._core.options import converters
+from ..module_utils._core.state.sizes import size_text
+from ..module_utils._module.option_forms import InvalidOption, parse_options
+from ..module_utils._module.results import failure
+from ..module_utils._operations.backup.backups import (
     STAGING_NAME,
     rehearsal_status,
     remove_outdated,
     staging_file,
     verify_and_store,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.offsite import copy_offsite
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_input import open_snapshot
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import (
-    record_warnings,
-    snapshot_data,
-)
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import path_error
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.job_status import update_last_run
-from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result
-from ansible_collections.quorum.etcd.plugins.plugin_utils._progress import progress
+from ..module_utils._operations.backup.offsite import copy_offsite
+from ..module_utils._operations.backup.snapshot_input import open_snapshot
+from ..module_utils._operations.backup.snapshot_records import record_warnings, snapshot_data
+from ..module_utils._operations.backup.verification import path_error
+from ..module_utils._operations.cluster.exceptions import Refused
+from ..module_utils._operations.host.job_status import update_last_run
+from ..plugin_utils._action import Action, Result
+from ..plugin_utils._progress import progress
 
 CONTROLLER_OPTIONS = {
     "keep": {"type": "int"},

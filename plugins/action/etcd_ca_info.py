@@ -11,9 +11,10 @@ import typing as t
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.plugins.loader import lookup_loader
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_ca_info import ARGUMENTS, Result, read_cas
-from ansible_collections.quorum.etcd.plugins.plugin_utils._secrecy import conceal_commands
-from ansible_collections.quorum.etcd.plugins.plugin_utils._target import CONTROLLER_CONNECTION
+
+from ..module_utils._module.etcd_ca_info import ARGUMENTS, Result, read_cas
+from ..plugin_utils._secrecy import conceal_commands
+from ..plugin_utils._target import CONTROLLER_CONNECTION
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]

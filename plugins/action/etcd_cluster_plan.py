@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result, show
-from ansible_collections.quorum.etcd.plugins.plugin_utils._strategy import strategy_problems
+from ..plugin_utils._action import Action, Result, show
+from ..plugin_utils._strategy import strategy_problems
 
 
 class ActionModule(Action):

@@ -8,20 +8,15 @@ import time
 import typing as t
 
 from ansible.utils.display import Display
-from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.run_lease import (
-    holder_from_dict,
-    holder_to_dict,
-    is_fresh,
-)
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import RUN_IN_PROGRESS
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_host_lease import OPTIONS
-from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import InvalidOption, parse_options
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.lease.controller import (
-    is_dead_local_run,
-)
-from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result
-from ansible_collections.quorum.etcd.plugins.plugin_utils._holder import this_run
-from ansible_collections.quorum.etcd.plugins.plugin_utils._leases import uptime
+
+from ..module_utils._core.deploy.run_lease import holder_from_dict, holder_to_dict, is_fresh
+from ..module_utils._core.refusals.refusal import RUN_IN_PROGRESS
+from ..module_utils._module.etcd_host_lease import OPTIONS
+from ..module_utils._module.option_forms import InvalidOption, parse_options
+from ..module_utils._operations.lease.controller import is_dead_local_run
+from ..plugin_utils._action import Action, Result
+from ..plugin_utils._holder import this_run
+from ..plugin_utils._leases import uptime
 
 _KEPT = ("holder", "renewed", "directory", "previous_run")
 PAUSE = 3.0

@@ -5,6 +5,6 @@
 from __future__ import annotations
 
 # Every plan for a whole group needs the same strategy check.
-from ansible_collections.quorum.etcd.plugins.action.etcd_cluster_plan import ActionModule
+from ..action.etcd_cluster_plan import ActionModule
 
 __all__ = ["ActionModule"]

@@ -9,7 +9,8 @@ import typing as t
 
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
-from ansible_collections.quorum.etcd.plugins.plugin_utils._compat import as_data
+
+from ..plugin_utils._compat import as_data
 
 ARGUMENTS = {
     "variables": {"type": "list", "elements": "str", "required": True},

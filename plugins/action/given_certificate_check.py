@@ -8,11 +8,12 @@ import typing as t
 
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_certificate_check import CERTIFICATE
-from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import InvalidOption, parse_options
-from ansible_collections.quorum.etcd.plugins.module_utils._module.results import failure
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
-from ansible_collections.quorum.etcd.plugins.plugin_utils._given_certificates import check_given
+
+from ..module_utils._module.etcd_certificate_check import CERTIFICATE
+from ..module_utils._module.option_forms import InvalidOption, parse_options
+from ..module_utils._module.results import failure
+from ..module_utils._operations.cluster.exceptions import Refused
+from ..plugin_utils._given_certificates import check_given
 
 # The lookup resolves relative paths.
 PATHS = {name: {"type": "str", "required": True} for name in ("certificate", "key", "ca_cert")}

@@ -8,9 +8,10 @@ import os
 import typing as t
 
 from ansible.plugins.action import copy
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.sizes import size_text
-from ansible_collections.quorum.etcd.plugins.plugin_utils._progress import progress
-from ansible_collections.quorum.etcd.plugins.plugin_utils._secrecy import conceal_commands
+
+from ..module_utils._core.state.sizes import size_text
+from ..plugin_utils._progress import progress
+from ..plugin_utils._secrecy import conceal_commands
 
 
 class ActionModule(copy.ActionModule):  # type: ignore[misc]

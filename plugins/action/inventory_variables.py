@@ -12,10 +12,11 @@ from pathlib import Path
 
 import yaml
 from ansible.plugins.action import ActionBase
-from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report import refusal_result
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import PATH_UNUSABLE, Refusal
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.atomic import replace_file
+
+from ..module_utils._core.output.report import refusal_result
+from ..module_utils._core.refusals.refusal import PATH_UNUSABLE, Refusal
+from ..module_utils._operations.cluster.exceptions import Refused
+from ..module_utils._operations.host.atomic import replace_file
 
 ARGUMENTS = {
     "directory": {"type": "str", "default": ""},

@@ -8,12 +8,12 @@ import os
 import re
 import typing as t
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report import refusal_result
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import BINARY_UNAVAILABLE, Refusal
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.sizes import size_text
-from ansible_collections.quorum.etcd.plugins.module_utils._module.member_binaries import OPTIONS
-from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result
-from ansible_collections.quorum.etcd.plugins.plugin_utils._progress import progress
+from ..module_utils._core.output.report import refusal_result
+from ..module_utils._core.refusals.refusal import BINARY_UNAVAILABLE, Refusal
+from ..module_utils._core.state.sizes import size_text
+from ..module_utils._module.member_binaries import OPTIONS
+from ..plugin_utils._action import Action, Result
+from ..plugin_utils._progress import progress
 
 
 class ActionModule(Action):

@@ -9,7 +9,8 @@ import typing as t
 
 import yaml
 from ansible.plugins.action import ActionBase
-from ansible_collections.quorum.etcd.plugins.plugin_utils._secrecy import conceal_commands
+
+from ..plugin_utils._secrecy import conceal_commands
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]

@@ -8,10 +8,10 @@ import os
 import typing as t
 from pathlib import Path
 
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.sizes import size_text
-from ansible_collections.quorum.etcd.plugins.module_utils._module.release_archive import OPTIONS, PARTIAL_SUFFIX
-from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result
-from ansible_collections.quorum.etcd.plugins.plugin_utils._progress import progress
+from ..module_utils._core.state.sizes import size_text
+from ..module_utils._module.release_archive import OPTIONS, PARTIAL_SUFFIX
+from ..plugin_utils._action import Action, Result
+from ..plugin_utils._progress import progress
 
 
 class ActionModule(Action):

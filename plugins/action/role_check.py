@@ -7,14 +7,15 @@ from __future__ import annotations
 import typing as t
 
 from ansible.errors import AnsibleActionFail
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.clients import client_checks
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing import adoption
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run import cluster_checks
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.state import OPTIONS
-from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result
-from ansible_collections.quorum.etcd.plugins.plugin_utils._role_values import VALUES
-from ansible_collections.quorum.etcd.plugins.plugin_utils._scope import EACH_HOST, reads
-from ansible_collections.quorum.etcd.plugins.plugin_utils._step import End, Step
+
+from ..module_utils._core.role.clients import client_checks
+from ..module_utils._core.role.existing import adoption
+from ..module_utils._core.role.run import cluster_checks
+from ..module_utils._core.role.run.state import OPTIONS
+from ..plugin_utils._action import Action, Result
+from ..plugin_utils._role_values import VALUES
+from ..plugin_utils._scope import EACH_HOST, reads
+from ..plugin_utils._step import End, Step
 
 # The checks that need nothing but the state of the run.
 _RULES = (

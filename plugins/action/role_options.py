@@ -11,58 +11,35 @@ from pathlib import Path
 
 from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleError
 from ansible.utils.display import Display
-from ansible_collections.quorum.etcd.plugins.module_utils._core.config.host_network import HostNetwork
-from ansible_collections.quorum.etcd.plugins.module_utils._core.config.member_address import PLACEHOLDER
-from ansible_collections.quorum.etcd.plugins.module_utils._core.options import controller as role_controller
-from ansible_collections.quorum.etcd.plugins.module_utils._core.options import deprecated_names, entry_points, parser
-from ansible_collections.quorum.etcd.plugins.module_utils._core.options.variables import PREFIX as PUBLIC_PREFIX
-from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report import refusal_result
-from ansible_collections.quorum.etcd.plugins.module_utils._core.records.discovery import Discovery
-from ansible_collections.quorum.etcd.plugins.module_utils._core.records.options import Options, Variables
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import (
-    Refusal,
-    combined,
-    invalid_variables,
-)
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.adopted_variables import adopted_variables
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.overwritten_unit import reclaim_unit
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.ownership import (
-    check_ownership,
-    unclaimed_data,
-)
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.selection import (
-    discovered_variables,
-    host_facts,
-    operates,
-    select_instance,
-)
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.takeover import (
-    replaces_unit,
-    takeover_notes,
-)
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity.directories import backup_warnings
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.install import addresses
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.install.installation import host_defaults
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.desired import desired_state, discovery_query
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.operations import (
-    OPERATIONS,
-    operation_of,
-)
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.state import (
-    EXCLUDED_HOST,
-    OPTIONS,
-    PREFIX,
-    Run,
-    outside_limit,
-)
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.tls.certificates import given_certificate_checks
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
-from ansible_collections.quorum.etcd.plugins.plugin_utils._action import IN_PLAYBOOK, ROLE, Action, Result
-from ansible_collections.quorum.etcd.plugins.plugin_utils._compat import as_data, is_extra_variable
-from ansible_collections.quorum.etcd.plugins.plugin_utils._given_certificates import check_given
-from ansible_collections.quorum.etcd.plugins.plugin_utils._role_variables import DEFAULT_ADDRESS, RoleVariables
-from ansible_collections.quorum.etcd.plugins.plugin_utils._survey import default_directories, survey
-from ansible_collections.quorum.etcd.plugins.plugin_utils._target import CALLER_CONTEXT
+
+from ..module_utils._core.config.host_network import HostNetwork
+from ..module_utils._core.config.member_address import PLACEHOLDER
+from ..module_utils._core.options import controller as role_controller
+from ..module_utils._core.options import deprecated_names, entry_points, parser
+from ..module_utils._core.options.variables import PREFIX as PUBLIC_PREFIX
+from ..module_utils._core.output.report import refusal_result
+from ..module_utils._core.records.discovery import Discovery
+from ..module_utils._core.records.options import Options, Variables
+from ..module_utils._core.refusals.refusal import Refusal, combined, invalid_variables
+from ..module_utils._core.role.existing.adopted_variables import adopted_variables
+from ..module_utils._core.role.existing.overwritten_unit import reclaim_unit
+from ..module_utils._core.role.existing.ownership import check_ownership, unclaimed_data
+from ..module_utils._core.role.existing.selection import discovered_variables, host_facts, operates, select_instance
+from ..module_utils._core.role.existing.takeover import replaces_unit, takeover_notes
+from ..module_utils._core.role.identity.directories import backup_warnings
+from ..module_utils._core.role.install import addresses
+from ..module_utils._core.role.install.installation import host_defaults
+from ..module_utils._core.role.run.desired import desired_state, discovery_query
+from ..module_utils._core.role.run.operations import OPERATIONS, operation_of
+from ..module_utils._core.role.run.state import EXCLUDED_HOST, OPTIONS, PREFIX, Run, outside_limit
+from ..module_utils._core.role.tls.certificates import given_certificate_checks
+from ..module_utils._operations.cluster.exceptions import Refused
+from ..plugin_utils._action import IN_PLAYBOOK, ROLE, Action, Result
+from ..plugin_utils._compat import as_data, is_extra_variable
+from ..plugin_utils._given_certificates import check_given
+from ..plugin_utils._role_variables import DEFAULT_ADDRESS, RoleVariables
+from ..plugin_utils._survey import default_directories, survey
+from ..plugin_utils._target import CALLER_CONTEXT
 
 _UNIT_MARK = f"{PREFIX}unit_mark"
 _UNIT = f"{PREFIX}unmarked_unit"

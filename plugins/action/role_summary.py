@@ -7,11 +7,12 @@ from __future__ import annotations
 import typing as t
 
 from ansible.errors import AnsibleActionFail
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.state import OPTIONS
-from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result
-from ansible_collections.quorum.etcd.plugins.plugin_utils._scope import QUERY_HOST, reads
-from ansible_collections.quorum.etcd.plugins.plugin_utils._step import Step
-from ansible_collections.quorum.etcd.plugins.plugin_utils._steps.reports import summarize
+
+from ..module_utils._core.role.run.state import OPTIONS
+from ..plugin_utils._action import Action, Result
+from ..plugin_utils._scope import QUERY_HOST, reads
+from ..plugin_utils._step import Step
+from ..plugin_utils._steps.reports import summarize
 
 ARGUMENTS: dict[str, t.Any] = {}
 

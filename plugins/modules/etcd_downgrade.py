@@ -167,10 +167,7 @@ error:
     next_step: Use a user with the root role.
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (
-    CONNECTION,
-    CONNECTION_TOGETHER,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION, CONNECTION_TOGETHER
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_downgrade import ensure_downgrade
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module

@@ -138,10 +138,7 @@ error:
     next_step: Use a user with the root role.
 """
 
-from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (
-    CONNECTION,
-    CONNECTION_TOGETHER,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION, CONNECTION_TOGETHER
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_leader import move_leadership
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_module import EtcdModule
 from ansible_collections.quorum.etcd.plugins.module_utils._module.results import run_module

@@ -10,7 +10,8 @@ from __future__ import annotations
 import typing as t
 
 from ansible.plugins.loader import lookup_loader
-from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_certificate_check import CERTIFICATE, check_files
+
+from ..module_utils._module.etcd_certificate_check import CERTIFICATE, check_files
 
 
 def check_given(

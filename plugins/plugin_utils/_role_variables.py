@@ -14,14 +14,10 @@ from collections import Counter
 from pathlib import Path
 
 from ansible.errors import AnsibleActionFail, AnsibleError
-from ansible_collections.quorum.etcd.plugins.module_utils._core.options import parser, sources
-from ansible_collections.quorum.etcd.plugins.module_utils._core.options.variables import PREFIX
-from ansible_collections.quorum.etcd.plugins.plugin_utils._compat import (
-    as_data,
-    command_line,
-    extra_variables,
-    inventory_variables,
-)
+
+from ..module_utils._core.options import parser, sources
+from ..module_utils._core.options.variables import PREFIX
+from ._compat import as_data, command_line, extra_variables, inventory_variables
 
 DEFAULT_ADDRESS = "etcd_cluster__default_address"
 _DEFAULTS = Path(__file__).parents[2] / "roles" / "etcd_cluster" / "defaults" / "main.yml"

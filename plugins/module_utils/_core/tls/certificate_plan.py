@@ -12,10 +12,7 @@ from dataclasses import dataclass, field
 
 from ..state.quorum import Quorum
 from .ca_expiry import CaExpiry
-from .ca_state import (
-    CAS,
-    LEAF_FILES,
-)
+from .ca_state import CAS, LEAF_FILES
 from .expiry import Expiring
 from .trust import TRUST_MARK
 

@@ -13,17 +13,7 @@ from dataclasses import replace
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
 from .ca_expiry import CaExpiry, ca_expiry_of, has_expired
-from .ca_state import (
-    CA_OF,
-    CA_SOURCE,
-    CAS,
-    SETTLED,
-    SIGNING,
-    TAKING_OVER,
-    CaState,
-    Reader,
-    ca_paths,
-)
+from .ca_state import CA_OF, CA_SOURCE, CAS, SETTLED, SIGNING, TAKING_OVER, CaState, Reader, ca_paths
 from .certificate_plan import (
     ALL,
     DUE,

@@ -13,15 +13,8 @@ from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import advise
 from ..refusals.refusal import Refusal
-from .ca_state import (
-    CA_SOURCE,
-    CAS,
-    CaState,
-    Reader,
-)
-from .certificate_plan import (
-    HostCertificates,
-)
+from .ca_state import CA_SOURCE, CAS, CaState, Reader
+from .certificate_plan import HostCertificates
 from .trust import Chain, Signed
 
 

@@ -9,20 +9,8 @@ from __future__ import annotations
 
 import typing as t
 
-from .ca_state import (
-    SETTLED,
-    SIGNING,
-    TAKING_OVER,
-    TRUSTED,
-)
-from .certificate_plan import (
-    ALL,
-    ROTATE_CA,
-    HostCertificates,
-    HostPlan,
-    Intent,
-    changes_trust,
-)
+from .ca_state import SETTLED, SIGNING, TAKING_OVER, TRUSTED
+from .certificate_plan import ALL, ROTATE_CA, HostCertificates, HostPlan, Intent, changes_trust
 
 _CREATE = "new CAs would be created"
 _TRUST_BOTH = "every member would be restarted, one at a time, to trust both the old and the new CAs"
