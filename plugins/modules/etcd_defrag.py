@@ -24,18 +24,12 @@ author:
 extends_documentation_fragment:
   - quorum.etcd._accept
   - quorum.etcd._attributes
+  - quorum.etcd._attributes.full_support
   - quorum.etcd._attributes.actiongroup_etcd
   - quorum.etcd._connection
   - quorum.etcd._disks
   - quorum.etcd._lease
   - quorum.etcd._wait
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: full
-  idempotent:
-    support: full
 options:
   threshold:
     description:

@@ -20,16 +20,10 @@ author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
   - quorum.etcd._attributes
+  - quorum.etcd._attributes.full_support
   - quorum.etcd._attributes.actiongroup_etcd
   - quorum.etcd._connection
   - quorum.etcd._wait
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: full
-  idempotent:
-    support: full
 options:
   member:
     description:

@@ -15,13 +15,7 @@ author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
   - quorum.etcd._attributes
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: full
-  idempotent:
-    support: full
+  - quorum.etcd._attributes.full_support
 options:
   sign:
     description: Expired certificates in PEM format. Each is returned with new dates, if O(ca_key) has signed it.

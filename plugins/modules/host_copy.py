@@ -15,14 +15,8 @@ author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
   - quorum.etcd._attributes
+  - quorum.etcd._attributes.full_support
   - quorum.etcd._building_block
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: full
-  idempotent:
-    support: full
 options:
   src:
     description:

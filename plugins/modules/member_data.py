@@ -15,13 +15,7 @@ author:
   - The quorum.etcd founders (@quorum-etcd)
 extends_documentation_fragment:
   - quorum.etcd._attributes
-attributes:
-  check_mode:
-    support: full
-  diff_mode:
-    support: full
-  idempotent:
-    support: full
+  - quorum.etcd._attributes.full_support
 options:
   data_dir:
     description: The member's data directory.
