@@ -22,9 +22,14 @@ from ..module_utils._core.records.discovery import Discovery
 from ..module_utils._core.records.options import Options, Variables
 from ..module_utils._core.refusals.refusal import Refusal, combined, invalid_variables
 from ..module_utils._core.role.existing.adopted_variables import adopted_variables
-from ..module_utils._core.role.existing.overwritten_unit import reclaim_unit
 from ..module_utils._core.role.existing.ownership import check_ownership, unclaimed_data
-from ..module_utils._core.role.existing.selection import discovered_variables, host_facts, operates, select_instance
+from ..module_utils._core.role.existing.selection import (
+    discovered_variables,
+    host_facts,
+    operates,
+    reclaim_unit,
+    select_instance,
+)
 from ..module_utils._core.role.existing.takeover import replaces_unit, takeover_notes
 from ..module_utils._core.role.identity.directories import backup_warnings
 from ..module_utils._core.role.install import addresses

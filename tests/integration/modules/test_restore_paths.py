@@ -55,7 +55,7 @@ def test_interrupted_restore_blocks_deploy_and_resumes(snapshot, monkeypatch, wa
         done.append(Path(path).rename(target))
 
     with monkeypatch.context() as patched, suppress(KeyboardInterrupt):
-        patched.setattr(swap, "_rename", rename)
+        patched.setattr(swap, "rename", rename)
         restored(snapshot, "data", replace=True, wal_dir=wal_dir)
     directories = 2 if "wal" in wal_dir + link else 1
     if 0 < killed_at < 2 * directories:

@@ -28,7 +28,7 @@ from ..._core.state.versions import may_have_v2_keys
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import Refused
 from ..cluster.observe import observe
-from ..host.atomic import sync_directory
+from ..host.atomic import rename
 from .snapshot_records import PARTIAL_SUFFIX, require_replaceable, time_text, write_record
 from .verification import CHECKSUM_BYTES, DamagedDatabase, path_error, verify_contents
 
@@ -77,8 +77,7 @@ def take_snapshot(pool: EndpointPool, path: str, idle_timeout: float, check_mode
             taken = _take(pool, cluster, sources, _Target(path, descriptor, idle_timeout))
             # Write the record before the rename, so that a killed run never leaves a snapshot without one.
             write_record(t.cast(Snapshot, taken.snapshot))
-            os.rename(path + PARTIAL_SUFFIX, path)
-            sync_directory(os.path.dirname(path))
+            rename(path + PARTIAL_SUFFIX, path)
             return taken
     except OSError as error:
         raise path_error(path, error) from error

@@ -15,7 +15,7 @@ import struct
 import time
 import typing as t
 
-from ..host.service import read_proc
+from ..host.service import open_files, read_proc
 
 _ESTABLISHED = "01"
 _POLL_SECONDS = 0.002
@@ -102,7 +102,7 @@ def _owners(sockets: t.AbstractSet[Socket]) -> dict[Socket, list[int]]:
     for pid in pids() if sockets else ():
         with contextlib.suppress(FileNotFoundError):
             try:
-                readable[pid] = _descriptors(pid)
+                readable[pid] = open_files(pid)
             except PermissionError:
                 unreadable[pid] = os.stat(f"/proc/{pid}").st_uid
     return {
@@ -110,14 +110,3 @@ def _owners(sockets: t.AbstractSet[Socket]) -> dict[Socket, list[int]]:
         or [pid for pid, uid in unreadable.items() if uid == one.uid]
         for one in sockets
     }
-
-
-def _descriptors(pid: int) -> set[str]:
-    def read() -> set[str]:
-        links = set()
-        for descriptor in os.listdir(f"/proc/{pid}/fd"):
-            with contextlib.suppress(FileNotFoundError):
-                links.add(os.readlink(f"/proc/{pid}/fd/{descriptor}"))
-        return links
-
-    return read_proc(pid, read)

@@ -14,7 +14,7 @@ import typing as t
 from dataclasses import replace
 
 from ..._core.config.client_processes import Process
-from ..host.service import command_line, environment
+from ..host.service import command_line, environment, proc_text
 from .connections import pids, watch
 
 # Fields of /proc/PID/stat, counted from the one after the name (proc_pid_stat(5)).
@@ -54,7 +54,7 @@ def _process(pid: int, has_connected: bool) -> Process:
         pid,
         command_line(pid),
         started=int(stat[_STARTED]) / os.sysconf("SC_CLK_TCK"),
-        unit="".join(re.findall(r"(?m)([^/]+[.]service)$", _text(pid, "cgroup"))[:1]),
+        unit="".join(re.findall(r"(?m)([^/]+[.]service)$", proc_text(pid, "cgroup"))[:1]),
         variable=variable,
         is_interactive=stat[_TERMINAL] != "0",
         has_connected=has_connected,
@@ -62,9 +62,4 @@ def _process(pid: int, has_connected: bool) -> Process:
 
 
 def _stat(pid: int) -> list[str]:
-    return _text(pid, "stat").rpartition(")")[2].split()
-
-
-def _text(pid: int, name: str) -> str:
-    with open(f"/proc/{pid}/{name}", encoding="utf-8", errors="replace") as file:
-        return file.read()
+    return proc_text(pid, "stat").rpartition(")")[2].split()

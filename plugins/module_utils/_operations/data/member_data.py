@@ -17,7 +17,7 @@ from ..._core.state.versions import may_have_v2_keys
 from ..._formats.bbolt.database import InvalidDatabase
 from ..._formats.bbolt.database_pages import DamagedPage
 from ..._formats.bbolt.key_count import count_keys
-from ..host.atomic import sync_directory
+from ..host.atomic import rename, sync_directory
 from .data_dir import inspect_data_dir, is_locked, real_directories
 from .database_file import database_path, read_database, read_database_file
 from .raft_files import read_v2_keys
@@ -69,8 +69,7 @@ def keep_data(data_dir: str, wal_dir: str, suffix: str, check: bool = False) -> 
         partial = f"{path}.partial"
         shutil.rmtree(partial, ignore_errors=True)
         _link_tree(path, partial, real_directories(data_dir, wal_dir)[1])
-        os.rename(partial, path + suffix)
-        sync_directory(os.path.dirname(path))
+        rename(partial, path + suffix)
     return [path + suffix for path in due]
 
 

@@ -18,7 +18,7 @@ import shutil
 import typing as t
 
 from ..._formats.raft.bootstrap_files import WAL_NAME, new_wal
-from ..host.atomic import replacing, sync_directory
+from ..host.atomic import rename, replacing, sync_directory
 from ..host.selinux import restore_contexts
 from .data_dir import FENCE, STAGED_SUFFIX, has_wal, inspect_data_dir, real_directories
 
@@ -96,9 +96,8 @@ class Rejoin(t.NamedTuple):
 
 
 def _rename(source: str, path: str) -> None:
-    os.rename(source, path)
+    rename(source, path)
     restore_contexts([path])
-    sync_directory(os.path.dirname(path))
 
 
 def _delete(directory: str, selects: t.Callable[[str], bool]) -> None:

@@ -18,7 +18,7 @@ from ..._core.discovery.evidence import Neighbor, Process, service_of
 from ..._core.discovery.launch import Launch, is_server
 from ..._core.discovery.mounts import host_directories
 from ..host.programs import Runner
-from ..host.service import command_line, environment, read_proc
+from ..host.service import command_line, environment, proc_text, read_proc
 from ..host.throwaway import UNREACHABLE_URL
 
 _ENGINE_SECONDS = "10"
@@ -46,7 +46,7 @@ def all_processes() -> list[Neighbor]:
 
 def control_group(pid: int) -> str:
     """The path in the hierarchy that systemd uses. Raises OSError."""
-    groups = dict(re.findall(r"(?m)^\d+:([^:]*):(.*)$", _text(pid, "cgroup")))
+    groups = dict(re.findall(r"(?m)^\d+:([^:]*):(.*)$", proc_text(pid, "cgroup")))
     return str(groups.get("name=systemd", groups.get("", "")))
 
 
@@ -115,12 +115,12 @@ def _has_open(pid: int, file: os.stat_result) -> bool:
 
 def _process(found: Neighbor) -> Process:
     pid = found.pid
-    mounts = host_directories(_text(pid, "mountinfo"), _text(os.getpid(), "mountinfo"))
+    mounts = host_directories(proc_text(pid, "mountinfo"), proc_text(os.getpid(), "mountinfo"))
     launch = Launch(found.command[1:], environment(pid), _former_path(pid, "cwd"), mounts)
     database = _open_data_dir(pid) if "config-file" in process_settings(launch.arguments, launch.environment) else ""
     return Process(
         pid,
-        uid=int(re.findall(r"(?m)^Uid:\s*(\d+)", _text(pid, "status"))[0]),
+        uid=int(re.findall(r"(?m)^Uid:\s*(\d+)", proc_text(pid, "status"))[0]),
         group=found.group,
         binary=launch.host_path(_former_path(pid, "exe")),
         launch=launch,
@@ -146,8 +146,3 @@ def _former_path(pid: int, name: str) -> str:
 
 def _link(pid: int, name: str) -> str:
     return read_proc(pid, lambda: os.readlink(f"/proc/{pid}/{name}"))
-
-
-def _text(pid: int, name: str) -> str:
-    with open(f"/proc/{pid}/{name}", encoding="utf-8", errors="replace") as file:
-        return file.read()

@@ -31,15 +31,20 @@ def replacing(path: str, mode: int, suffix: str = ".new", keep_access: bool = Fa
             yield file
             file.flush()
             os.fsync(file.fileno())
-        os.rename(temporary, path)
+        rename(temporary, path)
     finally:
         _remove(temporary)
-    sync_directory(os.path.dirname(path) or ".")
 
 
 def replace_file(path: str, text: str, mode: int, suffix: str = ".new", keep_access: bool = False) -> None:
     with replacing(path, mode, suffix, keep_access) as file:
         file.write(text.encode())
+
+
+def rename(source: str, path: str) -> None:
+    """Also flushes the new name to disk. Raises OSError."""
+    os.rename(source, path)
+    sync_directory(os.path.dirname(path) or ".")
 
 
 def sync_directory(path: str) -> None:

@@ -189,6 +189,22 @@ def environment(pid: int) -> dict[str, str]:
     return {name: value for name, _equals, value in (entry.partition("=") for entry in entries)}
 
 
+def proc_text(pid: int, name: str) -> str:
+    with open(f"/proc/{pid}/{name}", encoding="utf-8", errors="replace") as file:
+        return file.read()
+
+
+def open_files(pid: int) -> set[str]:
+    def read() -> set[str]:
+        links = set()
+        for descriptor in os.listdir(f"/proc/{pid}/fd"):
+            with contextlib.suppress(FileNotFoundError):
+                links.add(os.readlink(f"/proc/{pid}/fd/{descriptor}"))
+        return links
+
+    return read_proc(pid, read)
+
+
 def _content(path: str) -> bytes:
     with open(path, "rb") as file:
         return file.read()

@@ -16,7 +16,7 @@ from ..._formats.raft.bootstrap_files import WAL_NAME
 from ..._formats.raft.write_ahead_log import HEAD_BYTES, InvalidWalHeader, identity_of
 from ..cluster.exceptions import Refused
 from ..data.data_dir import KEPT_INFIX, STAGED_SUFFIX, is_locked
-from ..host.atomic import sync_directory
+from ..host.atomic import rename
 from .paths import Layout
 
 
@@ -44,9 +44,9 @@ def swap(layout: Layout, check: bool, assume_staged: bool = False) -> tuple[str,
         for target in due:
             _set_owner(layout, target + STAGED_SUFFIX)
         for target, kept in old_paths.items():
-            _rename(target, kept)
+            rename(target, kept)
         for target in due:
-            _rename(target + STAGED_SUFFIX, target)
+            rename(target + STAGED_SUFFIX, target)
     return tuple(old_paths.values())
 
 
@@ -70,8 +70,3 @@ def _set_owner(layout: Layout, directory: str) -> None:
     for parent, _directories, files in os.walk(directory):
         for path in (parent, *(os.path.join(parent, name) for name in files)):
             os.lchown(path, owner.st_uid, owner.st_gid)
-
-
-def _rename(path: str, target: str) -> None:
-    os.rename(path, target)
-    sync_directory(os.path.dirname(target))

@@ -7,7 +7,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import errno
 import ipaddress
 import os
@@ -19,7 +18,7 @@ import typing as t
 from ..._core.service.listen_addresses import ListenAddress, bind_ip, listen_addresses
 from ..._core.service.preflight import PreflightFailed, correction
 from ..discovery.processes import with_servers
-from ..host.service import read_proc
+from ..host.service import open_files
 
 _TCP_LISTEN = "0A"
 # A service in a restart loop may open or close a socket between the bind and the inspection of its process.
@@ -65,7 +64,7 @@ def _held_only_by(service_pid: t.Callable[[], int], address: ListenAddress) -> b
 def _sockets_of(pid: int, holders: t.Mapping[str, int]) -> set[str]:
     try:
         try:
-            return read_proc(pid, lambda: _open_files(pid))
+            return open_files(pid)
         except PermissionError:
             # In a container, the descriptors of a process with capabilities are hidden from every user.
             user = os.stat(f"/proc/{pid}").st_uid
@@ -84,11 +83,3 @@ def listeners(address: ListenAddress) -> t.Iterator[tuple[str, int]]:
             packed = b"".join(struct.pack("=I", int(host[at : at + 8], 16)) for at in range(0, len(host), 8))
             if address.overlaps(ListenAddress(bind_ip(str(ipaddress.ip_address(packed))), int(port, 16))):
                 yield f"socket:[{row[9]}]", int(row[7])
-
-
-def _open_files(pid: int) -> set[str]:
-    files = set()
-    for descriptor in os.listdir(f"/proc/{pid}/fd"):
-        with contextlib.suppress(FileNotFoundError):
-            files.add(os.readlink(f"/proc/{pid}/fd/{descriptor}"))
-    return files

@@ -17,7 +17,7 @@ import typing as t
 from ..._client.errors import RESTART_FAILED, EtcdError
 from ..._core.discovery.pods import parked_path
 from ..discovery.processes import database_holder, pids_of
-from ..host.atomic import sync_directory
+from ..host.atomic import rename
 from ..host.host_files import Access, File, ensure_files
 from ..host.service import Service
 
@@ -50,14 +50,14 @@ class StaticPod:
 
     def start(self, seconds: float) -> None:
         if not os.path.exists(self._manifest):
-            self._rename(self._parked, self._manifest)
+            rename(self._parked, self._manifest)
         self._wait(lambda: bool(self._pid()), "start", seconds)
 
     def stop(self, seconds: float, _disable: bool = False, *, kill: bool = False) -> None:
         """The pod stays stopped after a reboot. It is not killed, because the kubelet could start it again."""
         del kill
         if os.path.exists(self._manifest):
-            self._rename(self._manifest, self._parked)
+            rename(self._manifest, self._parked)
         if not kubelet_runs():
             self._terminate()
         self._wait(lambda: not self._pid(), "stop", seconds)
@@ -76,7 +76,7 @@ class StaticPod:
         old, hidden, found = self._pid(), f"{directory}/.{name}.new", os.stat(self._manifest)
         access = Access(str(found.st_uid), str(found.st_gid), stat.S_IMODE(found.st_mode))
         ensure_files([], [File(hidden, manifest.encode("utf-8"), access)])
-        self._rename(hidden, self._manifest)
+        rename(hidden, self._manifest)
         self._wait(lambda: self._pid() not in (0, old), "restart", seconds)
 
     def _pid(self) -> int:
@@ -88,10 +88,6 @@ class StaticPod:
             if pid:
                 os.kill(pid, signal.SIGTERM)
         return pid
-
-    def _rename(self, source: str, target: str) -> None:
-        os.rename(source, target)
-        sync_directory(os.path.dirname(target))
 
     def _wait(self, is_done: t.Callable[[], bool], verb: str, seconds: float) -> None:
         deadline = time.monotonic() + seconds

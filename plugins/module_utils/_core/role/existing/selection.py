@@ -10,6 +10,7 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ...config.sources import changed_settings
 from ...discovery.instance import host_of, reachable_urls, urls_of
 from ...discovery.launch import normal_path
 from ...discovery.supervisors import NONE, STATIC_POD, SYSTEMD
@@ -202,3 +203,35 @@ def layout_of(instance: InstanceData) -> Data:
 def image_dir(image: str) -> str:
     """Where the binary of an image is copied. Each image has its own directory, so a copy is never outdated."""
     return f"{_IMAGE_DIR}/{re.sub(r'[^A-Za-z0-9.-]', '_', image)}"
+
+
+def reclaim_unit(found: Discovery, options: Variables, entry_point: str) -> tuple[Discovery, list[str]]:
+    """For `adopt`, a member whose unit the previous tool has overwritten is still the role's until it restarts.
+
+    Also returns warnings.
+    """
+    for one in found.get("instances", ()) if OPERATIONS[entry_point].takes_over else ():
+        if _is_overwritten(one, options):
+            own: InstanceData = {
+                **one,
+                "managed": True,
+                "unit_binary": one["binary"],
+                "config_dir": options["config_dir"],
+            }
+            instances = [own if other is one else other for other in found["instances"]]
+            return {**found, "instances": instances}, [_overwritten_warning(one)]
+    return found, []
+
+
+def _is_overwritten(one: InstanceData, options: Variables) -> bool:
+    """The inventory must have the variables of the first adoption, because none are discovered."""
+    is_meant = is_unit(one, options.get("service", "")) and "config_dir" in options
+    has_same_data = one["settings"]["data-dir"] == normal_path(options.get("data_dir", ""))
+    is_replaceable = not (one["managed"] or one["overriding_drop_ins"])
+    return is_meant and has_same_data and is_replaceable and one["started_by_role"]
+
+
+def _overwritten_warning(one: InstanceData) -> str:
+    pending = ", ".join(changed_settings(one["settings"], one["next_settings"] or one["settings"]))
+    discarded = f" Its values for {pending} are not applied; the inventory decides." if pending else ""
+    return f"Another tool has overwritten {describe(one)}. The role's unit replaces that file again.{discarded}"

@@ -6,10 +6,10 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.overwritten_unit import reclaim_unit
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.ownership import check_ownership
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.selection import (
     host_facts,
+    reclaim_unit,
     select_instance,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.operations import OPERATIONS
