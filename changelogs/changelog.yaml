@@ -401,7 +401,7 @@ releases:
       - etcd_cluster role - operate members that systemd starts through a script,
         a launcher or ``docker run``.
       - etcd_cluster role - runs fewer tasks, and ``-v`` shows why each one ran or
-        was skipped. Some task names have changed.
+        had nothing to do. Some task names have changed.
       - etcd_cluster role - the new playbook ``uninstall`` removes a cluster from
         its hosts.
       - etcd_cluster role - with ``etcd_cluster_textfile_dir``, the hosts export metrics
@@ -698,6 +698,8 @@ releases:
       - etcd_cluster role - programs such as ``ctr`` and the clients' reload commands
         are also found in ``/usr/local/bin``, ``/opt/bin``, ``/snap/bin`` and the
         ``sbin`` directories if ``PATH`` omits them.
+      - etcd_cluster role - progress messages count the time of the task, and no longer
+        restart with each module call.
       - etcd_cluster role - refuse every strategy that is derived from ``free``, such
         as ``mitogen_free``.
       - etcd_cluster role - server and peer certificates get RSA keys if ``cipher-suites``
@@ -721,6 +723,8 @@ releases:
         dead member outside the group.
       - etcd_cluster role - the playbooks query the cluster from a host with valid
         certificates, if there is one.
+      - etcd_cluster role - the variables that ``adopt`` saves are flushed to disk,
+        and their file keeps its owner and group.
       - etcd_cluster role - timers keep working after a distribution upgrade removes
         their Python interpreter. The playbook that installed a timer corrects it
         in its next run.
@@ -799,8 +803,12 @@ releases:
       - etcd_cluster role - a new cluster gets CA and backup directories with a suffix,
         such as ``etcd-ca/etcd@prod``, if a sibling inventory or another etcd on the
         hosts would have the same ones.
+      - etcd_cluster role - a step with nothing to do is ``ok`` instead of ``skipped``,
+        which ansible-core 2.23 deprecates for actions. Adding, promoting, updating
+        and removing a member print one line each.
       - etcd_cluster role - an unreachable host is refused with the possible next
         steps (``host_unreachable``).
+      - etcd_cluster role - calls fewer and smaller modules, mainly in a first deployment.
       - etcd_cluster role - its refusals and failed verifications all have a code
         and a next step. The new codes are ``invalid_variable``, ``inventory_differs``,
         ``binary_unavailable``, ``strategy_unsupported``, ``verification_failed``,
@@ -890,6 +898,7 @@ releases:
     - molecule-scenarios.yml
     - peer-connections.yml
     - role-codes.yml
+    - role-speed.yml
     - side-effects.yml
     - step-scopes.yml
     - unloaded-variables.yml

@@ -83,6 +83,8 @@ class Figure:
         return max(len(run.tasks) for run in self.role)
 
     def targets(self, row: Row) -> Iterator[Target]:
+        if row.ratio:
+            yield Target(row.name, row.ratio, self.ratio, "× the plain playbook")
         if row.tasks:
             yield Target(row.name, row.tasks, self.tasks, "tasks shown")
 
@@ -118,7 +120,7 @@ def compare(commit: str, rounds: int, only: Collection[str] = ()) -> list[Target
     ratios = {row: _median(new[row].role) / _median(old[row].role) for row in rows}
     for row, ratio in ratios.items():
         print(f"{row.name:24}{_median(old[row].role):9.1f}{ratio:19.2f}")
-    targets = [Target(row.name, row.ratio, ratio, f"× {commit}") for row, ratio in ratios.items() if row.ratio]
+    targets = [target for row, figure in new.items() for target in figure.targets(row)]
     print_targets(targets)
     return targets
 

@@ -21,22 +21,22 @@ class Row:
     playbook: str
     plain: str | None = None
     ratio: float | None = None
-    """The limit for the role's time divided by its time at the commit of `--baseline`."""
+    """The limit for the role's time divided by that of the plain playbook."""
     tasks: int | None = None
     """The limit for the number of tasks shown."""
     repeatable: bool = True
     """Whether the same hosts can serve for another round."""
 
 
-DEPLOY = Row("deploy", "plaintext", "deploy", "deploy", ratio=1.2, tasks=25, repeatable=False)
+DEPLOY = Row("deploy", "plaintext", "deploy", "deploy", ratio=1.4, tasks=25, repeatable=False)
 INVENTORY = Row("no-op-inventory", "plaintext", "deploy")
-UPGRADE = Row("upgrade", "plaintext", "upgrade", "upgrade", ratio=1.2, tasks=25, repeatable=False)
+UPGRADE = Row("upgrade", "plaintext", "upgrade", "upgrade", ratio=1.1, tasks=25, repeatable=False)
 TLS_DEPLOY = Row("tls-deploy", "tls", "deploy", "deploy", repeatable=False)
 ROWS = (
     DEPLOY,
-    Row("no-op", "plaintext", "deploy", "deploy", ratio=1.35, tasks=8),
+    Row("no-op", "plaintext", "deploy", "deploy", ratio=0.5, tasks=8),
     INVENTORY,
-    Row("restart", "plaintext", "restart", "restart", ratio=1.2, tasks=15),
+    Row("restart", "plaintext", "restart", "restart", ratio=1.7, tasks=15),
     UPGRADE,
     TLS_DEPLOY,
     Row("rotate", "tls", "rotate_certificates", "rotate"),
