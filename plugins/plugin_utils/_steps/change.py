@@ -181,11 +181,13 @@ def finish(step: Step, release: bool = True) -> Result:
 def _verify_members(step: Step) -> Result:
     query = step.etcd("etcd_cluster_info", expires_within_days=0, desired_members=desired_members(step.run))
     # Right after a change, a busy member may miss one request.
-    for left in range(_QUERY_RETRIES, -1, -1):
-        status = step.call(query._replace(required=not left))
+    for _attempt in range(_QUERY_RETRIES):
+        status = step.call(query._replace(required=False))
         if not status.get("failed"):
             break
         time.sleep(1)
+    else:
+        status = step.call(query)
     step.verify(healthy_voters(step.run, t.cast(StatusData, status)))
     identity.warn_of_concerns(step, status)
     return status
