@@ -1,0 +1,80 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The results that modules return to the recorder. Those in recording/results come from real runs."""
+
+from __future__ import annotations
+
+import functools
+import json
+from pathlib import Path
+
+from tests.support.module_samples import sample
+
+RECORDED = Path(__file__).with_name("recording") / "results"
+_CHANGED = {"changed": True}
+# For Ansible's modules, and for those that the recorded playbooks do not call.
+WRITTEN = {
+    **dict.fromkeys(("apt", "copy", "file", "package", "replace", "systemd_service"), _CHANGED),
+    "command": {"changed": True, "rc": 0, "stdout": "", "stderr": ""},
+    "setup": {"ansible_facts": {"ansible_pkg_mgr": "apt"}},
+    "slurp": {"content": "c2VjcmV0"},
+    "stat": {"stat": {"exists": False}},
+    "wait_for": {},
+    "etcd_ca_extend": {"changed": True, "not_after": "2037-01-01T00:00:00Z"},
+    "etcd_certificate_check": {},
+    "expired_certificates": {"changed": True, "signed": []},
+    "inventory_variables": {"changed": True, "files": ["group_vars/etcd.yml"], "text": ""},
+    "member_binaries": {"changed": True, "binaries": ["etcd", "etcdctl"], "version": "3.6.16"},
+    "member_image_binary": {"changed": True, "diff": {}},
+    "release_archive": {"changed": True, "path": "/cache/etcd.tar.gz", "checksum": "sha256:00"},
+    "role_options": {"default_address": "10.0.0.3", "evaluated": {}},
+    "root_password_reset": {"changed": True, "diff": {}},
+}
+
+
+@functools.cache
+def _recorded(module):
+    path = RECORDED / f"{module}.json"
+    return json.loads(path.read_text()) if path.exists() else {"": sample(module)}
+
+
+def variant(args):
+    """The option that decides which keys a result has."""
+    return args.get("state") or next((one for one in ("digest", "keep_as", "remove_leftovers") if args.get(one)), "")
+
+
+def default(module, args):
+    """A variant that was not recorded gets the module's first result."""
+    if module in WRITTEN:
+        return WRITTEN[module]
+    results = _recorded(module)
+    return results.get(variant(args), next(iter(results.values())))
+
+
+def merged(base, fields):
+    """Dictionaries are merged at every level. An empty one, like any other value, replaces the old value."""
+    if not (isinstance(base, dict) and isinstance(fields, dict) and fields):
+        return fields
+    return {**base, **{key: merged(base.get(key), value) for key, value in fields.items()}}
+
+
+def inspection(observed):
+    """The fields of etcd_host_info in a host's registered result. The builder's hosts also have those of a member."""
+    host = {key: one for key, one in observed.get("host", {}).items() if key not in ("id", "healthy", "is_learner")}
+    return {**{key: one for key, one in observed.items() if key not in ("requested", "skipped")}, "host": host}
+
+
+def output(stdout="", rc=0, stderr=""):
+    """The result of a command."""
+    failure = {"failed": True, "msg": "non-zero return code"} if rc else {}
+    return {"changed": True, "rc": rc, "stdout": stdout, "stderr": stderr, **failure}
+
+
+def refused(code, next_step="Wait.", **fields):
+    refusal = {"code": code, "message": code, "next_step": next_step, **fields}
+    return {"failed": True, "msg": f"{code}. {next_step}", "refusal": refusal, "done": []}
+
+
+def error(code):
+    return {"failed": True, "msg": code, "error": {"code": code, "message": code, "next_step": "Wait."}, "done": []}

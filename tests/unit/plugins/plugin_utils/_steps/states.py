@@ -1,0 +1,68 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""States of a run that the tests of several step files need."""
+
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data import disposal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.sequence import moves
+
+from tests.support.module_results import default
+from tests.unit.plugins.module_utils._core.role.instances import instance
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, move
+
+DATA = "/var/lib/etcd/data"
+STAGING = "/usr/bin/.quorum-etcd"
+PASSWORD = "root-password"
+
+
+def at_move(run, action, number=3, host=None, **private):
+    """The state in the turn of member `number`, by default on its host."""
+    if not run.plan["sequence"]:
+        run.moves(move(action, number))
+    turn = next(one for one in moves(run.context()) if one["action"] == action)
+    return run.context(host or f"h{number}", move=turn, **private)
+
+
+def foreign(entry_point, **fields):
+    return Run(entry_point).discover(instance(**fields))
+
+
+def upgrading(entry_point="upgrade", version="3.7.3", **options):
+    """Member n1 changes its version."""
+    run = Run(entry_point, **{f"{entry_point}_to": version}, **options)
+    run.moves(move(entry_point, 1))
+    run.plan[entry_point] = ["n1"]
+    return run
+
+
+def with_password(run):
+    run.shared["root_password"] = PASSWORD
+    return run
+
+
+def renewing(run, **plan):
+    """Every member gets new certificates."""
+    for host in run.certificates["hosts"]:
+        host.update(due=True, renews=True)
+    run.certificates.update(plan)
+    run.shared["issued"] = {"certificates": ["SERVER", "PEER", "CLIENT"], "private_keys": ["KEY1", "KEY2", "KEY3"]}
+    return run
+
+
+def stored(**fields):
+    """What member_data reads from a member's directory."""
+    return {**default("member_data", {})["data"], **fields}
+
+
+def planned_disposal(fate, **fields):
+    found = {host: stored() for host in HOSTS}
+    return {**disposal.NOTHING, "found": found, "fates": dict.fromkeys(HOSTS, fate), "suffix": "-kept", **fields}
+
+
+def restoring(entry_point="restore", root_login="current", **options):
+    run = Run(entry_point, **options)
+    snapshot = {**default("etcd_backup", {})["snapshot"], "path": "/backups/monday.db", "size": 1000}
+    run.shared["snapshot"] = {"snapshot": snapshot, "time": "Monday", "key_count": 7, "root_login": root_login}
+    run.plan.update(restore=["n1", "n2", "n3"], disposal=planned_disposal(disposal.REPLACED))
+    run.moves(*(move("restore", number) for number in (1, 2, 3)))
+    return run

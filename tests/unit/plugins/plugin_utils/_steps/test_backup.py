@@ -1,0 +1,52 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Backups to the controller."""
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data import disposal
+
+from tests.support.module_results import error, refused
+from tests.unit.plugins.module_utils._core.role.runs import Run
+from tests.unit.plugins.plugin_utils._steps.checked import play
+from tests.unit.plugins.plugin_utils._steps.states import planned_disposal, restoring
+
+BINARY = "/usr/bin/etcd"
+
+
+@pytest.mark.parametrize(("entry_point", "warnings"), [("backup", 0), ("upgrade", 1), ("uninstall", 1)])
+def test_a_failed_backup_ends_the_run(entry_point, warnings):
+    step = play("backup.take", Run(entry_point, backup_dir="/b").context(), etcd_backup=error("server_error"))
+    assert (step.outcome, len(step.warnings)) == ("server_error", warnings)
+
+
+@pytest.mark.parametrize(("answer", "outcome"), [(refused("no_quorum"), "ok"), (error("server_error"), "server_error")])
+def test_a_restore_continues_without_the_backup_of_a_broken_cluster_only(answer, outcome):
+    step = play("backup.take", restoring(backup_dir="/b").context(), etcd_backup=answer)
+    assert (step.outcome, len(step.warnings)) == (outcome, 1)
+
+
+def test_the_backup_before_a_restore_deletes_no_snapshot():
+    args = play("backup.take", restoring(backup_dir="/b", backup_keep_days=1).context()).args("etcd_backup")
+    assert (args["keep"], args.get("keep_days")) == (1_000_000, None)
+
+
+@pytest.mark.parametrize(
+    ("version", "running", "expected"),
+    [("3.6.16", False, (None, None)), ("3.6.16", True, (None, BINARY)), (None, False, (True, None))],
+)
+def test_a_stopped_cluster_is_backed_up_from_the_data_of_the_planned_host(version, running, expected):
+    run = Run("uninstall", backup_dir="/b")
+    run.observed("h2")["version"], run.host("h2")["running"] = version, running
+    state = run.context(disposal=planned_disposal(disposal.BACKED_UP, backup_host="h2"))
+    (call,) = play("backup.take", state).all("etcd_backup")
+    assert (call.host, call.args["program"]) == ("h2", BINARY)
+    assert (call.args.get("database_only"), call.args.get("rehearse_with")) == expected
+
+
+@pytest.mark.parametrize("keys", [[], ["/flannel"]])
+def test_v2_keys_that_a_backup_lacks_are_named(keys):
+    run = Run("backup", backup_dir="/b")
+    run.observed()["version"] = "3.5.30"
+    step = play("backup.take", run.context(), member_data={"data": {"v2_keys": keys}})
+    assert ["/flannel" in warning for warning in step.warnings] == [True] * len(keys)

@@ -1,0 +1,119 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The steps on the host of the CAs."""
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
+from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import ca
+
+from tests.unit.plugins.module_utils._core.role.clients.test_clients import DUE, with_clients
+from tests.unit.plugins.module_utils._core.role.instances import instance
+from tests.unit.plugins.module_utils._core.role.runs import Run
+from tests.unit.plugins.plugin_utils._steps.checked import play
+from tests.unit.plugins.plugin_utils._steps.states import renewing
+
+READ = "etcd_ca_info"
+
+
+def with_ca(entry_point="rotate_certificates", **fields):
+    run = Run(entry_point)
+    run.ca.update(fields)
+    return run
+
+
+def test_the_cas_are_read_on_their_own_host():
+    for options, host in (({}, "localhost"), ({"ca_host": "vault"}, "vault")):
+        (call,) = play("ca.read", Run(**options).context()).calls
+        assert (call.host, call.args["path"]) == (host, "/ca")
+    given = play("ca.read", Run(certificates="given", ca_cert="/a.pem", peer_ca_cert="/b.pem").context())
+    assert given.args(READ)["bundles"] == {"ca": "content of /a.pem", "peer_ca": "content of /b.pem"}
+    assert play("ca.read", Run(tls=False).context()).result["exists"] is False
+
+
+def test_no_cas_are_created_in_a_directory_that_cannot_be_read():
+    step = play("ca.read", Run().context(), etcd_ca_info={"failed": True, "msg": "denied", "permission_denied": True})
+    assert (step.outcome, step.result["creation_problems"], step.warnings) == ("ok", ["denied"], ["denied"])
+
+
+@pytest.mark.parametrize(
+    ("verdict", "outcome", "warnings"),
+    [(Refusal("ambiguous_identity", "two", "Select one."), "ambiguous_identity", []), (["moved"], "ok", ["moved"])],
+)
+def test_the_directory_must_be_that_of_this_cluster(monkeypatch, verdict, outcome, warnings):
+    monkeypatch.setattr(ca, "check_ca_directory", lambda *_options: verdict)
+    step = play("ca.read", Run().context())
+    assert (step.outcome, step.warnings) == (outcome, warnings)
+
+
+@pytest.mark.parametrize(("passphrase", "encrypted"), [("", []), ("phrase", [["/ca/ca"]])])
+def test_exposed_keys_are_restricted_and_plain_ones_encrypted(passphrase, encrypted):
+    step = play("ca.protect", with_ca(exposed=["/ca/ca.key"]).context(ca_passphrase=passphrase))
+    assert step.args("file") == {"path": "/ca/ca.key", "mode": "go="}
+    assert [call.args["encrypt"] for call in step.all("ca_files")] == encrypted
+
+
+def test_cas_are_created_only_if_there_are_none():
+    assert play("ca.create", renewing(with_ca("main")).context()).outcome == "idle"
+    args = play("ca.create", renewing(with_ca("main", exists=False)).context(ca_passphrase="phrase")).args("ca_files")
+    assert (args["create"], args["mode"], args["passphrase"]) == (["/ca/ca", "/ca/peer-ca"], "0600", "phrase")
+    assert args["gitignore"] == "/ca/.gitignore"
+
+
+@pytest.mark.parametrize(("name", "key", "notes"), [("ca", None, 1), ("peer-ca", "content of /ca/peer-ca.key", 0)])
+def test_an_expired_ca_is_extended_with_its_key(name, key, notes):
+    run = with_ca()
+    run.certificates["expired_cas"] = [name]
+    step = play("ca.extend", run.context())
+    assert (step.labels, step.calls[0].args.get("key_content")) == (["etcd_ca_extend", READ], key)
+    assert len(step.shown) == notes
+
+
+def test_certificates_are_signed_where_the_ca_keys_are():
+    state = renewing(with_ca(), unusable=["n1"])
+    (call,) = play("ca.issue", state.context(), {"only_unusable": True}).calls
+    assert (call.host, list(call.args["ca_keys"])) == ("localhost", ["/ca/peer-ca.key"])
+    assert play("ca.issue", state.context("h2"), {"only_unusable": True}).outcome == "idle"
+    clients = play("ca.issue", with_clients("main", DUE).context(), {"for_clients": True}).calls[0].args
+    assert [one["common_name"] for one in clients["certificates"]] == ["api"]
+
+
+def test_imported_keys_are_written_secretly_and_before_the_certificates():
+    run = with_ca("adopt", exists=False, keys={}).discover(instance())
+    key = play("ca.read_key", run.context(ca_import={"name": "ca", "host": "h2", "key": "/ssl/ca-key.pem"}))
+    assert key.calls[0].host == "h2"
+    step = play("ca.store", run.context(imported_keys={"results": [key.result, {}]}))
+    assert [(call.args["dest"], call.args["mode"], call.is_secret) for call in step.all("copy")] == [
+        ("/ca/ca.key", "0600", True),
+        ("/ca/ca.crt", "0644", False),
+        ("/ca/peer-ca.crt", "0644", False),
+    ]
+
+
+def test_a_rotation_begins_without_the_cas_of_an_abandoned_one():
+    step = play("ca.prepare_new", with_ca().context())
+    assert step.labels == ["file absent"] * 3 + ["ca_files"]
+    assert step.args("ca_files")["create"] == ["/ca/new-prepared/ca", "/ca/new-prepared/peer-ca"]
+
+
+def test_lost_cas_are_saved_from_the_hosts_before_anything_is_deleted():
+    run = with_ca()
+    run.certificates["keyless"] = {**dict.fromkeys(ca.signing.Keyless._fields), "common_cas": {"ca": "OLD"}}
+    step = play("ca.prepare_new", run.context())
+    assert (step.labels[:3], step.args("copy")["content"]) == (["ca_files", "copy", "file absent"], "OLD")
+
+
+@pytest.mark.parametrize(
+    ("name", "command"),
+    [("ca.trust_new", "mv new-prepared new-trusted"), ("ca.sign_with_new", "mv new-trusted new-signing")],
+)
+def test_a_stage_begins_with_one_rename(name, command):
+    step = play(name, with_ca().context())
+    assert ([call.text for call in step.calls], step.calls[0].args["chdir"]) == ([command, READ], "/ca")
+
+
+def test_the_new_keys_replace_the_old_ones_secretly_and_before_the_certificates():
+    step = play("ca.replace_old", with_ca().context())
+    copies = [call.args["dest"] for call in step.all("copy") if call.is_secret and call.args["mode"] == "preserve"]
+    assert copies == ["/ca/ca.key", "/ca/peer-ca.key", "/ca/ca.crt", "/ca/peer-ca.crt"]
+    assert step.labels[4:] == ["file absent", READ]

@@ -1,0 +1,94 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The reports of `status` and `check`, and the diagnosis of a step that has failed."""
+
+import pytest
+from ansible.errors import AnsibleConnectionFailure
+
+from tests.support.module_results import default, error, refused
+from tests.unit.plugins.module_utils._core.diagnosis.incidents import CRC, Incident
+from tests.unit.plugins.module_utils._core.diagnosis.test_copies import HELD
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS
+from tests.unit.plugins.module_utils._core.role.situations import place
+from tests.unit.plugins.plugin_utils._steps.checked import play
+
+LOST = error("server_error")
+
+
+def status_of(incident):
+    """The recorded result, with the members and concerns of the incident."""
+    found, recorded = incident.cluster(), default("etcd_cluster_info", {})
+    members = [{**old, **new} for old, new in zip(recorded["members"], found["members"], strict=True)]
+    concerns = [{"code": one["code"], "message": one["message"]} for one in found["concerns"]]
+    return {**recorded, **found, "members": members, "concerns": concerns, "findings": found["concerns"]}
+
+
+def diagnosed(name, incident, **answers):
+    defaults = {"etcd_cluster_info": status_of(incident)}
+    return play(name, incident.context(status=status_of(incident), move={"host": "h1"}), **{**defaults, **answers})
+
+
+def test_a_healthy_cluster_costs_no_further_call():
+    assert diagnosed("diagnosis.status", Incident()).labels == ["etcd_host_lease", "etcd_cluster_info"]
+
+
+def test_a_cluster_that_does_not_respond_fails_the_status():
+    assert diagnosed("diagnosis.status", Incident(), etcd_cluster_info=error("timeout")).outcome == "timeout"
+
+
+@pytest.mark.parametrize(("name", "outcome"), [("diagnosis.status", "ok"), ("diagnosis.check", "failed")])
+def test_two_clusters_are_reported_without_a_query(name, outcome):
+    step = diagnosed(name, place(Incident(), "h3", "c2"))
+    assert (step.outcome, step.result["findings"][0]["code"]) == (outcome, "cluster_id_mismatch")
+    assert step.all("etcd_cluster_info") == []
+
+
+def test_check_fails_for_a_member_that_is_down():
+    assert diagnosed("diagnosis.check", Incident(entry_point="check")).outcome == "ok"
+    assert diagnosed("diagnosis.check", Incident(entry_point="check").down("h2")).outcome == "failed"
+
+
+@pytest.mark.parametrize(("third", "named"), [("right", "n1"), (LOST, None)])
+def test_all_databases_are_compared_from_the_same_compaction(third, named):
+    def member_data(call):
+        if "digest" not in call.args:
+            return {"data": {"revision": 89 + int(call.host[1]), "compacted_revision": int(call.host[1])}}
+        found = dict(zip(HOSTS, ("wrong", "right", third), strict=True))[call.host]
+        return found if found is LOST else {"digests": dict.fromkeys(("90", "91", "92"), found), "was_copied": False}
+
+    step = diagnosed("diagnosis.status", Incident().down("h2", HELD), member_data=member_data)
+    assert (step.result["findings"][0]["member"] or None) == named
+    asked = [call.args["digest"] for call in step.all("member_data digest")]
+    assert asked == [{"compacted": 3, "revisions": [90, 91, 92], "origin": True}] * 3
+
+
+@pytest.mark.parametrize(("answer", "is_offered"), [({"changed": True}, True), (refused("no_quorum"), False)])
+def test_the_planner_is_asked_once_and_changes_nothing(answer, is_offered):
+    step = diagnosed("diagnosis.status", Incident().down("h2").down("h3"), etcd_cluster_plan=answer)
+    assert ("quorum.etcd.deploy" in step.result["findings"][0]["next_step"]) == is_offered
+    assert (len(step.all("etcd_cluster_plan")), step.result["changed"]) == (1, False)
+
+
+@pytest.mark.parametrize(("answer", "playbook"), [({}, "replace"), (refused("no_quorum"), "recover")])
+def test_a_refusal_offers_no_rebuild_that_would_be_refused(answer, playbook):
+    lost = refused("data_lost", "Rebuild it (quorum.etcd.replace -e etcd_cluster_member=n2).")
+    incident = Incident(entry_point="main").emptied("h2").emptied("h3")
+    step = diagnosed("plan.cluster", incident, etcd_cluster_plan=[lost, answer], etcd_cluster_info=error("timeout"))
+    assert f"quorum.etcd.{playbook}" in step.result["refusal"]["next_step"]
+
+
+@pytest.mark.parametrize(
+    ("inspection", "causes"), [({}, ["data_damaged"]), ({"etcd_host_info": LOST}, [])], ids=["inspected", "failed too"]
+)
+def test_a_symptom_keeps_its_code_and_gets_its_cause(inspection, causes):
+    incident = Incident(entry_point="main").down("h2", CRC)
+    step = diagnosed("members.stop", incident, etcd_gate=refused("would_lose_quorum"), **inspection)
+    assert (step.outcome, [one["code"] for one in step.result.get("findings", ())][:1]) == ("would_lose_quorum", causes)
+
+
+def test_a_host_that_is_lost_meanwhile_does_not_end_the_diagnosis():
+    incident = Incident(entry_point="main").silent("h2")
+    answers = [{}, AnsibleConnectionFailure("no route"), {}]
+    step = diagnosed("members.stop", incident, etcd_gate=refused("no_quorum"), etcd_host_info=answers)
+    assert "host_unreachable" in [one["code"] for one in step.result["findings"]]

@@ -1,0 +1,82 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The account, the directories and the binaries of a member."""
+
+import pytest
+
+from tests.support.module_results import output
+from tests.unit.plugins.module_utils._core.role.runs import Run
+from tests.unit.plugins.plugin_utils._steps.checked import RENEWAL, play
+from tests.unit.plugins.plugin_utils._steps.states import STAGING, upgrading
+
+ARCHIVE = {"install_from": "archive", "archive": "/etcd.tar.gz", "archive_checksum": "sha256:00"}
+STAGE = "member_change staged"
+
+
+def on_new_host(**options):
+    run = Run(**options)
+    run.make_new()
+    return run
+
+
+@pytest.mark.parametrize(("source", "labels"), [("archive", ["release_archive"]), ("package", [])])
+def test_a_release_is_downloaded_once_on_the_controller(source, labels):
+    step = play("install.download", upgrading(install_from=source).context())
+    assert [(call.label, call.host) for call in step.calls] == [(label, "localhost") for label in labels]
+
+
+@pytest.mark.parametrize(
+    ("options", "first", "outcome"),
+    [
+        ({}, ["etcd_host_files", "setup"], "ok"),
+        (ARCHIVE, ["member_binaries", "etcd_host_info"], "ok"),
+        ({"install_from": "present"}, [], "binary_unavailable"),
+        ({**ARCHIVE, "settings": {"no-such-flag": 1}}, ["member_binaries", "etcd_host_info"], "invalid_variable"),
+    ],
+)
+def test_a_new_host_gets_its_binaries_and_is_checked_against_their_version(options, first, outcome):
+    step = play("install.host", on_new_host(**options).context(), etcd_host_info={"version": "3.6.16"})
+    assert (step.labels[:2], step.outcome) == (first, outcome)
+
+
+def test_a_host_without_data_is_marked_as_new():
+    run = on_new_host()
+    run.observed().update(version="3.6.16", skipped=True)
+    step = play("install.host", run.context())
+    assert (step.outcome, step.args("etcd_host_files")["files"][0]["path"]) == ("ok", "/etc/etcd/unfinished")
+
+
+@pytest.mark.parametrize(("unheld", "holds"), [(["etcd-server"], ["apt-mark hold"]), ([], [])])
+def test_an_interrupted_installation_is_finished(unheld, holds):
+    run = Run()
+    run.observed()["system"]["not_held"], run.observed()["access"][STAGING] = unheld, "root:root 0700"
+    assert play("install.host", run.context()).labels == [*holds, "file absent"]
+
+
+def test_new_binaries_are_only_staged_and_the_release_knows_where():
+    run = upgrading(**ARCHIVE)
+    run.observed()["access"][STAGING] = "root:root 0700"
+    step = play("install.stage_version", run.context(), seconds=100)
+    assert step.labels == ["file absent", "member_binaries", STAGE, RENEWAL]
+    assert ("dest" in step.args("member_binaries"), step.leases["h1"].staging_dir) == (False, STAGING)
+    assert [one["path"] for one in step.args(STAGE)["renames"]] == ["/usr/bin/etcdctl", "/usr/bin/etcd"]
+
+
+@pytest.mark.parametrize(("version", "outcome"), [("3.7.3", "ok"), ("3.6.16", "binary_unavailable")])
+def test_a_binary_that_the_user_provides_must_have_the_target_version(version, outcome):
+    state = upgrading(install_from="present").context()
+    assert play("install.stage_version", state, etcd_host_info={"version": version}).outcome == outcome
+
+
+def test_packages_are_installed_if_a_run_was_killed_after_the_restart():
+    step = play("install.stage_version", Run("upgrade", upgrade_to="3.6.16").context())
+    assert (len(step.all("apt")), step.all(STAGE)) == (1, [])
+
+
+@pytest.mark.parametrize(("df", "is_named"), [(output("Avail\n1024"), True), (output(rc=1), False)])
+def test_a_failed_download_is_deleted_and_names_the_free_space(df, is_named):
+    full = output(rc=100, stderr="No space left on device")
+    step = play("install.stage_version", upgrading().context(), df=df, **{"apt-get": full})
+    assert (step.outcome, step.labels[-2], step.all(STAGE)) == ("binary_unavailable", "file absent", [])
+    assert ("/usr/bin has" in step.result["msg"]) == is_named

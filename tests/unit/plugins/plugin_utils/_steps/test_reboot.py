@@ -1,0 +1,39 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The steps around a reboot."""
+
+import pytest
+
+from tests.support.module_results import output
+from tests.unit.plugins.module_utils._core.role.instances import instance
+from tests.unit.plugins.module_utils._core.role.runs import Run
+from tests.unit.plugins.plugin_utils._steps.checked import RENEWAL, play
+
+TURN = {"host": "h1"}
+GATE = "etcd_gate stoppable"
+
+
+@pytest.mark.parametrize(("tasks", "labels"), [("patch.yml", [GATE]), ("", [])])
+def test_a_hook_waits_for_the_gate(tasks, labels):
+    assert play("reboot.before_hook", Run("reboot", before_reboot_tasks=tasks).context(move=TURN)).labels == labels
+
+
+def test_a_reboot_waits_for_the_gate_and_ends_with_a_lease_and_a_running_member():
+    state = Run("reboot").context(move=TURN)
+    assert play("reboot.before", state).labels == [GATE]
+    assert play("reboot.after", state).labels == [RENEWAL, "etcd_gate running"]
+
+
+def test_a_disabled_member_is_started_before_its_dependents():
+    run = Run("reboot")
+    run.observed()["service"].update(enabled=False, dependents=["app.service"])
+    assert play("reboot.before", run.context(move=TURN)).labels == [GATE, "member_service dependents_recorded"]
+    after = play("reboot.after", run.context(move=TURN)).labels
+    assert after[1:] == ["member_service started", "etcd_gate running", "member_service dependents_started"]
+
+
+@pytest.mark.parametrize(("rc", "outcome"), [(0, "ok"), (124, "restart_failed")])
+def test_another_etcd_on_the_host_must_return(rc, outcome):
+    step = play("reboot.after", Run("reboot", neighbors=[instance("events")]).context(move=TURN), timeout=output(rc=rc))
+    assert (step.outcome, step.args("timeout")["argv"][-2:]) == (outcome, ["start", "events.service"])

@@ -1,0 +1,196 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The steps of `restore` and `recover`, with restore_plan.py."""
+
+import shutil
+from pathlib import Path
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.clients.clients import client_targets
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.install.files import recovery_marker
+
+from tests.support.module_results import default, error, output
+from tests.unit.plugins.module_utils._core.role.clients.test_clients import CURRENT, with_clients
+from tests.unit.plugins.module_utils._core.role.instances import POD
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run
+from tests.unit.plugins.plugin_utils._steps.checked import play
+from tests.unit.plugins.plugin_utils._steps.states import DATA, foreign, restoring, with_password
+
+SNAPSHOT = next(Path(__file__).parents[3].glob("stored_formats/fixtures/cc66e10/backups/*.db"))
+STAGED = {**default("etcd_snapshot_restore", {}), "was_in_place": False}
+COPY = f"{DATA}/restore.snapshot"
+ROOM, NO_ROOM = output("Avail\n999999999"), output("Avail\n0")
+STOP, ACTIVATE = "member_service stopped", "member_service restored"
+
+
+@pytest.fixture
+def snapshot(tmp_path):
+    return shutil.copy(SNAPSHOT, tmp_path / "monday.db")
+
+
+def recovering(**options):
+    run = restoring("recover", recover_from="n2", **options)
+    run.shared["recovery"] = {"action": "recover", "survivor": "n2", "database_only": False}
+    for host in HOSTS:
+        run.of[host]["data_dir"] = default("etcd_data_dir_info", {})
+    return run
+
+
+def interrupted(action):
+    run = recovering()
+    run.shared["recovery"]["action"] = action
+    run.observed()["files"][recovery_marker(run.context())] = "checksum"
+    run.observed()["set_aside"] = [f"{DATA}/member-before-restore"]
+    return run
+
+
+@pytest.mark.parametrize(("image", "labels"), [("etcd:3.6", ["member_image_binary"]), ("", [])])
+def test_a_rehearsal_gets_the_binary_of_a_static_pod(image, labels):
+    assert play("restore.copy_binary", foreign("restore", supervisor=POD, image=image).context()).labels == labels
+
+
+def test_the_snapshot_is_verified_and_compared_with_its_record(snapshot):
+    Path(f"{snapshot}.json").write_text("{")
+    state = Run("restore", restore_from=str(snapshot)).context()
+    step = play("restore.verify_snapshot", state)
+    assert (step.result["snapshot"]["revision"], step.result["key_count"], len(step.warnings)) == (4, 3, 1)
+    snapshot.write_bytes(snapshot.read_bytes()[:-1] + b"?")
+    assert play("restore.verify_snapshot", state).outcome == "snapshot_damaged"
+
+
+def test_the_new_data_is_staged_and_rehearsed_and_its_activation_only_tried():
+    step = play("restore.stage", restoring().context(), df=ROOM)
+    copy, staging, activation = step.calls[2:]
+    assert (copy.module, copy.is_secret, copy.args["mode"], copy.args["dest"]) == ("host_copy", True, "0600", COPY)
+    assert (staging.label, staging.args["rehearse_with"]) == ("etcd_snapshot_restore staged", "/usr/bin/etcd")
+    assert staging.args["min_revision"] > 10**9
+    assert (activation.label, activation.check_mode) == (ACTIVATE, True)
+
+
+def test_no_snapshot_is_copied_to_a_disk_that_it_would_fill():
+    step = play("restore.stage", restoring().context(), df=NO_ROOM)
+    assert (step.outcome, step.all("host_copy")) == ("too_little_room", [])
+
+
+@pytest.mark.parametrize(
+    ("host", "check_mode", "texts"), [("h1", False, ["77\n"]), ("h2", False, []), ("h1", True, [])]
+)
+def test_the_first_host_of_a_real_run_records_the_revision_on_the_controller(tmp_path, host, check_mode, texts):
+    run = restoring(backup_dir=str(tmp_path / "new"), check_mode=check_mode)
+    step = play("restore.record_revision", run.context(host, staged_data={**STAGED, "revision": 77}))
+    assert [one["content"] for one in step.args("etcd_host_files")["files"]] == ["77\n"]
+    assert [path.read_text() for path in tmp_path.glob("new/.*")] == texts
+
+
+def test_a_recovery_is_marked_even_if_the_controller_cannot_record_the_revision(snapshot):
+    state = recovering(backup_dir=f"{snapshot}/below").context(staged_data=STAGED)
+    step = play("restore.record_revision", state)
+    assert (step.args("etcd_host_files")["files"][1]["path"], len(step.warnings)) == (recovery_marker(state), 1)
+    assert play("restore.end_recovery", state).args("file absent")["path"] == recovery_marker(state)
+
+
+def test_a_client_is_asked_to_reload():
+    run = with_clients("restore")
+    (call,) = play("restore.request_reload", run.context(client=client_targets(run.context())[0])).calls
+    assert (call.host, call.args["request_reload"]) == ("cp1", True)
+
+
+def test_api_servers_are_stopped_and_started_with_another_tools_cluster():
+    state = foreign("restore", api_servers=["/manifests/api.yaml"]).context()
+    assert play("restore.stop_api_servers", state).args(STOP)["manifest"] == "/manifests/api.yaml"
+    assert play("restore.finish_foreign", state).labels == ["member_service started", "file absent", "file absent"]
+
+
+@pytest.mark.parametrize(("was_in_place", "kills"), [(False, [(STOP, True)]), (True, [])])
+def test_a_member_is_killed_unless_it_has_the_new_data(was_in_place, kills):
+    state = restoring().context(staged_data={**STAGED, "was_in_place": was_in_place})
+    assert [(call.label, call.args["kill"]) for call in play("restore.stop", state).calls] == kills
+
+
+def test_only_the_staged_data_is_activated():
+    state = restoring().context(staged_data={**STAGED, "cluster_id": "c2", "member": {"id": "b1"}})
+    step = play("restore.activate", state, member_service={"kept": ["/old"]})
+    args = step.args(ACTIVATE)
+    assert (args["cluster_id"], args["member_id"], step.result["kept"]) == ("0xc2", "0xb1", ["/old"])
+
+
+@pytest.mark.parametrize(
+    ("was_in_place", "cluster_id", "removes", "outcome"),
+    [(True, "c2", 1, "ok"), (False, "c1", 0, "verification_failed")],
+)
+def test_the_started_member_must_have_the_restored_data(was_in_place, cluster_id, removes, outcome):
+    staged = {**STAGED, "was_in_place": was_in_place, "cluster_id": "c2", "members": [], "revision": 0}
+    found = {"directory": {"cluster_id": cluster_id, "stored_members": [], "stored_removed": []}}
+    step = play("restore.verify", restoring().context(staged_data=staged, restored=staged), etcd_data_dir_info=found)
+    assert (len(step.all("file absent")), step.outcome) == (removes, outcome)
+
+
+@pytest.mark.parametrize(("is_enabled", "labels"), [(True, []), (False, ["etcd_authentication"])])
+def test_restored_data_without_authentication_is_compared_with_the_inventory(is_enabled, labels):
+    state = with_password(restoring()).context(restored={**STAGED, "authentication": is_enabled})
+    assert play("restore.verify_access", state).labels == labels
+
+
+def test_a_client_must_be_able_to_read_the_restored_data():
+    run = with_clients("restore", {**CURRENT, "access_problem": "permission denied"})
+    assert play("restore.verify_access", run.context()).outcome == "client_failed"
+
+
+def test_every_page_of_a_survivor_is_read_again_after_its_stop():
+    assert play("restore.read_data_dir", recovering().context()).args("etcd_data_dir_info")["count_keys"]
+    step = play("restore.stop_and_read", recovering().context())
+    assert (step.labels, "kill" in step.args(STOP)) == ([STOP, "etcd_data_dir_info"], False)
+
+
+@pytest.mark.parametrize(
+    ("after_stop", "action", "outcome", "reads"),
+    [
+        (False, "recover", "ok", 3),
+        (True, "recover", "ok", 0),
+        (True, "start", "quorum_alive", 0),
+        (False, "none", "ok", 0),
+    ],
+)
+def test_a_recovery_assesses_the_data_first_and_ends_if_quorum_returns(after_stop, action, outcome, reads):
+    answer = {"action": action, "changed": action != "none"}
+    step = play("restore.plan_recovery", recovering().context(), {"after_stop": after_stop}, etcd_recovery_plan=answer)
+    assert (step.outcome, len(step.all("member_data"))) == (outcome, reads)
+    assert (step.calls[0].args["survivor"], step.calls[0].args["database_only"]) == ("n2", False)
+
+
+def test_the_plan_names_the_rest_of_an_interrupted_recovery():
+    answer = {"action": "start", "changed": True, "text": "", "diff": {"prepared": ""}}
+    result = play("restore.plan_recovery", interrupted("start").context(), etcd_recovery_plan=answer).result
+    assert result["diff"]["prepared"] == result["text"] != ""
+
+
+@pytest.mark.parametrize(("action", "outcome"), [("start", "ok"), ("none", "timeout"), ("recover", "idle")])
+def test_a_recovery_resumes_without_a_response_only_if_it_starts_the_members(action, outcome):
+    step = play("restore.resume_recovery", interrupted(action).context(), etcd_cluster_info=error("timeout"))
+    assert step.outcome == outcome
+
+
+def test_the_trial_rehearses_the_survivors_data(snapshot):
+    answer = {"snapshot": {"path": str(snapshot)}}
+    step = play("restore.save_survivor", recovering(backup_dir="/b").context(), {"is_trial": True}, etcd_backup=answer)
+    (call,) = step.calls
+    assert (call.host, call.args["rehearse_with"], step.result["key_count"]) == ("h2", "/usr/bin/etcd", 3)
+    assert play("restore.save_survivor", recovering().context()).outcome == "invalid_variable"
+
+
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_the_final_snapshot_of_a_real_run_replaces_that_of_the_trial(snapshot, check_mode):
+    run = recovering(backup_dir="/b", check_mode=check_mode)
+    run.shared["snapshot"]["snapshot"]["path"] = str(snapshot)
+    assert (play("restore.save_survivor", run.context()).labels, snapshot.exists()) == (["etcd_backup"], check_mode)
+
+
+@pytest.mark.parametrize(
+    ("running", "free", "outcome"), [(["h3"], NO_ROOM, "too_little_room"), (["h3"], ROOM, "ok"), ([], NO_ROOM, "idle")]
+)
+def test_a_recovery_checks_the_space_while_a_member_still_runs(running, free, outcome):
+    run = recovering()
+    for host in HOSTS:
+        run.host(host)["running"] = host in running
+    assert play("restore.require_recovery_space", run.context(), df=free).outcome == outcome
