@@ -60,12 +60,13 @@ test-all: environment ## Run all tests on all supported etcd versions [PART="lin
 	@.venv/bin/python -m tools.run_all test-all $(PART)
 
 UNIT_TESTS := tests/unit tools/tests
-COVERED = --cov$(if $(filter core,$(COVERAGE)),=plugins/module_utils/_core)
+FULLY_COVERED := plugins/module_utils/_core plugins/plugin_utils/_steps
+COVERED = $(if $(filter core,$(COVERAGE)),$(addprefix --cov=,$(FULLY_COVERED)),--cov)
 .PHONY: unit
 unit: environment ## Run the unit tests; needs no cluster [ARGS="-k name"] [COVERAGE=1]
 	@$(PYTEST) $(UNIT_TESTS) -q -n $$(nproc) --dist worksteal $(if $(COVERAGE),$(COVERED) --cov-report=) $(ARGS)
 	@if [ "$(COVERAGE)" = 1 ]; then .venv/bin/coverage report; fi
-	@if [ -n "$(COVERAGE)" ]; then .venv/bin/coverage report --include='*/_core/*' --fail-under=100; fi
+	@if [ -n "$(COVERAGE)" ]; then .venv/bin/coverage report --include='*/_core/*,*/_steps/*' --fail-under=100; fi
 
 # One process: Hypothesis draws constants from the imported modules, so the order of the tests affects the examples.
 .PHONY: properties
