@@ -14,15 +14,16 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from itertools import groupby
 
-from .faults import FAULTS, Fault
+from .fault import Fault
+from .faults import FAULTS
 from .planting import NoVerdict, StaleFault, Verdict, failures_without_a_fault, part_of, run_fault
 
 STAGE_TIMEOUT = 240.0
 
 
 def chosen(words: Sequence[str]) -> tuple[Fault, ...]:
-    """The faults whose names contain any of the words, or all faults if there are no words."""
-    return tuple(fault for fault in FAULTS if not words or any(word in fault.name for word in words))
+    """The faults whose names or paths contain any of the words, or all faults if there are no words."""
+    return tuple(fault for fault in FAULTS if not words or any(word in f"{fault.name} {fault.file}" for word in words))
 
 
 def run_faults(faults: Sequence[Fault], workers: int, seconds: float) -> Iterator[Verdict]:
@@ -42,7 +43,9 @@ def print_verdicts(verdicts: Iterator[Verdict]) -> Iterator[Verdict]:
 
 def main() -> int:
     parser = argparse.ArgumentParser(prog="python -m tools.mutation", description=__doc__)
-    parser.add_argument("words", nargs="*", metavar="WORD", help="inject only faults whose name contains this word")
+    parser.add_argument(
+        "words", nargs="*", metavar="WORD", help="inject only faults with this word in their name or path"
+    )
     parser.add_argument("--workers", type=int, default=os.cpu_count() or 1, help="number of parallel workers")
     parser.add_argument("--seconds", type=float, default=STAGE_TIMEOUT, help="timeout for each pytest run")
     options = parser.parse_args()

@@ -5,19 +5,10 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from functools import partial
 
-
-@dataclass(frozen=True)
-class Fault:
-    """`right` must occur exactly once in the file, and is replaced by `wrong`."""
-
-    file: str
-    name: str
-    right: str
-    wrong: str
-
+from .fault import Fault
+from .step_faults import STEP_FAULTS
 
 CORE = "plugins/module_utils/_core"
 OPERATIONS = "plugins/module_utils/_operations"
@@ -434,4 +425,4 @@ TRAFFIC = (
     ),
 )
 
-FAULTS = (*ARITHMETIC, *PLANNER, *APPLY_LOOP, *EXHAUSTIVE_CHECK, *TRAFFIC)
+FAULTS = (*ARITHMETIC, *PLANNER, *APPLY_LOOP, *EXHAUSTIVE_CHECK, *TRAFFIC, *STEP_FAULTS)

@@ -17,7 +17,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from .faults import Fault
+from . import step_faults
+from .fault import Fault
 
 ROOT = Path(__file__).resolve().parents[2]
 NOT_COPIED = {ROOT / name for name in (".git", ".venv", ".ansible", ".cache", ".hypothesis", "build", "tests/output")}
@@ -75,6 +76,7 @@ PARTS = (
             ("tests/integration/robustness/test_traffic.py",),
         ),
     ),
+    Part("The role's steps", step_faults.DIRECTORY, (("tests/unit/plugins/plugin_utils/_steps",),)),
 )
 
 ALL_PASSED, SOME_FAILED = 0, 1
@@ -110,7 +112,7 @@ def mutate(fault: Fault, source: str) -> str:
         return source.replace(fault.right, fault.wrong)
     raise StaleFault(
         f"{fault.name!r}: {fault.file} contains the original text {found} times instead of once; update the fault in "
-        f"tools/mutation/faults.py, or delete it if it no longer applies. The text:\n{fault.right}"
+        f"tools/mutation, or delete it if it no longer applies. The text:\n{fault.right}"
     )
 
 

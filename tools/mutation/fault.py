@@ -1,0 +1,18 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A fault to inject, as a text replacement in the source."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+
+@dataclass(frozen=True)
+class Fault:
+    """`right` must occur exactly once in the file, and is replaced by `wrong`."""
+
+    file: str
+    name: str
+    right: str
+    wrong: str
