@@ -9,11 +9,9 @@ import functools
 import json
 from pathlib import Path
 
-from tests.support.module_samples import sample
-
 RECORDED = Path(__file__).with_name("recording") / "results"
 _CHANGED = {"changed": True}
-# For Ansible's modules, and for those that the recorded playbooks do not call.
+# For Ansible's modules, for host_copy, which wraps one, and for those that the recorded playbooks do not call.
 WRITTEN = {
     **dict.fromkeys(("apt", "copy", "file", "package", "replace", "systemd_service"), _CHANGED),
     "command": {"changed": True, "rc": 0, "stdout": "", "stderr": ""},
@@ -24,6 +22,7 @@ WRITTEN = {
     "etcd_ca_extend": {"changed": True, "not_after": "2037-01-01T00:00:00Z"},
     "etcd_certificate_check": {},
     "expired_certificates": {"changed": True, "signed": []},
+    "host_copy": {"changed": True, "dest": "/copy"},
     "inventory_variables": {"changed": True, "files": ["group_vars/etcd.yml"], "text": ""},
     "member_binaries": {"changed": True, "binaries": ["etcd", "etcdctl"], "version": "3.6.16"},
     "member_image_binary": {"changed": True, "diff": {}},
@@ -35,8 +34,7 @@ WRITTEN = {
 
 @functools.cache
 def _recorded(module):
-    path = RECORDED / f"{module}.json"
-    return json.loads(path.read_text()) if path.exists() else {"": sample(module)}
+    return json.loads((RECORDED / f"{module}.json").read_text())
 
 
 def variant(args):

@@ -19,7 +19,8 @@ LOST = error("server_error")
 def status_of(incident):
     """The recorded result, with the members and concerns of the incident."""
     found, recorded = incident.cluster(), default("etcd_cluster_info", {})
-    members = [{**old, **new} for old, new in zip(recorded["members"], found["members"], strict=True)]
+    details = {one["name"]: one for one in recorded["members"]}
+    members = [{**details[one["name"]], **one} for one in found["members"]]
     concerns = [{"code": one["code"], "message": one["message"]} for one in found["concerns"]]
     return {**recorded, **found, "members": members, "concerns": concerns, "findings": found["concerns"]}
 
