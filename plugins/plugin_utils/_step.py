@@ -134,7 +134,8 @@ class Step:
         """Runs a command that changes nothing, also in check mode. Its output is untranslated."""
         with self.environment(LC_ALL="C"):
             result = self._execute(Call("ansible.legacy.command", {"argv": list(argv), **args}), check_mode=False)
-        return self._collect({**result, "changed": False}, required)
+        # Without an exit code, the command has not run.
+        return self._collect({**result, "changed": False}, required or "rc" not in result)
 
     def command(self, *argv: str, changes: bool = True, **args: t.Any) -> Result:
         """Runs a command if the step may write. With `changes=False`, the caller reports any change."""

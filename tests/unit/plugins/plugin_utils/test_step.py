@@ -11,6 +11,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal
 from ansible_collections.quorum.etcd.plugins.plugin_utils._scope import EACH_HOST, STEPS, reads, writes
 from ansible_collections.quorum.etcd.plugins.plugin_utils._step import Call
 
+from tests.support.module_results import refused
 from tests.support.recorder import Recorder
 from tests.unit.plugins.module_utils._core.role.runs import Run
 
@@ -87,3 +88,8 @@ def test_a_failure_after_a_change_is_an_error(run_step, code, is_diagnosed):
     result = run_step(lambda step: step.verify(failure.Failure(code, "It failed", "Fix it."))).result
     assert result["error"] == {"code": code, "message": "It failed", "next_step": "Fix it."}
     assert needs_diagnosis(result, uses_members=False) is is_diagnosed
+
+
+def test_an_optional_command_that_could_not_run_fails_with_the_cause(run_step):
+    step = run_step(lambda step: step.query("ufw", required=False)["rc"], ufw=refused("too_little_room"))
+    assert step.outcome == "too_little_room"
