@@ -8,14 +8,14 @@ import importlib
 import pkgutil
 import typing as t
 
-from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
-from ansible_collections.quorum.etcd.plugins.module_utils._module.results import failure
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
-from ansible_collections.quorum.etcd.plugins.plugin_utils import _leases, _steps
-from ansible_collections.quorum.etcd.plugins.plugin_utils._action import Action, Result
-from ansible_collections.quorum.etcd.plugins.plugin_utils._scope import STEPS
-from ansible_collections.quorum.etcd.plugins.plugin_utils._step import End, Step
-from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import diagnosis, lease
+from ..module_utils._client.errors import EtcdError
+from ..module_utils._module.results import failure
+from ..module_utils._operations.cluster.exceptions import Refused
+from ..plugin_utils import _leases, _steps
+from ..plugin_utils._action import Action, Result
+from ..plugin_utils._scope import STEPS
+from ..plugin_utils._step import End, Step
+from ..plugin_utils._steps import diagnosis, lease
 
 ARGUMENTS = {"name": {"type": "str", "required": True}, "options": {"type": "dict", "default": {}}}
 

@@ -100,10 +100,10 @@ QUORUM = (
         "cache_valid_time=3600",
     ),
     _fault(
-        "comparison",
+        "reports",
         "the first query of a check hashes the data",
-        "_query(step, with_hashes=False), step.run",
-        "_query(step, with_hashes=True), step.run",
+        "_query_members(step, with_hashes=False), step.run",
+        "_query_members(step, with_hashes=True), step.run",
     ),
 )
 

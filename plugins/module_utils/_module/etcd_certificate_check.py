@@ -15,9 +15,8 @@ from .._core.tls.certificate_problems import CertificateUse
 from .._core.tls.trust import BUNDLE_OF, Chain, TlsFiles, check_mutual_trust
 from .._operations.cluster.exceptions import Refused
 from .._operations.tls.certificate_files import Reader, find_problems, read_unchanged
-from .deprecation import DEPRECATED, require_either
 from .etcd_certificate_plan import read_chain
-from .etcd_module import EtcdModule
+from .etcd_module import DEPRECATED, EtcdModule, require_either
 from .results import Result, run_module
 
 CERTIFICATE: dict[str, t.Any] = {

@@ -44,8 +44,7 @@ from .._operations.host.system_facts import has_group, has_user, packages_not_he
 from .._operations.service.dependents import active_dependents, record_path, recorded_dependents
 from .._operations.service.supervisor import supervisor_of
 from .commands import runner_of
-from .deprecation import DEPRECATED
-from .etcd_module import VERBATIM, UnloggedModule
+from .etcd_module import DEPRECATED, VERBATIM, UnloggedModule
 
 Result = t.Dict[str, t.Any]
 

@@ -10,8 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from .._operations.tls.served_certificate import CertificateCheck, verify_certificates
-from .deprecation import DEPRECATED, require_either
-from .etcd_module import EtcdModule
+from .etcd_module import DEPRECATED, EtcdModule, require_either
 from .results import Result, run_module
 
 _CERTIFICATE = {

@@ -35,8 +35,8 @@ from .._action import Result
 from .._observation import all_backups
 from .._scope import CONTROLLER, QUERY_HOST, reads
 from .._step import Call, End, Step, tolerated
-from . import copies, evidence, lease
-from .hosts import brief_inspection
+from . import copies, lease
+from .hosts import brief_inspection, with_evidence
 
 # The steps that start, await or query members.
 _USE_MEMBERS = ("members.", "reboot.", "plan.", "change.finish", "identity.verify")
@@ -125,4 +125,4 @@ def _inspect_all(step: Step) -> t.Iterator[tuple[str, Observed]]:
     for host in step.run.reachable:
         with contextlib.suppress(AnsibleConnectionFailure):
             call = Call("etcd_host_info", brief_inspection(step.run.of(host)), host=host)
-            yield host, t.cast(Observed, evidence.inspect(step, call))
+            yield host, t.cast(Observed, with_evidence(step, call))

@@ -7,6 +7,7 @@
 
 from __future__ import annotations
 
+import time
 import typing as t
 
 from ...filter.option_problems import option_problems
@@ -17,6 +18,7 @@ from ...module_utils._core.role.identity.host_history import history_file
 from ...module_utils._core.role.identity.identity import ca_problems, host_problems, verify
 from ...module_utils._core.role.install import addresses, files, jobs
 from ...module_utils._core.role.report.differences import host_differences
+from ...module_utils._core.role.report.evidence import configuration_files, evidence_request
 from ...module_utils._core.role.run import cluster_checks, pending
 from ...module_utils._core.role.run.group import first_host, needs_raft_files
 from ...module_utils._core.role.run.state import Run
@@ -25,7 +27,7 @@ from .. import _leases
 from .._action import Result
 from .._scope import EACH_HOST, reads, writes
 from .._step import Call, Step
-from . import change, evidence, former_hosts, identity, lease
+from . import change, former_hosts, identity, lease
 from .jobs import calendar_checks
 
 
@@ -81,7 +83,7 @@ def _observe(step: Step, call: Call) -> Result:
     """A run that holds the lease on the first host takes it here too."""
     if _leases.hosts():
         lease.take(step)
-    return evidence.inspect(step, call) if step.run.operation.diagnoses else step.call(call)
+    return with_evidence(step, call) if step.run.operation.diagnoses else step.call(call)
 
 
 @writes(EACH_HOST)
@@ -189,3 +191,11 @@ def select_address(step: Step) -> Result:
     step.require([address] if isinstance(address, Refusal) else [])
     args = {"entry_point": run.operation.name, "unreachable": run.unreachable, "selected_address": address}
     return step.call(Call("role_options", {**args, "check_mode": run.check_mode}))
+
+
+def with_evidence(step: Step, call: Call) -> Result:
+    """Adds the evidence for a diagnosis to an inspection."""
+    run = step.run.of(call.host or step.run.host)
+    args, before = {**configuration_files(run), **call.args, "evidence": evidence_request(run)}, time.time()
+    result = step.call(call._replace(args=args))
+    return {**result, "requested": [before, time.time()]}

@@ -11,16 +11,20 @@ import json
 import typing as t
 
 from ...filter.prometheus_targets import prometheus_targets
-from ...module_utils._core.records.cluster import Membership
+from ...module_utils._core.records.cluster import Membership, StatusData
+from ...module_utils._core.refusals.advice import PLAYBOOK
 from ...module_utils._core.role.identity.identity_report import clusters_text
 from ...module_utils._core.role.report import changes
+from ...module_utils._core.role.report.evidence import query_options
+from ...module_utils._core.role.report.hashing import reason_not_to_hash
 from ...module_utils._core.role.report.summary import known_state, summary, summary_text
 from ...module_utils._core.role.run import cluster_checks
+from ...module_utils._core.role.run.group import desired_members
 from ...module_utils._core.role.tls import certificates
 from .._action import Result
 from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, Step, tolerated
-from . import change, comparison
+from . import change
 
 
 def _info(step: Step, **args: object) -> Call:
@@ -37,7 +41,7 @@ def query(step: Step) -> Result:
 def compare(step: Step) -> Result:
     """Compares the members with the group, and their data with each other."""
     step.when(not clusters_text(step.run), "the group has one cluster")
-    return comparison.compared(step)
+    return _compared(step)
 
 
 @reads(EACH_HOST)
@@ -79,3 +83,26 @@ def summarize(step: Step) -> Result:
     data = summary(run, state)
     stats = {"data": {"etcd_clusters": {run.options["group"]: data}}, "per_host": False, "aggregate": True}
     return {"summary": data, **step.show(summary_text(data)), **changes.reported(run), "ansible_stats": stats}
+
+
+def _compared(step: Step) -> Result:
+    """The result of etcd_cluster_info, with hashes only if that is safe. A later task reports any error."""
+    found, wanted = _query_members(step, with_hashes=False), step.run.options["check_hashes"]
+    if wanted is False or "concerns" not in found or found["quorum"]["voters"] < 2:
+        return found
+    # Before 3.4, etcd does not report the size in use.
+    size = max(member["db_size_in_use"] or member["db_size"] or 0 for member in found["members"])
+    reason = reason_not_to_hash(t.cast(StatusData, found), size, is_required=bool(wanted))
+    if reason is None:
+        return _query_members(step, with_hashes=True)
+    return {
+        **found,
+        "concerns": [*found["concerns"], {"code": reason.code, "message": reason.text(PLAYBOOK)}],
+        "findings": [*found["findings"], reason.data(PLAYBOOK)],
+    }
+
+
+def _query_members(step: Step, with_hashes: bool) -> Result:
+    desired = desired_members(step.run)
+    args = {**query_options(step.run, step.host), "desired_members": desired, "hash": with_hashes}
+    return tolerated(step.call(Call("etcd_cluster_info", args, required=False)))

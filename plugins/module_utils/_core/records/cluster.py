@@ -93,3 +93,15 @@ class PlanData(Membership):
     connected: list[str]
     snapshots: list[RaftSnapshot]
     unlisted: list[MemberData]
+
+
+class OutcomeData(t.TypedDict):
+    """A result of which the rules read only whether it is that of a change."""
+
+    changed: bool
+
+
+class Enabled(OutcomeData, total=False):
+    """The result of etcd_authentication, if the step had work."""
+
+    password_changed: bool

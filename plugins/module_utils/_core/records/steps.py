@@ -11,16 +11,10 @@ import typing as t
 
 from .certificates import CertificatePlanData
 from .clients import ClientState
-from .cluster import PlanData, QuorumData, RaftSnapshot, StatusData
+from .cluster import OutcomeData, PlanData, QuorumData, RaftSnapshot, StatusData
 from .discovery import Bundle, Data
 from .disposal import Disposal
 from .options import Variables
-
-
-class OutcomeData(t.TypedDict):
-    """A result of which the rules read only whether it is that of a change."""
-
-    changed: bool
 
 
 class Scheduled(OutcomeData):

@@ -11,7 +11,8 @@ import hashlib
 import json
 import typing as t
 
-from ...records.steps import HistoryData, OutcomeData
+from ...records.cluster import OutcomeData
+from ...records.steps import HistoryData
 from ...service.jobs import KINDS
 from ..install.etcdctl import due_script, lacks_script
 from ..run.pending import stages_certificates

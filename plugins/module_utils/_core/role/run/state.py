@@ -10,10 +10,19 @@ from __future__ import annotations
 import typing as t
 from functools import cached_property
 
-from ...records.authentication import Enabled
 from ...records.certificates import Ca, HostCertificatesData, Issued
 from ...records.clients import Update
-from ...records.cluster import Added, MemberData, MemberIdentity, Membership, PlanData, RaftSnapshot, StatusData
+from ...records.cluster import (
+    Added,
+    Enabled,
+    MemberData,
+    MemberIdentity,
+    Membership,
+    OutcomeData,
+    PlanData,
+    RaftSnapshot,
+    StatusData,
+)
 from ...records.desired import Desired
 from ...records.discovery import Data
 from ...records.disposal import Disposal
@@ -31,7 +40,6 @@ from ...records.steps import (
     GroupCertificates,
     HistoryData,
     Migration,
-    OutcomeData,
     Planned,
     Retired,
     Saved,

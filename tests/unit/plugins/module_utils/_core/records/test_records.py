@@ -14,7 +14,6 @@ from pathlib import Path
 import pytest
 import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._core.records import (
-    authentication,
     certificates,
     clients,
     cluster,
@@ -33,7 +32,8 @@ COMMON = {"changed", "msg", "unreachable"}
 ADDED = {*COMMON, "time", "requested"}
 # Each record with a module, and the path to it in that module's RETURN.
 DOCUMENTED = [
-    (authentication.Enabled, "etcd_authentication"),
+    (cluster.Enabled, "etcd_authentication"),
+    (cluster.OutcomeData, "etcd_alarm"),
     (certificates.Ca, "etcd_ca_info"),
     (certificates.CertificatePlanData, "etcd_certificate_plan"),
     (certificates.HostCertificatesData, "etcd_certificate_plan.hosts"),
@@ -164,7 +164,7 @@ def test_steps_write_the_keys_of_their_results():
 
 
 def test_every_record_is_checked():
-    files = (authentication, certificates, clients, cluster, discovery, hosts, options, snapshots)
+    files = (certificates, clients, cluster, discovery, hosts, options, snapshots)
     records = {one for file in files for one in vars(file).values() if t.is_typeddict(one)}
     checked = {record for record, _source in (*DOCUMENTED, *UNDOCUMENTED)} | {options.Options, options.Variables}
     assert {one for one in records if one.__module__ not in (desired.__name__, steps.__name__)} == checked | BUILT
