@@ -15,8 +15,7 @@ from ..module_utils._module.etcd_host_lease import OPTIONS
 from ..module_utils._module.option_forms import InvalidOption, parse_options
 from ..module_utils._operations.lease.controller import is_dead_local_run
 from ..plugin_utils._action import Action, Result
-from ..plugin_utils._holder import this_run
-from ..plugin_utils._leases import uptime
+from ..plugin_utils._leases import this_run, uptime
 
 _KEPT = ("holder", "renewed", "directory", "previous_run")
 PAUSE = 3.0

@@ -18,9 +18,11 @@ import typing as t
 from pathlib import Path
 from urllib.parse import quote, unquote
 
-from ansible import constants
+from ansible import constants, context
 
+from ..module_utils._core.deploy.run_lease import Holder
 from ..module_utils._operations.host.atomic import replace_file
+from ..module_utils._operations.lease.controller import current_run
 
 
 class Held(t.NamedTuple):
@@ -36,6 +38,13 @@ class Held(t.NamedTuple):
     staging_dir: str = ""
     # A step on this host has failed the run.
     has_failed: bool = False
+
+
+def this_run(task: t.Any) -> Holder:
+    """The run of a task, as the holder of a lease."""
+    playbook = ", ".join(map(str, context.CLIARGS.get("args") or ())) or "a playbook"
+    # The parent of a worker is the process that runs the playbook, from the first play to the last.
+    return current_run(os.getppid(), playbook, str(task.get_play().get_name()), str(constants.DEFAULT_LOCAL_TMP))
 
 
 def _directory() -> Path:

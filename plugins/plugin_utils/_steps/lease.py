@@ -13,7 +13,7 @@ from ...module_utils._core.deploy.run_lease import is_fresh
 from ...module_utils._core.role.run.pending import has_dependents
 from .. import _leases
 from .._action import Result
-from .._holder import this_run
+from .._leases import this_run
 from .._scope import EACH_HOST, FIRST_HOST, LEASED_HOST, MOVE_QUERY_HOST, reads, writes
 from .._step import Call, Step
 

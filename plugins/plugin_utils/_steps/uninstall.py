@@ -11,7 +11,7 @@ from ...module_utils._core.discovery.units import ROLE_HEADER
 from ...module_utils._core.role.data import disposal, uninstall
 from ...module_utils._core.role.identity.host_history import final_record
 from ...module_utils._core.role.install import jobs
-from ...module_utils._core.role.install.distributions import family_of, with_packages
+from ...module_utils._core.role.install.installation import family_of, with_packages
 from ...module_utils._core.role.run.pending import needs_resuming
 from ...module_utils._core.service.jobs import STATE_DIR
 from .._action import Result

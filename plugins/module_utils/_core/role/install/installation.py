@@ -7,21 +7,72 @@
 
 from __future__ import annotations
 
+import re
 import typing as t
 
 from ...discovery.launch import normal_path
 from ...records.desired import InstallationData
-from ...records.discovery import Data
+from ...records.discovery import Data, System
 from ...records.options import HostFacts, Options, Variables
 from ...records.steps import Download
 from ...refusals.refusal import BINARY_UNAVAILABLE, Refusal
 from ...state.versions import EXAMPLE_VERSION, same_release
 from ..run.operations import OPERATIONS
 from ..run.state import Run
-from .distributions import family_of, with_packages
 
 # The names in etcd's archives, by the output of `uname -m`.
 _ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64", "arm64": "arm64", "ppc64le": "ppc64le", "s390x": "s390x"}
+
+
+class PackageTool(t.NamedTuple):
+    """Unlike apt and dnf, these commands never remove another package. dpkg's purge would delete the data."""
+
+    owner: tuple[str, ...] = ("rpm", "--query", "--file")
+    test_removal: tuple[str, ...] = ("rpm", "--erase", "--test")
+    remove: tuple[str, ...] = ("rpm", "--erase")
+    # If it is not the family's `release`.
+    unhold: tuple[str, ...] = ()
+
+
+class Family(t.NamedTuple):
+    """Without `packages`, the family has no etcd that the role supports. Package names follow `hold` and `release`."""
+
+    packages: tuple[str, ...] = ()
+    hold: tuple[str, ...] = ()
+    release: tuple[str, ...] = ()
+    tool: PackageTool = PackageTool()
+
+
+_DPKG = PackageTool(
+    ("dpkg", "--search"), ("dpkg", "--dry-run", "--remove"), ("dpkg", "--remove"), ("apt-mark", "unhold")
+)
+_DNF = Family(hold=("dnf", "versionlock", "add"), release=("dnf", "versionlock", "delete"))
+# By ID in /etc/os-release. apt needs no release, because the role lets it change held packages.
+_FAMILIES = {
+    "debian": Family(("etcd-server", "etcd-client"), ("apt-mark", "hold"), tool=_DPKG),
+    "fedora": _DNF._replace(packages=("etcd",)),
+    "rhel": _DNF,
+    "centos": _DNF,
+    "ol": _DNF,
+    "amzn": _DNF,
+    "suse": Family(("etcd", "etcdctl"), ("zypper", "addlock"), ("zypper", "removelock")),
+}
+# Earlier releases have etcd 3.3 or older.
+_FIRST_RELEASES = {"debian": 12, "ubuntu": 23}
+_VERSION_OR_SUITE = re.compile(r"[=/<>].*|-[0-9].*")
+
+
+def family_of(system: System) -> Family:
+    ids = system.get("ids") or [""]
+    family = next((_FAMILIES[name] for name in ids if name in _FAMILIES), Family())
+    major = system.get("version", "").partition(".")[0]
+    is_too_old = major.isdecimal() and int(major) < _FIRST_RELEASES.get(ids[0], 0)
+    return family._replace(packages=()) if is_too_old else family
+
+
+def with_packages(command: t.Sequence[str], packages: t.Iterable[str]) -> list[str]:
+    """The command followed by the bare package names. Empty if there is no command."""
+    return [*command, *(_VERSION_OR_SUITE.sub("", package) for package in packages)] if command else []
 
 
 def host_defaults(options: Variables, host: HostFacts, entry_point: str) -> Data:
