@@ -69,6 +69,11 @@ class TaskEnded:
     def changed(self) -> bool:
         return bool(self.result.get("changed"))
 
+    @property
+    def was_skipped(self) -> bool:
+        """Whether Ansible skipped the task, or the role's step had nothing to do."""
+        return self.outcome == "skipped" or "skip_reason" in self.result
+
 
 Event = TaskStarted | TaskEnded
 

@@ -32,10 +32,9 @@ def test_hosts_change_a_cluster(core: Pair):
 def test_the_role_of_the_artifact_deploys_restarts_and_refuses(core: Pair, tmp_path: Path):
     with artifact_on(core, tmp_path), hosts_with_systemd(tmp_path, "n1") as hosts:
         site = Site(tmp_path, hosts)
-        site.group("n1")
-        assert any(task.changed for task in site.play("quorum.etcd.deploy"))
-        assert not any(task.changed for task in site.play("quorum.etcd.plan"))
+        assert any(task.changed for task in site.play("deploy"))
+        assert not any(task.changed for task in site.play("plan"))
         # These load their task files through include_role.
         for playbook in ("restart", "rotate_certificates"):
-            assert any(task.name.endswith("Show the summary") for task in site.play(f"quorum.etcd.{playbook}"))
-        assert_refused_once("uninstall_unconfirmed", ["-i", str(site.inventory), "quorum.etcd.uninstall"], tmp_path)
+            assert any(task.name.endswith("Show the summary") for task in site.play(playbook))
+        assert_refused_once("uninstall_unconfirmed", site.arguments("uninstall"), tmp_path)

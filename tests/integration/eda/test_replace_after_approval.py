@@ -76,16 +76,9 @@ class WatchedSite(Site):
     """Its first three hosts are a cluster, which a rulebook watches from here."""
 
     def deploy(self) -> None:
-        self.group("n1", "n2", "n3")
-        self.play("quorum.etcd.deploy")
-        fetched = [
-            {"name": name, "ansible.builtin.fetch": {"src": f"{PKI}/{name}", "dest": f"{self.folder}/", "flat": True}}
-            for name in FILES.values()
-        ]
-        self.play_tasks("n1", *fetched)
-
-    def stop_etcd(self, host: str) -> None:
-        self.play_tasks(host, {"name": "Stop", "ansible.builtin.systemd_service": {"name": "etcd", "state": "stopped"}})
+        self.play("deploy")
+        for name in FILES.values():
+            (self.folder / name).write_text(self.shell("n1", f"cat {PKI}/{name}") + "\n")
 
     @property
     def endpoint(self) -> str:
@@ -101,7 +94,7 @@ class WatchedSite(Site):
 @pytest.fixture
 def site(tmp_path: Path) -> Iterator[WatchedSite]:
     with hosts_with_systemd(tmp_path, "n1", "n2", "n3", "n4") as hosts:
-        site = WatchedSite(tmp_path, hosts)
+        site = WatchedSite(tmp_path, hosts, ["n1", "n2", "n3"])
         site.deploy()
         yield site
 
@@ -166,8 +159,9 @@ def test_the_address_of_the_chat_is_shown_to_nobody(tmp_path: Path):
 @pytest.mark.slow
 @pytest.mark.timeout(1800)
 def test_a_member_that_stays_down_is_replaced_once_a_person_has_approved_the_plan(site: WatchedSite):
-    site.stop_etcd("n3")
-    site.group("n1", "n2", "n4")
+    site.shell("n3", "systemctl stop etcd")
+    site.group = ["n1", "n2", "n4"]
+    site.write_inventory()
     with Chat() as chat:
         settings = {
             "endpoints": [site.endpoint],

@@ -91,12 +91,12 @@ def versions(site):
 
 
 def invocations(site):
-    return {name: site.shell(name, "systemctl show --property=InvocationID --value etcd") for name in site.members}
+    return {name: site.shell(name, "systemctl show --property=InvocationID --value etcd") for name in site.group}
 
 
 def restarted(site, playbook, *options, **variables):
     before = invocations(site)
-    site.run(playbook, *options, **variables)
+    site.play(playbook, *options, **variables)
     return [name for name, invocation in invocations(site).items() if invocation != before[name]]
 
 
@@ -110,21 +110,21 @@ def read_by_client(site):
 
 def test_deploy_and_migrate_to_tls(site):
     site.variables.update(release(site, NEW), ca_passphrase=site.plant("the CA passphrase"))
-    site.run("deploy", tls=False, allow_plaintext=True)
-    site.run("migrate_tls")
+    site.play("deploy", tls=False, allow_plaintext=True)
+    site.play("migrate_tls")
     assert etcdctl(site, "member list")["members"][0]["peerURLs"][0].startswith("https:")
 
 
 def test_deploy_adds_members_authentication_clients_and_a_timer(site):
-    site.members = ["n1", "n2", "n3"]
+    site.group = ["n1", "n2", "n3"]
     site.variables.update(
         root_password=site.plant("the first root password"),
         clients=[client("billing", hosts="c1", password=site.plant("a client's password")), client("orders")],
         backup_schedule="yearly",
         backup_offsite_command=["true", "{path}", site.plant("the off-site token")],
     )
-    site.run("deploy", accept=["would_lock_out_clients"])
-    assert sorted(member_ids(site)) == site.members
+    site.play("deploy", accept=["would_lock_out_clients"])
+    assert sorted(member_ids(site)) == site.group
     assert etcdctl(site, "auth status")["enabled"]
     site.shell("c1", "client orders put /orders/key saved")
 
@@ -138,15 +138,15 @@ def test_change_the_root_password(site):
     """`check` reads the timer's configuration, which has the previous password."""
     previous = site.variables["root_password"]
     site.variables.update(root_password=site.plant("the second root password"), previous_root_password=previous)
-    site.run("check")
-    site.run("deploy")
+    site.play("check")
+    site.play("deploy")
     del site.variables["previous_root_password"]
     assert site.variables["root_password"] in site.shell("n1", "cat /etc/etcd/backup.conf")
 
 
 def test_reset_the_root_password(site):
     site.variables["root_password"] = site.plant("the third root password")
-    site.run("deploy", accept=["root_password_lost"])
+    site.play("deploy", accept=["root_password_lost"])
     assert etcdctl(site, "auth status")["enabled"]
 
 
@@ -205,7 +205,7 @@ def test_the_keyword_check_mode_changes_nothing(site, entry_point, variables):
 
 
 def test_monitor(site):
-    site.run("monitor")
+    site.play("monitor")
     assert list((site.folder / "etcd-monitoring").iterdir())
 
 
@@ -234,24 +234,24 @@ def test_rotate_certificates(site):
         return {site.shell("n1", "cat /etc/etcd/pki/server.crt"), site.shell("c1", "cat /etc/orders/client.crt")}
 
     before = certificates()
-    site.run("rotate_certificates")
+    site.play("rotate_certificates")
     assert before.isdisjoint(certificates())
     assert read_by_client(site) == "saved"
 
 
 def test_rotate_the_cas(site):
     before = site.shell("n1", "cat /etc/etcd/pki/ca.crt")
-    site.run("rotate_certificates", rotate_ca=True)
+    site.play("rotate_certificates", rotate_ca=True)
     assert before not in site.shell("n1", "cat /etc/etcd/pki/ca.crt")
     assert read_by_client(site) == "saved"
 
 
 def test_backup_and_restore(site, tmp_path):
     """The version changes and the join follow it, because a restored cluster has a high Raft index."""
-    site.run("backup", backup_dir=str(tmp_path))
+    site.play("backup", backup_dir=str(tmp_path))
     (snapshot,) = tmp_path.rglob("*.db")
     site.shell("c1", "client orders put /orders/key later")
-    site.run("restore", restore_from=str(snapshot), forget="etcd")
+    site.play("restore", restore_from=str(snapshot), forget="etcd")
     assert read_by_client(site) == "saved"
 
 
@@ -260,37 +260,37 @@ def test_downgrade_and_upgrade(site, tmp_path):
         mirror.add(OLD)
         site.variables["mirror"] = mirror.url.replace("://", f"://user:{site.plant('the password of the mirror')}@")
         official = {"version": OLD, "archive": "", "archive_checksum": "", "download_dir": str(tmp_path)}
-        site.run("downgrade", downgrade_to=OLD, **official)
+        site.play("downgrade", downgrade_to=OLD, **official)
     assert mirror.downloads
     assert versions(site) == {OLD}
-    site.run("upgrade", upgrade_to=NEW, **without_cas(site))
+    site.play("upgrade", upgrade_to=NEW, **without_cas(site))
     assert versions(site) == {NEW}
 
 
 def test_replace(site):
     before = member_ids(site)
     site.shell("n3", "systemctl stop etcd && rm -r /var/lib/etcd/data/member")
-    site.run("replace", member="n3")
+    site.play("replace", member="n3")
     assert [name for name, member_id in member_ids(site).items() if member_id != before[name]] == ["n3"]
 
 
 def test_remove(site):
-    site.run("remove", member="n3")
-    site.members.remove("n3")
-    assert sorted(member_ids(site)) == site.members
+    site.play("remove", member="n3")
+    site.group.remove("n3")
+    assert sorted(member_ids(site)) == site.group
     assert site.reloads()[-1] == ("orders", "c2", site.endpoints("n1", "n2"))
 
 
 def test_recover(site):
     site.shell("n2", "systemctl stop etcd && rm -r /var/lib/etcd/data/member")
-    site.run("recover", recover_from="n1")
-    assert sorted(member_ids(site)) == site.members
+    site.play("recover", recover_from="n1")
+    assert sorted(member_ids(site)) == site.group
     assert read_by_client(site) == "saved"
 
 
 def test_uninstall(site):
-    site.run("uninstall", forget="etcd", wipe_stale_data=True)
-    assert {site.shell(name, "systemctl show --property=LoadState --value etcd") for name in site.members} == {
+    site.play("uninstall", forget="etcd", wipe_stale_data=True)
+    assert {site.shell(name, "systemctl show --property=LoadState --value etcd") for name in site.group} == {
         "not-found"
     }
 
@@ -302,7 +302,7 @@ def write_pki(site, files):
 
 def test_adopt(site):
     """With an expired certificate, even check mode reads the CA's key."""
-    site.members, site.variables = ["n1"], {"ca_dir": str(site.folder / "adopted-ca")}
+    site.group, site.variables = ["n1"], {"ca_dir": str(site.folder / "adopted-ca")}
     ca = trustme.CA()
     member = ca.issue_cert(site.shell("n1", "hostname -i"))
     blobs = {
@@ -317,7 +317,7 @@ def test_adopt(site):
     site.shell("n1", HANDWRITTEN_UNIT.format(pki=OLD_PKI, **secrets))
     assert restarted(site, "adopt", "--check") == []
     write_pki(site, {"member.crt": redated(files["member.crt"], files["ca.key"], -60)})
-    assert any(task.result.get("renewals") for task in site.run("adopt", "--check"))
+    assert any(task.result.get("renewals") for task in site.play("adopt", "--check"))
     assert restarted(site, "adopt") == ["n1"]
     assert list(member_ids(site)) == ["n1"]
 

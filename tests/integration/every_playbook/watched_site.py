@@ -35,7 +35,8 @@ KEYS_ON_HOST = "find /etc -name '*.key' -type f -exec cat {} +"
 
 class WatchedSite(ClientSite):
     def __init__(self, folder, hosts, members):
-        super().__init__(folder, hosts, members, {})
+        super().__init__(folder, hosts, members)
+        self.succeeded = set()
         # The label also finds keys that are never stored.
         self._secrets = {PEM_LABEL: "a private key"}
         self.leaks = []
@@ -53,6 +54,8 @@ class WatchedSite(ClientSite):
         log = Path(os.environ[LOG_VARIABLE])
         start = log.stat().st_size if log.exists() else 0
         tasks = super().run(playbook, "-vvvv", *options, **variables)
+        if variables.get("exit_code") == 0:
+            self.succeeded.add(playbook)
         logged = log.read_bytes()[start:].decode(errors="replace")
         self._collect_keys()
         for text in (self.output, logged):

@@ -11,15 +11,9 @@ Hosts are named `node1`, `node2` and so on, whatever the inventory and etcd call
 
 from __future__ import annotations
 
-import json
 from contextlib import contextmanager
 
-import yaml
-
 from etcd_testbed import releases, waiting
-from etcd_testbed.docker import lab
-from etcd_testbed.docker.engine import connect
-from etcd_testbed.docker.ownership import LAB
 from etcd_testbed.gateway import GatewayError
 from etcd_testbed.writer import Writer
 from tests.integration.existing.autobase import Autobase
@@ -34,7 +28,7 @@ from tests.integration.existing.kubespray import Kubespray
 from tests.integration.existing.kubespray_docker import KubesprayDocker
 from tests.integration.existing.layout import on_each
 from tests.integration.existing.pigsty import Pigsty
-from tests.support.ansible_playbook import run
+from tests.support.site import Site, containers_of, hosts_with_systemd, prefixed, shared_directory
 
 RUNTIME_CAPABILITIES = ("SYS_ADMIN", "SYS_PTRACE")
 LAYOUTS = {
@@ -51,11 +45,11 @@ LAYOUTS = {
 }
 
 
-class Cluster:
+class Cluster(Site):
     """`names` are the hosts that were installed as members; `spares` have neither etcd nor a place in the inventory."""
 
     def __init__(self, folder, layout, hosts):
-        self.folder = folder
+        super().__init__(folder, {host.name: {"etcd_address": host.address} for host in hosts})
         self.layout = layout
         self.hosts = {host.name: host for host in hosts}
         self.names = [host.name for host in layout.hosts]
@@ -66,31 +60,23 @@ class Cluster:
         self.set_group(*self.names)
 
     def set_group(self, *names, **variables):
-        """Rewrites the inventory with these hosts in the tool's group, and these additional group variables."""
+        """Rewrites the inventory with these hosts in the tool's group, and these variables of the role."""
+        self.group, self.variables = list(names), variables
         hosts = {
             self.layout.inventory_name(host): {**host.connection, **self.layout.host_variables(host)}
             for host in self._select(names)
         }
-        variables = {"ansible_become": False, **self.layout.group_variables(), **variables}
-        self.inventory.write_text(
-            yaml.safe_dump({self.layout.group: {"hosts": hosts, "vars": variables}}, sort_keys=False)
-        )
+        variables = {"ansible_become": False, **self.layout.group_variables(), **prefixed(**variables)}
+        self._content = {self.layout.group: {"hosts": hosts, "vars": variables}}
+        self.write_inventory()
 
-    def arguments(self, playbook, *options, **extra_vars):
-        """For `PlaybookRun`. `playbook` is a path, or the short name of one of the collection's."""
-        playbook = str(playbook) if "." in str(playbook) else f"quorum.etcd.{playbook}"
-        return ["-i", str(self.inventory), playbook, "-e", json.dumps(extra_vars), *options]
+    def inventory_content(self):
+        return self._content
 
-    def play(self, playbook, *options, **extra_vars):
-        """The results of all tasks, including failed ones."""
-        return run(self.arguments(playbook, *options, **extra_vars), self.folder)
-
-    def failures(self, playbook, *options, **extra_vars):
-        tasks = self.play(playbook, *options, **extra_vars)
-        return [task.result for task in tasks if task.outcome not in ("ok", "skipped")]
-
-    def shell(self, name, command):
-        return self.hosts[name].shell(command)
+    def arguments(self, playbook, *options, **variables):
+        """The group's name is the only variable that is always set."""
+        named = {} if self.layout.group == "etcd" else {"group": self.layout.group}
+        return super().arguments(playbook, *options, **{**named, **variables})
 
     def install_programs(self, name):
         """Gives a spare host the etcd binaries at the layout's path."""
@@ -160,28 +146,13 @@ class Cluster:
 @contextmanager
 def hosts_without_etcd(folder, count, runtime_image=None):
     names = tuple(f"node{number}" for number in range(1, count + 1))
-    scenario = lab.Scenario(
-        "origin",
-        folder / "lab",
-        names,
-        cluster={},
-        kind="systemd",
-        version=None,
-        has_etcd=False,
-        runtime_image=runtime_image,
-        capabilities=RUNTIME_CAPABILITIES if runtime_image else (),
-    )
-    try:
-        lab.create(scenario)
-        variables = yaml.safe_load(scenario.inventory.read_text())["all"]["hosts"]
-        containers = connect().containers.list(filters={"label": f"{LAB}={scenario.lab}"})
-        by_name = {container.attrs["Config"]["Hostname"]: container for container in containers}
+    options = {"runtime_image": runtime_image, "capabilities": RUNTIME_CAPABILITIES if runtime_image else ()}
+    with hosts_with_systemd(folder, *names, has_etcd=False, **options) as hosts:
+        containers = containers_of(hosts)
         yield [
-            Host(name, variables[name].pop("etcd_address"), variables[name], by_name[name], scenario.files)
-            for name in names
+            Host(name, host.pop("etcd_address"), host, containers[name], shared_directory(folder))
+            for name, host in hosts.items()
         ]
-    finally:
-        lab.destroy(scenario)
 
 
 @contextmanager

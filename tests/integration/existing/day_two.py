@@ -9,33 +9,21 @@ import json
 import re
 from contextlib import contextmanager
 
-from tests.integration.playbooks.deployment import codes
 from tests.support import reboots
-from tests.support.ansible_playbook import PlaybookRun, TaskEnded
+from tests.support.ansible_playbook import TaskEnded
+from tests.support.site import codes, failed
 
 BACK_UP = "Back up the cluster to the controller"
 
 
-def play(cluster, playbook, *options, **variables):
-    """The tasks of a run. Variables lack their prefix. The group's name is the only one that is always set."""
-    return cluster.play(playbook, *options, **extra_vars(cluster, **variables))
-
-
-def extra_vars(cluster, **variables):
-    named = {} if cluster.layout.group == "etcd" else {"group": cluster.layout.group}
-    return {f"etcd_cluster_{name}": value for name, value in {**named, **variables}.items()}
-
-
 def succeeds(cluster, playbook, *options, **variables):
-    run = PlaybookRun(cluster.arguments(playbook, *options, **extra_vars(cluster, **variables)), cluster.folder)
-    tasks = [event for event in run if isinstance(event, TaskEnded)]
-    failed = [(task.name, task.host, task.result) for task in tasks if task.outcome not in ("ok", "skipped")]
-    assert (run.exit_code, bool(failed)) == (0, False), f"{failed} {''.join(run.text)}"
+    tasks = cluster.play(playbook, *options, **variables)
+    assert failed(tasks) == []
     return tasks
 
 
 def failures(cluster, playbook, *options, **variables):
-    return [task.result for task in play(cluster, playbook, *options, **variables) if task.outcome == "failed"]
+    return [task.result for task in cluster.run(playbook, *options, **variables) if task.outcome == "failed"]
 
 
 def refusals(cluster, playbook, *options, **variables):
@@ -218,6 +206,6 @@ def join_spare(cluster, **variables):
 
 
 def kill_after(cluster, playbook, task, **variables):
-    events = iter(PlaybookRun(cluster.arguments(playbook, **extra_vars(cluster, **variables)), cluster.folder))
+    events = iter(cluster.launch(playbook, **variables))
     assert any(isinstance(one, TaskEnded) and f": {task}" in one.name and one.changed for one in events)
     events.close()

@@ -47,12 +47,12 @@ DAY = 86400
 def test_each_fault_raises_its_alert_and_each_panel_has_data(tmp_path):
     with hosts_with_systemd(tmp_path, *NAMES) as hosts:
         site = Deployment(tmp_path, hosts, tls=True)
-        site.shell(PREPARE)
+        site.on_all(PREPARE)
         assert site.failures("deploy", **GIVEN) == []
         subprocess.run(
             ["docker", "cp", shutil.which(NODE_EXPORTER), f"{site.containers['n1'].id}:/usr/bin/"], check=True
         )
-        site.shell(f"systemd-run --uid=nobody {NODE_EXPORTER} {EXPORTER}", ["n1"])
+        site.shell("n1", f"systemd-run --uid=nobody {NODE_EXPORTER} {EXPORTER}")
         node = {"job_name": "node", "static_configs": [{"targets": [f"{hosts['n1']['etcd_address']}:9100"]}]}
         times = dict.fromkeys(SERVER["global"], "1s")
         with prometheus(tmp_path, {"global": times, "rule_files": [str(RULES)], "scrape_configs": [node]}) as answer:
@@ -72,7 +72,7 @@ def test_each_fault_raises_its_alert_and_each_panel_has_data(tmp_path):
 
             for command, alerts in FAULTS:
                 # reset-failed clears systemd's limit of five starts in ten seconds.
-                site.shell(f"{command}; systemctl reset-failed etcd-metrics; systemctl restart etcd-metrics", ["n1"])
+                site.shell("n1", f"{command}; systemctl reset-failed etcd-metrics; systemctl restart etcd-metrics")
                 expected.update(f"Etcd{name}" for name in alerts.split())
                 waiting.until(f"the alerts {expected}", difference, SECONDS)
 

@@ -7,19 +7,13 @@ from __future__ import annotations
 
 import hashlib
 import io
-import json
 import tarfile
-from contextlib import closing, contextmanager
-
-import yaml
+from contextlib import contextmanager
 
 from etcd_testbed import certificates, releases, waiting
-from etcd_testbed.docker.engine import connect
 from etcd_testbed.remote import RemoteCluster
 from etcd_testbed.writer import Writer
-from tests.support.ansible_playbook import PlaybookRun, TaskEnded, run
-from tests.support.commands import printed_by
-from tests.support.site import VARIABLES, hosts_with_systemd
+from tests.support.site import Site, hosts_with_systemd
 
 NAMES = ("n1", "n2", "n3")
 BUSY_PORT = 2399
@@ -32,72 +26,40 @@ systemd-run python3 -c 'import socket, time; server = socket.create_server(("", 
 FILES = """
 find /etc/etcd /opt/etcd /etc/systemd/system -path '*etcd*' -printf '%p %u:%g %m\\n' -type f -exec cksum {} + | sort
 """
+CLIENT_FILES = {"ca_cert": "ca.crt", "client_cert": "client.crt", "client_key": "client.key"}
 
 
-class Deployment:
-    def __init__(self, folder, hosts, tls):
-        self.folder = folder
-        addresses = [hosts[name]["etcd_address"] for name in NAMES]
-        by_address = {
-            network["IPAddress"]: container
-            for container in connect().containers.list(ignore_removed=True)
-            for network in container.attrs["NetworkSettings"]["Networks"].values()
-        }
-        self.containers = dict(zip(NAMES, (by_address[address] for address in addresses), strict=True))
-        self.certificates = files = certificates.write(folder / "tls", (*addresses, "127.0.0.1"))
-        client = {"ca_cert": str(files.ca), "client_cert": str(files.client), "client_key": str(files.client_key)}
-        endpoints = [f"{'https' if tls else 'http'}://{address}:2379" for address in addresses]
-        self.cluster = RemoteCluster({"endpoints": endpoints, **(client if tls else {})})
-        variables = prefixed(
-            tls=tls,
-            allow_plaintext=not tls,
-            certificates="given",
-            server_cert=str(files.server),
-            server_key=str(files.server_key),
-            program_dir="/opt/etcd/bin",
-            backup_before_change=False,
-            **client,
-        )
-        (folder / "hosts.yml").write_text(
-            yaml.safe_dump({"etcd": {"hosts": hosts, "vars": {**VARIABLES, **variables}}})
-        )
+class Deployment(Site):
+    """Adds the test bed's client as `cluster`. The certificates are given, unless `certificates` is `private_ca`."""
 
-    def shell(self, command, names=NAMES):
-        return {name: printed_by(self.containers[name], command).strip() for name in names}
+    def __init__(self, folder, hosts, tls, **variables):
+        super().__init__(folder, hosts, tls=tls, allow_plaintext=not tls)
+        self.variables.update({"program_dir": "/opt/etcd/bin", "backup_before_change": False, **variables})
+        self._client = {option: str(folder / file) for option, file in CLIENT_FILES.items()}
+        if self.variables.setdefault("certificates", "given") == "given":
+            addresses = (host["etcd_address"] for host in hosts.values())
+            self.certificates = files = certificates.write(folder / "tls", (*addresses, "127.0.0.1"))
+            self._client = dict(zip(CLIENT_FILES, map(str, (files.ca, files.client, files.client_key)), strict=True))
+            self.variables.update(server_cert=str(files.server), server_key=str(files.server_key), **self._client)
+        self.connect()
 
-    def arguments(self, playbook, **variables):
-        return [
-            "-i",
-            str(self.folder / "hosts.yml"),
-            f"quorum.etcd.{playbook}",
-            "-e",
-            json.dumps(prefixed(**variables)),
-        ]
+    def connect(self):
+        has_tls, password = self.variables["tls"], self.variables.get("root_password")
+        endpoints = [f"{'https' if has_tls else 'http'}://{self.address(name)}:2379" for name in self.group]
+        login = {"username": "root", "password": password} if password else {}
+        self.cluster = RemoteCluster({"endpoints": endpoints, **login, **(self._client if has_tls else {})})
 
-    def run(self, playbook, *options, **variables):
-        return run([*self.arguments(playbook, **variables), *options], self.folder)
+    def fetch_client_files(self, *files):
+        """Gives `cluster` the files that the private CA has issued to n1."""
+        for file in files or CLIENT_FILES.values():
+            (self.folder / file).write_text(self.shell("n1", f"cat /etc/etcd/pki/{file}") + "\n")
 
-    def failures(self, playbook, *options, **variables):
-        return [
-            task.result for task in self.run(playbook, *options, **variables) if task.outcome not in ("ok", "skipped")
-        ]
-
-    @contextmanager
-    def killed_after(self, arguments, name, results):
-        """Enters when tasks with this name have succeeded so many times, and kills the run on exit."""
-        with closing(iter(PlaybookRun(arguments, self.folder))) as events:
-            done = (event for event in events if isinstance(event, TaskEnded) and event.outcome == "ok")
-            for _ in range(results):
-                next(task for task in done if f" : {name}" in task.name)
-            yield
+    def ask(self, question):
+        return waiting.for_answer("an answer", lambda: question(self.cluster.live[0].gateway))
 
     @property
     def files(self):
-        return self.shell(FILES)
-
-    @property
-    def pids(self):
-        return self.shell("systemctl show --property=MainPID --value etcd")
+        return self.on_all(FILES)
 
     def wait_healthy(self):
         def problem():
@@ -107,7 +69,7 @@ class Deployment:
         waiting.until("all members to be healthy", problem, waiting.DEADLINE_SECONDS)
 
     def restart(self):
-        self.shell("systemctl is-enabled etcd && systemctl daemon-reload && timeout 120 systemctl restart etcd")
+        self.on_all("systemctl is-enabled etcd && systemctl daemon-reload && timeout 120 systemctl restart etcd")
         self.wait_healthy()
 
     @contextmanager
@@ -142,19 +104,10 @@ class Deployment:
         return {"install_from": "archive", "archive": str(path), "archive_checksum": f"sha256:{checksum}"}
 
 
-def prefixed(**variables):
-    return {f"etcd_cluster_{name}": value for name, value in variables.items()}
-
-
-def codes(failures):
-    """None stands for a failure without a code, such as that of `check`."""
-    return {(one.get("error") or one.get("refusal") or {}).get("code") for one in failures}
-
-
 @contextmanager
 def deployed(folder, tls):
     with hosts_with_systemd(folder, *NAMES) as hosts:
         deployment = Deployment(folder, hosts, tls)
-        deployment.shell(PREPARE)
+        deployment.on_all(PREPARE)
         assert deployment.failures("deploy") == []
         yield deployment

@@ -10,11 +10,8 @@ import ipaddress
 import shlex
 from contextlib import contextmanager
 
-import yaml
-
-from etcd_testbed import clock, waiting
-from etcd_testbed.remote import RemoteCluster
-from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment, prefixed
+from etcd_testbed import clock
+from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment
 from tests.support import findings
 from tests.support.site import VARIABLES, hosts_with_systemd
 
@@ -23,7 +20,6 @@ BINARY = "/opt/etcd/bin/etcd"
 PKI = "/etc/etcd/pki"
 MEMBER = "/var/lib/etcd/data/member"
 KEYS = {f"key{number}": "x" * 500 for number in range(50)}
-CLIENT_FILES = {"ca_cert": "ca.crt", "client_cert": "client.crt", "client_key": "client.key"}
 
 START = "systemctl start --no-block etcd"
 STOP = "systemctl stop etcd"
@@ -64,81 +60,55 @@ def fails_after(command):
     return f"set -e; {STOP}; {command}; timeout 20 systemctl start etcd || true; {until(has_ended)}"
 
 
-class Site(Deployment):
+def change_addresses(site, names):
     """The members use secondary addresses, which can change while Ansible still reaches the hosts."""
+    for name in names:
+        host = site.hostvars[name]
+        old = host.get("etcd_cluster_address")
+        first, second = (str(ipaddress.ip_address(host["etcd_address"]) + offset) for offset in (4, 8))
+        host["etcd_cluster_address"] = second if old == first else first
+        site.shell(name, f"ip address add {site.address(name)}/32 dev eth0")
+        if old:
+            site.shell(name, f"ip address delete {old}/32 dev eth0")
+    site.connect()
 
-    def __init__(self, folder, hosts, **settings):
-        super().__init__(folder, hosts, tls=True)
-        self.settings = {**VARIABLES["etcd_cluster_settings"], **settings}
-        self.hosts = hosts
-        self.shell(PREPARE)
-        self.change_addresses(NAMES)
 
-    def address(self, name):
-        return self.hosts[name].get("etcd_cluster_address")
+def set_clock(site, name, ahead):
+    """Only that of etcd, because containers share the system clock."""
+    script = f"{inspect.getsource(clock)}\nraise SystemExit(not set_clock({site.pids[name]}, {ahead}))"
+    signal = "systemctl kill etcd --signal"
+    site.shell(name, until(f"{signal}=CONT; {signal}=STOP; python3 -c {shlex.quote(script)}"))
+    site.shell(name, f"{signal}=CONT")
 
-    def change_addresses(self, names):
-        for name in names:
-            host, old = self.hosts[name], self.address(name)
-            first, second = (str(ipaddress.ip_address(host["etcd_address"]) + offset) for offset in (4, 8))
-            host["etcd_cluster_address"] = second if old == first else first
-            self.shell(f"ip address add {self.address(name)}/32 dev eth0", [name])
-            if old:
-                self.shell(f"ip address delete {old}/32 dev eth0", [name])
-        self.write_inventory()
 
-    def write_inventory(self):
-        own = prefixed(root_password=PASSWORD, program_dir="/opt/etcd/bin", backup_before_change=False)
-        group = {"hosts": self.hosts, "vars": {**VARIABLES, **own, **prefixed(settings=self.settings)}}
-        (self.folder / "hosts.yml").write_text(yaml.safe_dump({"etcd": group}))
-        self.connect()
+def cause_of(site, code, *members):
+    return findings.cause_in(site.run("status"), code, *members)
 
-    def connect(self):
-        files = {option: self.folder / file for option, file in CLIENT_FILES.items()}
-        endpoints = [f"https://{self.address(name)}:2379" for name in NAMES]
-        self.cluster = RemoteCluster({"endpoints": endpoints, "username": "root", "password": PASSWORD, **files})
 
-    @contextmanager
-    def firewall(self, name, rule):
-        self.shell(f"iptables --insert {rule}", [name])
-        try:
-            yield
-        finally:
-            self.shell(f"iptables --delete {rule}", [name])
+def follow(site, finding):
+    return findings.follow(finding, site.shell, site.failures)
 
-    def set_clock(self, name, ahead):
-        """Only that of etcd, because containers share the system clock."""
-        script = f"{inspect.getsource(clock)}\nraise SystemExit(not set_clock({self.pids[name]}, {ahead}))"
-        signal = "systemctl kill etcd --signal"
-        self.shell(until(f"{signal}=CONT; {signal}=STOP; python3 -c {shlex.quote(script)}"), [name])
-        self.shell(f"{signal}=CONT", [name])
 
-    def cause(self, code, *members):
-        return findings.cause_in(self.run("status"), code, *members)
+def write_keys(site):
+    site.ask(lambda gateway: [gateway.put(key, value) for key, value in KEYS.items()])
 
-    def follow(self, finding):
-        return findings.follow(finding, lambda host, command: self.shell(command, [host]), self.failures)
 
-    def ask(self, question):
-        return waiting.for_answer("an answer", lambda: question(self.cluster.live[0].gateway))
-
-    def write_keys(self):
-        self.ask(lambda gateway: [gateway.put(key, value) for key, value in KEYS.items()])
-
-    def assert_intact(self):
-        # After a restore, etcd blocks a request with an old token until its log reaches that token's index.
-        self.connect()
-        self.wait_healthy()
-        for member in self.cluster.live:
-            assert {key: member.gateway.range(key)[1][key][0] for key in KEYS} == KEYS
+def assert_intact(site):
+    # After a restore, etcd blocks a request with an old token until its log reaches that token's index.
+    site.connect()
+    site.wait_healthy()
+    for member in site.cluster.live:
+        assert {key: member.gateway.range(key)[1][key][0] for key in KEYS} == KEYS
 
 
 @contextmanager
 def site_with_keys(folder, **settings):
+    settings = {**VARIABLES["etcd_cluster_settings"], **settings}
     with hosts_with_systemd(folder, *NAMES, capabilities=("NET_ADMIN", "SYS_PTRACE")) as hosts:
-        site = Site(folder, hosts, **settings)
-        assert site.failures("deploy") == []
-        for file in CLIENT_FILES.values():
-            (folder / file).write_text(site.shell(f"cat {PKI}/{file}", ["n1"])["n1"] + "\n")
-        site.write_keys()
+        site = Deployment(folder, hosts, tls=True, certificates="private_ca", root_password=PASSWORD, settings=settings)
+        site.on_all(PREPARE)
+        change_addresses(site, NAMES)
+        site.play("deploy")
+        site.fetch_client_files()
+        write_keys(site)
         yield site

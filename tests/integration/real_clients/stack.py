@@ -13,7 +13,6 @@ Each client host runs one API server and one Patroni node, under two inventory n
 
 from __future__ import annotations
 
-import json
 import os
 import re
 from collections.abc import Iterator, Sequence
@@ -23,7 +22,6 @@ from typing import Any
 from unittest import mock
 
 import trustme
-import yaml
 
 from etcd_testbed import archives, releases
 from etcd_testbed.images import recipe
@@ -34,18 +32,18 @@ from tests.integration.real_clients.config_map_load import ConfigMapLoad
 from tests.integration.real_clients.image import clients_image
 from tests.integration.real_clients.insert_load import InsertLoad
 from tests.integration.real_clients.report import Report
-from tests.support.ansible_playbook import PlaybookRun, TaskEnded
+from tests.support.site import Site
 
 TLS_ERROR = re.compile(r"x509: |tls: |\[X509|\[SSL(?!: UNEXPECTED_EOF)")
 """Go's and OpenSSL's errors, except that for a connection which a stopping member closed."""
 DEMOTION = re.compile(r"demot(ing|ed) self", re.IGNORECASE)
 
 
-class Stack:
-    """`groups` is the inventory; change it between runs as an operator would."""
+class Stack(Site):
+    """`groups` is the inventory; change it between runs as an operator would. `variables` have their prefix."""
 
     def __init__(self, folder: Path, machines: Sequence[Host], cleanup: ExitStack) -> None:
-        self.folder = folder
+        super().__init__(folder, {host.name: {"etcd_address": host.address} for host in machines})
         self.groups = inventory.merged_examples()
         self.variables = self.groups["etcd"]["vars"]
         # The members share one disk, on which they would wait for each other.
@@ -91,28 +89,8 @@ class Stack:
     def members(self) -> dict[str, Host]:
         return {name: self.hosts[name] for name in self.groups["etcd"]["hosts"]}
 
-    def play(self, playbook: str | Path, **variables: Any) -> list[TaskEnded]:
-        """Runs a playbook file or one of the collection's, which must succeed. Variables get the role's prefix."""
-        run, tasks = self._run(playbook, (), variables)
-        failures = [task for task in tasks if task.outcome not in ("ok", "skipped")]
-        assert run.exit_code == 0, (playbook, failures or run.text)
-        return tasks
-
-    def failure(self, playbook: str, *options: str, **variables: Any) -> dict[str, Any]:
-        """Runs a playbook that must fail. Returns the result of the failed task."""
-        run, tasks = self._run(playbook, options, variables)
-        assert run.exit_code == 2, (playbook, run.text)
-        return next(task.result for task in tasks if task.outcome == "failed")
-
-    def _run(
-        self, playbook: str | Path, options: Sequence[str], variables: dict[str, Any]
-    ) -> tuple[PlaybookRun, list[TaskEnded]]:
-        file = self.folder / "hosts.yml"
-        file.write_text(yaml.safe_dump(inventory.connected(self.groups, self.hosts), sort_keys=False))
-        name = str(playbook) if isinstance(playbook, Path) else f"quorum.etcd.{playbook}"
-        extra = json.dumps({f"etcd_cluster_{key}": value for key, value in variables.items()})
-        run = PlaybookRun(["-i", str(file), name, "-e", extra, *options], self.folder)
-        return run, [event for event in run if isinstance(event, TaskEnded)]
+    def inventory_content(self) -> dict[str, Any]:
+        return inventory.connected(self.groups, self.hosts)
 
     def report(self) -> Report:
         """What happened since the last report."""

@@ -13,7 +13,7 @@ from cryptography.exceptions import InvalidSignature
 from tests.support.private_cas import redated
 
 from .probe import RIGHT_VALUE, WATCHED_KEY
-from .site import Site
+from .site import LifeSite
 
 DISK = "/var/lib/etcd"
 MEMBER = f"{DISK}/data/member"
@@ -37,7 +37,7 @@ done; true
 """
 
 
-def _while_stopped(site: Site, host: str, command: str) -> None:
+def _while_stopped(site: LifeSite, host: str, command: str) -> None:
     """etcd is started again if it was running, and gets a few seconds to become ready or to fail."""
     state = site.shell(host, "systemctl is-active etcd; true")
     site.shell(host, f"set -e; systemctl stop etcd || true; {command}")
@@ -45,11 +45,11 @@ def _while_stopped(site: Site, host: str, command: str) -> None:
         site.shell(host, "timeout 6 systemctl start etcd; true")
 
 
-def damage(site: Site, host: str, part: str) -> None:
+def damage(site: LifeSite, host: str, part: str) -> None:
     _while_stopped(site, host, DAMAGE[part])
 
 
-def change_value(site: Site, host: str) -> None:
+def change_value(site: LifeSite, host: str) -> None:
     """In the file of the running member, which serves the wrong value at once."""
     database = f"{MEMBER}/snap/db"
     site.shell(host, f"timeout 20 sh -c 'until grep --quiet {RIGHT_VALUE} {database}; do sleep 0.1; done'")
@@ -57,54 +57,54 @@ def change_value(site: Site, host: str) -> None:
     site.shell(host, f"for offset in $(grep -abo {RIGHT_VALUE} {database} | cut -d: -f1); do {write}; done")
 
 
-def as_root(site: Site, host: str, password: str, command: str) -> None:
+def as_root(site: LifeSite, host: str, password: str, command: str) -> None:
     files = "--cacert ca.crt --cert client.crt --key client.key --insecure-skip-tls-verify"
     etcdctl = f"etcdctl --endpoints https://127.0.0.1:2379 {files} --user root:{password}"
     site.shell(host, f"cd /etc/etcd/pki; {command.format(etcdctl=etcdctl)}")
 
 
-def write_right_value(site: Site, host: str, password: str) -> None:
+def write_right_value(site: LifeSite, host: str, password: str) -> None:
     """The compaction removes the earlier values."""
     revision = f"{{etcdctl}} put {WATCHED_KEY} {RIGHT_VALUE} --write-out fields | sed -n 's/.Revision. : //p'"
     as_root(site, host, password, f"{{etcdctl}} compaction --physical $({revision})")
 
 
-def fill_disk(site: Site, host: str) -> None:
+def fill_disk(site: LifeSite, host: str) -> None:
     _while_stopped(site, host, FILL)
     site.shell(host, f"cat /dev/zero > {DISK}/other; true")
 
 
-def free_disk(site: Site, host: str) -> None:
+def free_disk(site: LifeSite, host: str) -> None:
     _while_stopped(site, host, FREE)
 
 
-def block_port(site: Site, host: str) -> None:
+def block_port(site: LifeSite, host: str) -> None:
     site.shell(host, f"iptables --insert {BLOCKED_PORT}")
 
 
-def open_port(site: Site, host: str) -> None:
+def open_port(site: LifeSite, host: str) -> None:
     site.shell(host, f"iptables --delete {BLOCKED_PORT}")
 
 
-def crash(site: Site, host: str) -> None:
+def crash(site: LifeSite, host: str) -> None:
     site.shell(host, CRASH)
 
 
-def lose_host(site: Site, host: str) -> None:
+def lose_host(site: LifeSite, host: str) -> None:
     """As after a power failure, but connections fail at once. The container keeps running, and so its address."""
     site.shell(host, f"iptables --insert INPUT {REJECT}; systemctl kill --signal KILL etcd; systemctl stop etcd; true")
     site.lost.add(host)
     site.disconnect()
 
 
-def return_host(site: Site, host: str) -> None:
+def return_host(site: LifeSite, host: str) -> None:
     site.containers[host].restart(timeout=0)
     site.shell(host, "timeout 60 sh -c 'until systemctl is-active ssh; do sleep 0.2; done'")
     site.lost.remove(host)
     site.disconnect()
 
 
-def expire_certificates(site: Site, host: str, files: dict[str, str]) -> None:
+def expire_certificates(site: LifeSite, host: str, files: dict[str, str]) -> None:
     """`files` are the host's PEM files by path. Any copy of the CA directory may have the key that signed one."""
     cas = {path.read_text(): path.with_suffix(".key") for path in site.folder.glob("*/checkout/etcd-ca/**/*ca.crt")}
     leaves = {path: text for path, text in files.items() if path.endswith(".crt") and not path.endswith("ca.crt")}

@@ -20,7 +20,7 @@ from etcd_testbed import waiting
 from . import oracle
 from .ledger import Ledger
 from .probe import PKI
-from .site import CLIENT, RUN_SECONDS, Command, Outcome, Site
+from .site import CLIENT, RUN_SECONDS, Command, LifeSite, Outcome
 from .state import JOBS, State, doubts, issuer_of, observe, problems
 
 FRESH_SECONDS = 0.1
@@ -42,7 +42,7 @@ class Backup:
 
 
 class Life:
-    def __init__(self, site: Site, log: TextIO) -> None:
+    def __init__(self, site: LifeSite, log: TextIO) -> None:
         self.site, self._log = site, log
         self.ledger = Ledger()
         self.violations: dict[tuple[str, str], None] = {}
@@ -214,7 +214,7 @@ class Life:
             self._retired = {issuer: one for issuer, one in self._certificates.items() if issuer != current}
 
     def _run_and_log(self, command: Command) -> Outcome:
-        began, outcome = time.monotonic(), self.site.run(command)
+        began, outcome = time.monotonic(), self.site.execute(command)
         changes, seconds = sum(task.changed for task in outcome.tasks), time.monotonic() - began
         self.log(
             f"$ {' '.join(outcome.command.arguments)}: exit {outcome.exit_code}, {changes} changes, {seconds:.0f} s", 1

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
 from .probe import PKI, RIGHT_VALUE
-from .site import HOSTS, RUN_SECONDS, Outcome, Site
+from .site import HOSTS, RUN_SECONDS, LifeSite, Outcome
 from .state import State
 
 PROPERTIES = {
@@ -98,7 +98,7 @@ def _planned_hosts(plan: str) -> set[str]:
     return {host for line in re.findall(r"^ +[-+~] .*", plan, re.MULTILINE) for host in re.findall(r"\bn\d\b", line)}
 
 
-def members_are_planned(effect: Effect, site: Site) -> Violations:
+def members_are_planned(effect: Effect, site: LifeSite) -> Violations:
     """`uninstall` and `remove` have no moves. They may stop what their command names."""
     command = effect.outcome.command
     named = {"uninstall": site.group, "remove": [command.variables.get("member")]}
@@ -142,7 +142,7 @@ def neighbor_is_untouched(effect: Effect) -> Violations:
             return
 
 
-def former_host_has_no_secrets(effect: Effect, site: Site) -> Violations:
+def former_host_has_no_secrets(effect: Effect, site: LifeSite) -> Violations:
     outcome, host = effect.outcome, effect.outcome.command.variables.get("member")
     if outcome.succeeded and not outcome.command.check and host in effect.after.hosts and host not in site.group:
         secrets = [path for path in effect.after.hosts[host]["files"] if path.endswith((".key", ".conf"))]
@@ -150,7 +150,7 @@ def former_host_has_no_secrets(effect: Effect, site: Site) -> Violations:
             yield "credentials", f"{outcome.command.playbook} has left {', '.join(secrets)} on {host}"
 
 
-def output_is_clean(outcome: Outcome, site: Site) -> Violations:
+def output_is_clean(outcome: Outcome, site: LifeSite) -> Violations:
     playbook = outcome.command.playbook
     if outcome.was_killed and outcome.command.kill is None:
         yield "output", f"{playbook} has not ended within {RUN_SECONDS} s"

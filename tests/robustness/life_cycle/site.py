@@ -14,14 +14,10 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
 
-import yaml
-
 from etcd_testbed.docker import ssh
-from etcd_testbed.docker.engine import connect
 from tests.support import reboots
 from tests.support.ansible_playbook import PlaybookRun, TaskEnded
-from tests.support.commands import printed_by
-from tests.support.site import hosts_with_systemd
+from tests.support.site import Site, hosts_with_systemd, prefixed, shared_directory
 from tests.support.tested_releases import ETCD_3_5, ETCD_3_6, ETCD_3_7
 
 HOSTS = ("n1", "n2", "n3", "n4", "n5")
@@ -173,18 +169,12 @@ def _prepared_diff(result: Mapping) -> str:
     return "".join(one.get("prepared", "") for one in (diffs if isinstance(diffs, list) else [diffs]))
 
 
-class Site:
-    """`group` and `variables` are the inventory, which is written before each run."""
+class LifeSite(Site):
+    """Adds the history of the root password, of the hosts, and of the controller's directory."""
 
-    def __init__(self, folder: Path, hosts: Mapping, mirror: Path, environment: Mapping[str, str]) -> None:
-        self.folder, self._hosts, self._environment = folder, hosts, environment
-        by_address = {
-            network["IPAddress"]: container
-            for container in connect().containers.list(ignore_removed=True)
-            for network in container.attrs["NetworkSettings"]["Networks"].values()
-        }
-        self.containers = {name: by_address[self.address(name)] for name in hosts}
-        self.group = list(FIRST_MEMBERS)
+    def __init__(self, folder: Path, hosts: dict, mirror: Path, environment: Mapping[str, str]) -> None:
+        super().__init__(folder, hosts, FIRST_MEMBERS)
+        self.environment, self.inventory = environment, self.directory() / "hosts.yml"
         self.passwords: list[str] = []
         """Every root password that the inventory has had, the oldest first."""
         self.variables = {**VARIABLES, "mirror": str(mirror), "root_password": self.new_password()}
@@ -194,17 +184,11 @@ class Site:
         self._copied: object = None
         self.directory().mkdir(parents=True)
 
-    def address(self, host: str) -> str:
-        return self._hosts[host]["etcd_address"]
-
     def host_at(self, url: str) -> str:
         return next(host for host in HOSTS if f"{self.address(host)}:" in url)
 
-    def shell(self, host: str, command: str, *arguments: str) -> str:
-        return printed_by(self.containers[host], command, *arguments).strip()
-
     def disconnect(self) -> None:
-        ssh.disconnect(self.folder / "lab" / "lab")
+        ssh.disconnect(shared_directory(self.folder))
 
     def new_password(self) -> str:
         self.passwords.append(f"root-secret-{len(self.passwords):02}")
@@ -234,23 +218,25 @@ class Site:
     def backups(self, copy: int | None = None) -> list[Path]:
         return sorted(self.directory(copy).glob("etcd-backups/*/*.db"))
 
-    def write_inventory(self) -> None:
-        variables = {"ansible_become": False, **{PREFIX + name: value for name, value in self.variables.items()}}
-        inventory = {"all": {"hosts": self._hosts}, "etcd": {"hosts": dict.fromkeys(self.group), "vars": variables}}
-        (self.directory() / "hosts.yml").write_text(yaml.safe_dump(inventory))
+    def inventory_content(self) -> dict:
+        variables = {"ansible_become": False, **prefixed(**dict(sorted(self.variables.items())))}
+        return {
+            "all": {"hosts": self.hostvars},
+            "etcd": {"hosts": dict.fromkeys(sorted(self.group)), "vars": variables},
+        }
 
     def keep_copy(self) -> None:
         """Copies the controller's directory if its inventory or CAs have changed, as a colleague's pull would."""
         self.write_inventory()
-        content = (self.directory() / "hosts.yml").read_text(), self.ca_files()
+        content = self.inventory.read_text(), self.ca_files()
         if content != self._copied:
             shutil.copytree(self.directory(), self.directory(self.copies))
             self.copies, self._copied = self.copies + 1, content
 
-    def run(self, command: Command) -> Outcome:
+    def execute(self, command: Command) -> Outcome:
         self.write_inventory()
         inventory = str(self.directory(command.copy) / "hosts.yml")
-        run = PlaybookRun(["-i", inventory, *command.arguments], self.folder, self._environment)
+        run = PlaybookRun(["-i", inventory, *command.arguments], self.folder, self.environment)
         watchdog = threading.Timer(RUN_SECONDS, run.kill)
         watchdog.start()
         tasks = []
@@ -265,10 +251,10 @@ class Site:
 
 
 @contextmanager
-def new_site(folder: Path, mirror: Path, environment: Mapping[str, str]) -> Iterator[Site]:
+def new_site(folder: Path, mirror: Path, environment: Mapping[str, str]) -> Iterator[LifeSite]:
     """The collection has not touched any host yet."""
     with hosts_with_systemd(folder, *HOSTS, CLIENT, capabilities=("NET_ADMIN", "SYS_ADMIN")) as hosts:
-        site = Site(folder, hosts, mirror, environment)
+        site = LifeSite(folder, hosts, mirror, environment)
         reboots.allow(site.containers.values())
         site.shell(CLIENT, CLIENT_SETUP)
         peers = ",".join(f"{host}=http://{site.address(host)}:2480" for host in NEIGHBORS)

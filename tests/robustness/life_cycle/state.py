@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from cryptography import x509
 
 from . import probe
-from .site import CLIENT, HOSTS, Site
+from .site import CLIENT, HOSTS, LifeSite
 
 JOBS = ("backup", "maintain")
 SOURCE = inspect.getsource(probe)
@@ -49,7 +49,7 @@ class State:
         return host in self.hosts and self.hosts[host]["units"][unit]["ActiveState"] == "active"
 
 
-def observe(site: Site, certificates: Mapping[str, str]) -> State:
+def observe(site: LifeSite, certificates: Mapping[str, str]) -> State:
     """The client is first, so the members must have every write that it reports."""
     credentials = json.dumps({"passwords": site.passwords[::-1], "certificates": certificates})
 
@@ -72,7 +72,7 @@ def _has_expired(host: Mapping) -> bool:
     return any(x509.load_pem_x509_certificate(one).not_valid_after_utc < now for one in certificates)
 
 
-def _host_problems(site: Site, state: State, host: str) -> Iterator[str]:
+def _host_problems(site: LifeSite, state: State, host: str) -> Iterator[str]:
     found = state.hosts[host]
     conditions = {
         "has a full disk": found["is_full"],
@@ -89,7 +89,7 @@ def _host_problems(site: Site, state: State, host: str) -> Iterator[str]:
     yield from (f"{host} {text}" for text, holds in conditions.items() if holds)
 
 
-def problems(site: Site, state: State, cluster_id: int | None) -> Iterator[str]:
+def problems(site: LifeSite, state: State, cluster_id: int | None) -> Iterator[str]:
     """Why the members, the client or the timers do not work as the inventory asks."""
     serving, cluster = state.serving(cluster_id), state.cluster(cluster_id)
     listed = {site.host_at(url): one for url, one in cluster["members"].items()} if cluster else {}
@@ -113,7 +113,7 @@ def problems(site: Site, state: State, cluster_id: int | None) -> Iterator[str]:
         yield "the client cannot read"
 
 
-def doubts(site: Site, state: State, cluster_id: int | None) -> Iterator[str]:
+def doubts(site: LifeSite, state: State, cluster_id: int | None) -> Iterator[str]:
     """What works now but is unfinished or at risk. `check` may fail for it."""
     client, cluster = state.hosts[CLIENT], state.cluster(cluster_id)
     members = {site.host_at(url) for url in cluster["members"]}

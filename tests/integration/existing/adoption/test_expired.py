@@ -13,9 +13,9 @@ from tests.integration.existing.cluster import origin
 from tests.integration.existing.handmade import TLS as HANDMADE_TLS
 from tests.integration.existing.kubespray import SSL
 from tests.integration.existing.pki import Authority
-from tests.integration.playbooks.deployment import codes
 from tests.support.findings import evidence_of, failures_in, follow
 from tests.support.private_cas import redated
+from tests.support.site import codes
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -48,7 +48,7 @@ def test_all_certificates_and_no_quorum(tmp_path):
         cluster.shell("node2", RESTART)
         cluster.shell("node3", "systemctl stop etcd")
         before = cluster.configuration()
-        cause = next(one for one in failures_in(cluster.play("status")) if one["code"] == "certificate_expired")
+        cause = next(one for one in failures_in(cluster.run("status")) if one["code"] == "certificate_expired")
         assert f"{SSL}/member-node2.pem" in evidence_of(cause)
         assert "quorum.etcd.adopt" in cluster.failures("rotate_certificates")[0]["refusal"]["next_step"]
         preview = day_two.succeeds(cluster, "adopt", "--check", "--diff")

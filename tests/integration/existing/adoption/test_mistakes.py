@@ -12,7 +12,7 @@ import pytest
 
 from tests.integration.existing import day_two
 from tests.integration.existing.cluster import origin
-from tests.support.ansible_playbook import PlaybookRun, TaskEnded
+from tests.support.ansible_playbook import TaskEnded
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -104,7 +104,7 @@ def test_an_adoption_is_rolled_back_and_resumes_after_a_kill(tmp_path):
             assert day_two.state(cluster) == before
             for name in cluster.names:
                 cluster.shell(name, f"rm {drop_in}; systemctl daemon-reload")
-            events = iter(PlaybookRun(cluster.arguments("adopt", **day_two.extra_vars(cluster)), cluster.folder))
+            events = iter(cluster.launch("adopt"))
             assert any(isinstance(one, TaskEnded) and ": Restart " in one.name and one.changed for one in events)
             events.close()
             day_two.succeeds(cluster, "status")

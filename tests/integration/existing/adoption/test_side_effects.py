@@ -10,8 +10,8 @@ import pytest
 from etcd_testbed import archives
 from tests.integration.existing import day_two
 from tests.integration.existing.cluster import origin
-from tests.integration.playbooks.deployment import codes
 from tests.support.next_steps import arguments_in, step_of
+from tests.support.site import codes
 from tests.support.tested_releases import ETCD_3_6, ETCD_3_7
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]

@@ -64,7 +64,7 @@ def test_dependent_units_are_named_and_run_again_also_after_a_kill(tmp_path):
         restore = {"restore_from": day_two.back_up(cluster), "forget": "etcd"}
         plan = day_two.result_of(day_two.succeeds(cluster, "restore", "--check", **restore), "Plan the cluster changes")
         assert ["app.service" in plan["text"], "web.service" in plan["text"]] == [True, True]
-        arguments = cluster.arguments("restore", **day_two.extra_vars(cluster, **restore))
+        arguments = cluster.arguments("restore", **restore)
         events = iter(PlaybookRun(arguments, cluster.folder))
         assert any(isinstance(one, TaskEnded) and one.name.endswith("Stop etcd") and one.changed for one in events)
         events.close()

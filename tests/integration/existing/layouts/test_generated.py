@@ -14,7 +14,7 @@ from tests.integration.existing import day_two
 from tests.integration.existing.cluster import origin
 from tests.integration.existing.effective import effective, files_and_process, lost
 from tests.integration.existing.generated import STYLES, random_description
-from tests.integration.playbooks.deployment import codes
+from tests.support.site import codes
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
 
@@ -34,7 +34,7 @@ def attempt(cluster, state, playbook, **variables):
         cluster.shell("node1", f"systemctl stop {unit}")
         before["active units"] = set()
     untouched = files_and_process(cluster)
-    tasks = day_two.play(cluster, playbook, **variables)
+    tasks = cluster.run(playbook, **variables)
     assert [task.name for task in tasks if "do-not-print" in str(task.result)] == []
     failures = [task.result for task in tasks if task.outcome not in ("ok", "skipped")]
     if failures:

@@ -12,7 +12,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.config.client_co
 from etcd_testbed import waiting
 from tests.integration.existing import day_two
 from tests.integration.existing.cluster import origin
-from tests.support.ansible_playbook import PlaybookRun, TaskEnded
+from tests.support.ansible_playbook import TaskEnded
 from tests.support.private_cas import redated
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
@@ -107,7 +107,7 @@ def test_a_killed_restore_resumes_and_the_api_server_serves_the_restored_data(cl
     snapshot, files, started = day_two.back_up(cluster), cluster.configuration(), server.last_start()
     server.create_config_map("after")
     variables = {"restore_from": snapshot, "forget": "etcd"}
-    events = iter(PlaybookRun(cluster.arguments("restore", **day_two.extra_vars(cluster, **variables)), cluster.folder))
+    events = iter(cluster.launch("restore", **variables))
     assert any(isinstance(event, TaskEnded) and event.name.endswith("Stop etcd") for event in events)
     events.close()
     assert server.last_start() == ""

@@ -21,10 +21,10 @@ from etcd_testbed.filling import fill
 from etcd_testbed.gateway import Gateway
 from tests.integration.existing import day_two
 from tests.integration.existing.cluster import origin
-from tests.integration.playbooks.deployment import codes
-from tests.support.ansible_playbook import PlaybookRun, TaskEnded
+from tests.support.ansible_playbook import TaskEnded
 from tests.support.findings import follow
 from tests.support.next_steps import arguments_in, step_of
+from tests.support.site import codes
 
 pytestmark = [pytest.mark.expensive, pytest.mark.sampled("shared")]
 
@@ -42,7 +42,7 @@ foreign_only = pytest.mark.parametrize("shared", ["foreign"], indirect=True)
 def shared(request, tmp_path_factory):
     with origin("debian", tmp_path_factory.mktemp("advice")) as cluster:
         cluster.is_foreign = request.param == "foreign"
-        cluster.set_group(*cluster.names, etcd_cluster_backup_before_change=False)
+        cluster.set_group(*cluster.names, backup_before_change=False)
         if not cluster.is_foreign:
             day_two.succeeds(cluster, "adopt")
         yield cluster
@@ -161,7 +161,7 @@ def test_corrupt_member_is_rebuilt(cluster):
 @pytest.mark.follows("run_in_progress", "record_unreadable", "format_too_new", foreign=True)
 @foreign_only
 def test_lease_of_another_run_or_version(cluster):
-    with closing(iter(PlaybookRun(cluster.arguments("maintain"), cluster.folder))) as events:
+    with closing(iter(cluster.launch("maintain"))) as events:
         next(one for one in events if isinstance(one, TaskEnded) and one.name.endswith("Show the database sizes"))
         lease = json.loads(cluster.shell("node1", f"cat {LEASE}"))
 

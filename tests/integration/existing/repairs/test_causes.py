@@ -31,7 +31,7 @@ def cluster(shared):
 
 
 def repair(cluster, code, *members):
-    return follow(cause_in(cluster.play("status"), code, *members), cluster.shell, cluster.failures)
+    return follow(cause_in(cluster.run("status"), code, *members), cluster.shell, cluster.failures)
 
 
 def test_a_stopped_unit(cluster):
@@ -64,7 +64,7 @@ def test_the_log_of_a_static_pod(tmp_path):
         cluster.put("kept", "value")
         cluster.shell("node3", f"cd {cluster.layout.data_dir}/member/snap; yes | head -c 65536 > new; mv new db")
         cluster.shell("node3", "kill -KILL $(pgrep -x etcd); " + until("grep -rq 'invalid database' /var/log/pods"))
-        cause = cause_in(day_two.play(cluster, "status"), "data_damaged", "node3")
+        cause = cause_in(cluster.run("status"), "data_damaged", "node3")
         assert "invalid database" in evidence_of(cause)
         assert follow(cause, cluster.shell, lambda *command: day_two.failures(cluster, *command)) == ["remove"]
         cluster.wait_healthy()

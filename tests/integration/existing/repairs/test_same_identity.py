@@ -13,7 +13,6 @@ from etcd_testbed import releases
 from tests.integration.existing import day_two
 from tests.integration.existing.cluster import Cluster, hosts_without_etcd
 from tests.integration.existing.debian import Debian
-from tests.support.ansible_playbook import PlaybookRun
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -35,7 +34,7 @@ def default_hosts(folder, count):
 
 def assert_split(cluster, *playbooks):
     starts = cluster.starts()
-    status = PlaybookRun(cluster.arguments("status"), cluster.folder)
+    status = cluster.launch("status")
     list(status)
     assert (status.exit_code, "NOT HEALTHY" in "".join(status.text)) == (0, True)
     (failure,) = day_two.failures(cluster, "check")

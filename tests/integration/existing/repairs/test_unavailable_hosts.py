@@ -8,18 +8,12 @@ import re
 import pytest
 import yaml
 
-from etcd_testbed.docker.engine import connect
 from tests.integration.existing import day_two
 from tests.integration.existing.cluster import origin
-from tests.integration.playbooks.deployment import codes
-from tests.support.ansible_playbook import run
-from tests.support.commands import printed_by
 from tests.support.next_steps import arguments_in, step_of
-from tests.support.site import Site, hosts_with_systemd
+from tests.support.site import CLOSED_PORT, Site, codes, hosts_with_systemd
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
-
-CLOSED_PORT = {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": 1}
 
 
 @pytest.fixture(scope="module")
@@ -29,30 +23,11 @@ def foreign(tmp_path_factory):
         yield cluster
 
 
-class Managed(Site):
-    def failures(self, playbook, *options):
-        arguments = ["-i", str(self.inventory), f"quorum.etcd.{playbook}", *options]
-        return [task.result for task in run(arguments, self.folder) if task.outcome not in ("ok", "skipped")]
-
-    def container(self, name):
-        return next(
-            one
-            for one in connect().containers.list(ignore_removed=True)
-            for network in one.attrs["NetworkSettings"]["Networks"].values()
-            if network["IPAddress"] == self.address(name)
-        )
-
-    def shell(self, name, command):
-        return printed_by(self.container(name), command)
-
-
 @pytest.fixture(scope="module")
 def managed(tmp_path_factory):
     folder = tmp_path_factory.mktemp("managed")
     with hosts_with_systemd(folder, "n1", "n2", "n3") as hosts:
-        site = Managed(folder, hosts)
-        site.group("n1", "n2", "n3")
-        yield site
+        yield Site(folder, hosts)
 
 
 def advice(cluster, code, playbook, *options):
@@ -100,7 +75,7 @@ def test_a_dead_foreign_host_is_removed(foreign):
     foreign.wait_healthy(2)
     step = advice(foreign, "host_unreachable", "restart", "--limit", "node2")
     assert offered(step) == {"remove"}
-    foreign.play("remove", *arguments_in(step, "remove"))
+    foreign.run("remove", *arguments_in(step, "remove"))
     assert (sorted(foreign.members()), foreign.get("kept")) == (["node2", "node3"], "yes")
     assert offered(advice(foreign, "host_unreachable", "adopt")) == set()
     disconnect(foreign, "node2", "node3")

@@ -15,7 +15,8 @@ from typing import NamedTuple
 
 import pytest
 
-from tests.integration.playbooks.deployment import BUSY_PORT, codes, deployed
+from tests.integration.playbooks.deployment import BUSY_PORT, deployed
+from tests.support.site import codes
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
 
@@ -135,4 +136,4 @@ def test_a_bad_change_leaves_a_working_cluster(site, name):
 
 def enforces_memory_limits(site):
     probe = "systemd-run --quiet --wait --collect -p MemoryMax=1M python3 -c 'b\"x\" * 10**8' || echo killed"
-    return "killed" in site.shell(probe, ["n1"])["n1"]
+    return "killed" in site.shell("n1", probe)

@@ -7,9 +7,9 @@ from contextlib import closing
 
 import pytest
 
-from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment, codes
+from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment
 from tests.support.ansible_playbook import PlaybookRun, TaskEnded, environment_for_commit, run
-from tests.support.site import hosts_with_systemd
+from tests.support.site import codes, hosts_with_systemd
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1800)]
 
@@ -31,21 +31,21 @@ def site(tmp_path_factory, earlier):
     folder = tmp_path_factory.mktemp("site")
     with hosts_with_systemd(folder, *NAMES) as hosts:
         deployment = Deployment(folder, hosts, tls=True)
-        deployment.shell(PREPARE)
+        deployment.on_all(PREPARE)
         ended = run(deployment.arguments("deploy"), folder, earlier)
         assert {task.outcome for task in ended} == {"ok", "skipped"}
-        deployment.shell(f"test ! -e {HISTORY}")
+        deployment.on_all(f"test ! -e {HISTORY}")
         yield deployment
 
 
 def test_its_cluster_is_taken_over_without_a_restart(site):
     assert site.failures("restart") == []
-    before = site.shell(WITHOUT_COMMENTS), site.pids
+    before = site.on_all(WITHOUT_COMMENTS), site.pids
     assert codes(site.failures("uninstall", name="other", forget="other")) == {"cluster_name_mismatch"}
     assert site.failures("deploy") == []
-    site.shell(f"etcdctl.sh endpoint health && test -s {HISTORY}")
+    site.on_all(f"etcdctl.sh endpoint health && test -s {HISTORY}")
     assert not any(task.changed for task in site.run("deploy"))
-    assert (site.shell(WITHOUT_COMMENTS), site.pids) == before
+    assert (site.on_all(WITHOUT_COMMENTS), site.pids) == before
 
 
 @pytest.mark.parametrize(
@@ -58,7 +58,7 @@ def test_its_killed_run_is_finished(site, earlier, name, results, limit):
             done = (event for event in events if isinstance(event, TaskEnded) and event.changed)
             for _ in range(results):
                 next(task for task in done if f" : {name}" in task.name)
-        assert any(site.shell("find /etc/etcd -name change.json").values())
+        assert any(site.on_all("find /etc/etcd -name change.json").values())
         assert site.failures("deploy", **change) == []
-        assert all(f" {limit} " in line for line in site.shell(OPEN_FILES).values())
+        assert all(f" {limit} " in line for line in site.on_all(OPEN_FILES).values())
         assert not any(task.changed for task in site.run("deploy", **change))

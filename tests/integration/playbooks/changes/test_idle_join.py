@@ -18,13 +18,13 @@ REVISION = "etcdctl get key --write-out=fields | grep '\"Revision'"
 def test_a_member_catches_up_without_a_write(tmp_path):
     with deployed(tmp_path, tls=False) as site:
         assert site.failures("deploy", settings=COMPACTING) == []
-        site.shell("systemctl stop etcd", ["n3"])
-        site.shell("etcdctl --command-timeout=30s endpoint health", ["n1"])
+        site.shell("n3", "systemctl stop etcd")
+        site.shell("n1", "etcdctl --command-timeout=30s endpoint health")
         gateway = site.cluster.live[0].gateway
         with ThreadPoolExecutor(10) as writers:
             list(writers.map(lambda _: gateway.put("key", "value", 30), range(6000)))
-        revision = site.shell(REVISION, ["n1"])["n1"]
+        revision = site.shell("n1", REVISION)
         assert site.failures("deploy", settings=COMPACTING) == []
-        site.shell("systemctl stop etcd && rm -r /var/lib/etcd/data/member", ["n2"])
+        site.shell("n2", "systemctl stop etcd && rm -r /var/lib/etcd/data/member")
         assert site.failures("replace", member="n2", settings=COMPACTING) == []
-        assert set(site.shell(REVISION).values()) == {revision}
+        assert set(site.on_all(REVISION).values()) == {revision}

@@ -8,9 +8,10 @@ import json
 import pytest
 import yaml
 
-from tests.integration.playbooks.deployment import NAMES, codes, deployed
+from tests.integration.playbooks.deployment import NAMES, deployed
 from tests.support import reboots
 from tests.support.ansible_playbook import run
+from tests.support.site import codes
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -36,24 +37,24 @@ def touched(site, playbook, *options, **variables):
 
 def test_the_script_needs_no_flags_and_yields_to_the_given_ones(site):
     def endpoints(command):
-        return {len(json.loads(text)) for text in site.shell(f"{command} endpoint status -w json").values()}
+        return {len(json.loads(text)) for text in site.on_all(f"{command} endpoint status -w json").values()}
 
     assert endpoints("ETCDCTL_ENDPOINTS=127.0.0.1:1 ETCDCTL_CERT=/other etcdctl.sh") == {3}
     assert endpoints("etcdctl.sh --endpoints https://127.0.0.1:2379 --cacert=/etc/etcd/pki/ca.crt") == {1}
-    site.shell("etcdctl.sh put -- --key 'a  b' && etcdctl.sh snapshot save /root/copy.db")
-    assert set(site.shell("etcdctl.sh get --print-value-only -- --key").values()) == {"a  b"}
+    site.on_all("etcdctl.sh put -- --key 'a  b' && etcdctl.sh snapshot save /root/copy.db")
+    assert set(site.on_all("etcdctl.sh get --print-value-only -- --key").values()) == {"a  b"}
 
 
 def test_the_script_of_another_tool_is_kept(site):
-    site.shell("echo theirs > /usr/local/bin/etcdctl.sh", ["n1"])
+    site.shell("n1", "echo theirs > /usr/local/bin/etcdctl.sh")
     assert touched(site, "deploy") == []
-    assert site.shell("etcdctl-etcd.sh get x && cat /usr/local/bin/etcdctl.sh", ["n1"]) == {"n1": "theirs"}
+    assert site.on_all("etcdctl-etcd.sh get x && cat /usr/local/bin/etcdctl.sh", ["n1"]) == {"n1": "theirs"}
 
 
 def test_a_restart_takes_the_lease_on_every_host(site):
     assert touched(site, "restart", "--limit=n2", "--check") == []
     assert touched(site, "restart", "--limit=n2") == ["n2"]
-    leases = [json.loads(text) for text in site.shell(LEASE).values()]
+    leases = [json.loads(text) for text in site.on_all(LEASE).values()]
     assert len({one["holder"]["run_id"] for one in leases}) == 1
     assert all(one["is_released"] for one in leases)
 
@@ -70,8 +71,7 @@ def test_the_role_works_in_a_play_of_the_user(site):
 def test_a_killed_canary_is_finished_and_then_the_rest(site):
     with site.survives():
         assert touched(site, "plan", "--limit=n3", **CHANGE) == []
-        with site.killed_after([*site.arguments("deploy", **CHANGE), "--limit=n3"], "Stage and test", 1):
-            pass
+        site.kill_after("Stage and test", "deploy", "--limit=n3", **CHANGE)
         assert touched(site, "deploy", "--limit=n3", **CHANGE) == ["n3"]
         assert not any(task.changed for task in site.run("deploy", "--limit=n3", **CHANGE))
         assert touched(site, "deploy", **CHANGE) == ["n1", "n2"]
@@ -87,7 +87,7 @@ def test_a_change_for_all_hosts_is_refused(site, change):
 
 @pytest.mark.follows("needs_all_hosts")
 def test_a_member_outside_the_limit_counts_for_quorum(site):
-    site.shell("systemctl stop etcd", ["n1"])
+    site.shell("n1", "systemctl stop etcd")
     before = site.pids
     assert codes(site.failures("restart", "--limit=n2", **CHANGE)) == {"needs_all_hosts"}
     assert codes(site.failures("deploy", "--limit=n2")) == {"needs_all_hosts"}
@@ -99,12 +99,11 @@ def test_a_reboot_excludes_a_run_with_another_limit(site):
     reboots.allow(site.containers.values())
     hook = site.folder / "wait.yml"
     hook.write_text(yaml.safe_dump([{"pause": {"seconds": 300}}]))
-    arguments = [*site.arguments("reboot", before_reboot_tasks=str(hook)), "--limit=n2"]
-    with site.killed_after(arguments, "Wait until the cluster can spare", 1):
+    with site.killed_after("Wait until the cluster can spare", "reboot", "--limit=n2", before_reboot_tasks=str(hook)):
         assert codes(site.failures("restart", "--limit=n3")) == {"run_in_progress"}
     assert touched(site, "reboot", "--limit=n2", reboot_options=reboots.OPTIONS) == ["n2"]
 
 
 def test_a_removal_updates_the_script(site):
     assert site.failures("remove", member="n3") == []
-    assert len(json.loads(site.shell("etcdctl.sh endpoint health -w json", ["n2"])["n2"])) == 2
+    assert len(json.loads(site.shell("n2", "etcdctl.sh endpoint health -w json"))) == 2

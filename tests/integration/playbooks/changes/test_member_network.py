@@ -8,17 +8,12 @@ from __future__ import annotations
 import json
 import re
 import uuid
-from contextlib import closing
 
 import pytest
-import yaml
 
 from etcd_testbed import certificates, waiting
 from etcd_testbed.docker.engine import connect
-from tests.integration.playbooks.deployment import codes, prefixed
-from tests.support.ansible_playbook import PlaybookRun, TaskEnded, run
-from tests.support.commands import printed_by
-from tests.support.site import VARIABLES, hosts_with_systemd
+from tests.support.site import Site, codes, hosts_with_systemd, prefixed
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1500)]
 
@@ -29,17 +24,12 @@ etcdctl --endpoints=${scheme:-http}://127.0.0.1:2379 "$@" member list --write-ou
 """
 
 
-class TwoNetworks:
+class TwoNetworks(Site):
     def __init__(self, folder, hosts, network):
-        self.folder, self.hosts, self.variables = folder, hosts, {}
+        super().__init__(folder, hosts)
         self.subnet = network.attrs["IPAM"]["Config"][0]["Subnet"]
         self.public = {name: host["etcd_address"] for name, host in hosts.items()}
-        by_address = {
-            one["IPAddress"]: container
-            for container in connect().containers.list(ignore_removed=True)
-            for one in container.attrs["NetworkSettings"]["Networks"].values()
-        }
-        self.containers = {name: by_address[address] for name, address in self.public.items()}
+        self._own = {}
         self.private = {}
         for name, container in self.containers.items():
             network.connect(container)
@@ -50,22 +40,16 @@ class TwoNetworks:
             hosts[name][f"ansible_{plugin}_host"] = hosts[name]["ansible_host"]
             hosts[name]["ansible_host"] = self.public[name]
 
-    def shell(self, name, command):
-        return printed_by(self.containers[name], command).strip()
+    def having(self, **group):
+        """Sets the hosts of the group, each with its own variables of the role."""
+        self.group, self._own = list(group), group
+        return self
 
-    def arguments(self, playbook, group):
-        """`group` has the role's variables of each host."""
-        shared = {name: value for name, value in VARIABLES.items() if name != "etcd_cluster_address"}
-        hosts = {name: {**self.hosts[name], **prefixed(**own)} for name, own in group.items()}
-        inventory = {"etcd": {"hosts": hosts, "vars": {**shared, **prefixed(**self.variables)}}}
-        (self.folder / "hosts.yml").write_text(yaml.safe_dump(inventory))
-        return ["-i", str(self.folder / "hosts.yml"), f"quorum.etcd.{playbook}"]
-
-    def run(self, playbook="deploy", **group):
-        return run(self.arguments(playbook, group), self.folder)
-
-    def failures(self, playbook="deploy", **group):
-        return [task.result for task in self.run(playbook, **group) if task.outcome not in ("ok", "skipped")]
+    def inventory_content(self):
+        group = super().inventory_content()["etcd"]
+        del group["vars"]["etcd_cluster_address"]
+        hosts = {name: {**host, **prefixed(**self._own[name])} for name, host in group["hosts"].items()}
+        return {"etcd": {**group, "hosts": hosts}}
 
     def members(self):
         """The name, peer address and learner flag of each member."""
@@ -106,57 +90,61 @@ def given_certificates(site):
 @pytest.mark.parametrize("has_tls", [False, True])
 def test_a_new_host_joins_the_network_of_the_members_or_is_refused(site, has_tls):
     site.variables = given_certificates(site) if has_tls else PLAINTEXT
-    assert site.failures(n1={"network": "eth1" if has_tls else site.subnet}) == []
+    assert site.having(n1={"network": "eth1" if has_tls else site.subnet}).failures("deploy") == []
     address = f"{site.private['n2']}/{site.subnet.partition('/')[2]} dev eth1"
 
     # Without the address, a route to the members is no reason to use the public one.
     site.shell("n2", f"ip address delete {address} && ip route add {site.subnet} via {site.public['n1']}")
-    assert codes(site.failures(n1={}, n2={})) == {"address_unusable"}
+    assert codes(site.having(n1={}, n2={}).failures("deploy")) == {"address_unusable"}
     assert (site.members(), site.is_untouched("n2")) == (site.on_private_network("n1"), True)
 
     site.shell("n2", f"ip route delete {site.subnet} && ip address add {address}")
-    preview = [task.result["plan"] for task in site.run("plan", n1={}, n2={}) if "plan" in task.result]
+    preview = [task.result["plan"] for task in site.having(n1={}, n2={}).run("plan") if "plan" in task.result]
     assert site.private["n2"] in preview[0][0]["member"]["peer_urls"][0]
-    assert site.failures(n1={}, n2={}) == []
+    assert site.having(n1={}, n2={}).failures("deploy") == []
     assert (site.members(), site.listeners("n2")) == (site.on_private_network("n1", "n2"), {site.private["n2"]})
 
     # Existing members stay where they are.
     site.variables = {**site.variables, "network": "eth0"}
-    assert [task.name for task in site.run(n1={}, n2={}) if task.changed or task.outcome == "failed"] == []
+    assert [
+        task.name for task in site.having(n1={}, n2={}).run("deploy") if task.changed or task.outcome == "failed"
+    ] == []
 
 
 def test_a_restore_puts_a_new_host_on_the_network_of_the_remaining_member(site):
     site.variables = {**PLAINTEXT, "backup_before_change": False}
-    assert site.failures(n1={"network": site.subnet}) + site.failures("backup", n1={}) == []
+    assert site.having(n1={"network": site.subnet}).failures("deploy") + site.having(n1={}).failures("backup") == []
     (snapshot,) = (site.folder / "etcd-backups").rglob("*.db")
     site.variables.update(restore_from=str(snapshot), forget="etcd")
-    assert site.failures("restore", n1={}, n2={}) == []
+    assert site.having(n1={}, n2={}).failures("restore") == []
     assert (site.members(), site.listeners("n2")) == (site.on_private_network("n1", "n2"), {site.private["n2"]})
 
 
 def test_a_new_host_finds_the_network_of_a_member_with_a_host_name(site):
-    for name in site.hosts:
+    for name in site.hostvars:
         site.shell(name, f"echo '{site.private['n1']} n1.private.test' >>/etc/hosts")
     named = {
         "address": "n1.private.test",
         "listen_peer_urls": ["https://0.0.0.0:2380"],
         "listen_client_urls": ["https://0.0.0.0:2379"],
     }
-    assert site.failures(n1=named) == []
-    assert site.failures(n1=named, n2={}) == []
+    assert site.having(n1=named).failures("deploy") == []
+    assert site.having(n1=named, n2={}).failures("deploy") == []
     assert site.members() == {("n1", "n1.private.test", False), *site.on_private_network("n2")}
 
 
 @pytest.mark.parametrize("is_corrected_by_hand", [True, False])
 def test_a_corrected_address_replaces_a_learner_that_never_started(site, is_corrected_by_hand):
     site.variables = {"wait_timeout": 30}
-    assert site.failures(n1={"network": site.subnet}) == []
+    assert site.having(n1={"network": site.subnet}).failures("deploy") == []
     # n1 rejects the certificate, which lacks the address that the connection comes from.
     site.shell("n1", "echo '127.0.0.2 n2' >>/etc/hosts")
-    assert site.failures(n1={}, n2={"address": site.public["n2"]}) != []
+    assert site.having(n1={}, n2={"address": site.public["n2"]}).failures("deploy") != []
     assert site.members() == {*site.on_private_network("n1"), ("", site.public["n2"], True)}
 
-    assert site.failures(n1={}, n2={"address": site.private["n2"]} if is_corrected_by_hand else {}) == []
+    assert (
+        site.having(n1={}, n2={"address": site.private["n2"]} if is_corrected_by_hand else {}).failures("deploy") == []
+    )
     assert (site.members(), site.listeners("n2")) == (site.on_private_network("n1", "n2"), {site.private["n2"]})
 
 
@@ -165,11 +153,8 @@ def test_a_corrected_address_replaces_a_started_learner(site, has_tls):
     site.variables = {} if has_tls else PLAINTEXT
     # n1 accepts the certificate by its host name.
     site.shell("n1", f"echo '{site.private['n2']} n2' >>/etc/hosts")
-    assert site.failures(n1={"network": site.subnet}) == []
-    arguments = site.arguments("deploy", {"n1": {}, "n2": {"address": site.public["n2"]}})
-    with closing(iter(PlaybookRun(arguments, site.folder))) as events:
-        done = (event for event in events if isinstance(event, TaskEnded) and event.outcome == "ok")
-        next(task for task in done if task.name.endswith("Start etcd and wait until it listens"))
+    assert site.having(n1={"network": site.subnet}).failures("deploy") == []
+    site.having(n1={}, n2={"address": site.public["n2"]}).kill_after("Start etcd and wait until it listens", "deploy")
     stuck = {*site.on_private_network("n1"), ("n2", site.public["n2"], True)}
     waiting.until(
         "the learner to start",
@@ -177,7 +162,7 @@ def test_a_corrected_address_replaces_a_started_learner(site, has_tls):
         waiting.DEADLINE_SECONDS,
     )
 
-    assert site.failures(n1={}, n2={"address": site.private["n2"]}) == []
+    assert site.having(n1={}, n2={"address": site.private["n2"]}).failures("deploy") == []
     assert (site.members(), site.listeners("n2")) == (site.on_private_network("n1", "n2"), {site.private["n2"]})
 
 
@@ -186,16 +171,16 @@ def test_a_floating_ip_is_advertised_only_with_listen_urls(site):
     """n2 plays the router: it has the floating IP, and forwards its ports to n1."""
     site.variables = {**PLAINTEXT, "backup_before_change": False}
     floating, own = site.public["n2"], site.public["n1"]
-    site.hosts["n1"]["ansible_host"] = floating
+    site.hostvars["n1"]["ansible_host"] = floating
     for port in (2379, 2380):
         proxy = f"/usr/lib/systemd/systemd-socket-proxyd {own}:{port}"
         site.shell("n2", f"systemd-run --socket-property=ListenStream={floating}:{port} {proxy}")
 
-    assert codes(site.failures(n1={"address": floating})) == {"address_unusable"}
-    assert codes(site.failures(n1={"network": "eth9"})) == {"address_unusable"}
+    assert codes(site.having(n1={"address": floating}).failures("deploy")) == {"address_unusable"}
+    assert codes(site.having(n1={"network": "eth9"}).failures("deploy")) == {"address_unusable"}
     assert site.is_untouched("n1")
 
-    assert site.failures(n1={}) == []
+    assert site.having(n1={}).failures("deploy") == []
     assert (site.members(), site.listeners("n1")) == ({("n1", own, False)}, {own})
 
     behind_nat = {
@@ -203,5 +188,5 @@ def test_a_floating_ip_is_advertised_only_with_listen_urls(site):
         "listen_peer_urls": [f"http://{own}:2380"],
         "listen_client_urls": [f"http://{own}:2379", "http://127.0.0.1:2379"],
     }
-    assert site.failures(n1=behind_nat) == []
+    assert site.having(n1=behind_nat).failures("deploy") == []
     assert (site.members(), site.listeners("n1")) == ({("n1", floating, False)}, {own})

@@ -39,11 +39,11 @@ def lines_of(site, playbook, *options, stats=False, **variables):
 
 
 def test_a_deploy_with_nothing_to_do_is_short_and_writes_nothing(site):
-    before = site.files, site.shell(f"cat {LEASE}")
+    before = site.files, site.on_all(f"cat {LEASE}")
     lines = lines_of(site, "deploy")
     assert sum(line.startswith("TASK [") for line in lines) <= MOST_TASKS
     assert [line for line in lines if "WARNING" in line] == []
-    assert (site.files, site.shell(f"cat {LEASE}")) == before
+    assert (site.files, site.on_all(f"cat {LEASE}")) == before
 
 
 @pytest.mark.parametrize(
@@ -51,7 +51,7 @@ def test_a_deploy_with_nothing_to_do_is_short_and_writes_nothing(site):
 )
 def test_drift_that_the_plan_does_not_show_is_repaired(site, drift):
     before = site.files
-    site.shell(drift, names=["n2"])
+    site.shell("n2", drift)
     assert {task.host for task in site.run("deploy") if task.changed} == {"n2"}
     assert site.files == before
     assert not any(task.changed for task in site.run("deploy"))
@@ -59,13 +59,13 @@ def test_drift_that_the_plan_does_not_show_is_repaired(site, drift):
 
 def test_the_first_plan_is_discarded_if_another_run_has_held_the_lease_since(site):
     def plans(between):
-        site.shell("chmod 644 /etc/etcd/etcd.env", names=["n1"])
+        site.shell("n1", "chmod 644 /etc/etcd/etcd.env")
         names = []
         for event in PlaybookRun(site.arguments("deploy"), site.folder):
             if isinstance(event, TaskEnded) and event.outcome != "skipped":
                 assert event.outcome == "ok", event
                 if event.name.endswith("Inspect the host") and not any("Inspect" in name for name in names):
-                    site.shell(between, names=["n3"])
+                    site.shell("n3", between)
                 names.append(event.name)
         return sum(name.endswith("Plan the cluster changes") for name in names)
 
@@ -85,11 +85,11 @@ def test_the_summary_is_last_and_is_in_the_statistics(site):
 
 
 def test_a_refusal_is_shown_in_short_lines_unless_the_run_is_verbose(site):
-    site.shell("systemctl stop etcd", names=["n3"])
+    site.shell("n3", "systemctl stop etcd")
     try:
         brief, verbose = (lines_of(site, "remove", *option, member="n1", wait_timeout=1) for option in ((), ("-v",)))
     finally:
-        site.shell("systemctl start etcd", names=["n3"])
+        site.shell("n3", "systemctl start etcd")
         site.wait_healthy()
     start = next(index for index, line in enumerate(brief) if "Refused (would_lose_quorum)" in line)
     end = next(index for index, line in enumerate(brief) if line.startswith("Next:"))
@@ -106,12 +106,12 @@ def test_a_refusal_is_shown_in_short_lines_unless_the_run_is_verbose(site):
 
 
 def test_a_plan_that_the_playbook_may_not_apply_is_shown(site):
-    site.shell("systemctl stop etcd", names=["n3"])
+    site.shell("n3", "systemctl stop etcd")
     try:
         (failure,) = site.failures("restart")
         lines = lines_of(site, "restart")
     finally:
-        site.shell("systemctl start etcd", names=["n3"])
+        site.shell("n3", "systemctl start etcd")
         site.wait_healthy()
     assert not failure["changed"]
     assert "n3" in failure["text"]

@@ -10,8 +10,9 @@ import yaml
 
 from etcd_testbed import waiting
 from etcd_testbed.writer import Writer
-from tests.integration.playbooks.deployment import NAMES, codes, deployed
+from tests.integration.playbooks.deployment import NAMES, deployed
 from tests.support import reboots
+from tests.support.site import codes
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(600)]
 
@@ -24,7 +25,7 @@ def deployment(tmp_path_factory):
 
 
 def boots(deployment):
-    return deployment.shell(reboots.OPTIONS["boot_time_command"])
+    return deployment.on_all(reboots.OPTIONS["boot_time_command"])
 
 
 def hooks(deployment, **commands):
@@ -62,10 +63,10 @@ def test_each_host_reboots_between_its_hooks_and_the_leader_is_last(deployment):
 
 def test_a_disabled_unit_is_started_again(deployment):
     before = boots(deployment)
-    deployment.shell("systemctl disable etcd", ["n2"])
+    deployment.shell("n2", "systemctl disable etcd")
     assert deployment.failures("reboot", members="n2", **hooks(deployment)) == []
     assert [name for name, boot in boots(deployment).items() if boot != before[name]] == ["n2"]
-    deployment.shell("systemctl is-active etcd && systemctl enable etcd", ["n2"])
+    deployment.shell("n2", "systemctl is-active etcd && systemctl enable etcd")
 
 
 def test_a_failed_hook_stops_the_run(deployment):

@@ -27,9 +27,9 @@ def listed(site):
 
 
 def interrupt_removal(site):
-    with site.killed_after(site.arguments("remove", member="n3"), "Stop the member before its removal", 1):
+    with site.killed_after("Stop the member before its removal", "remove", member="n3"):
         pass
-    assert (listed(site), site.shell(STATE)["n3"].split()) == (list(NAMES), ["inactive", "disabled"])
+    assert (listed(site), site.on_all(STATE)["n3"].split()) == (list(NAMES), ["inactive", "disabled"])
 
 
 def test_deploy_brings_the_member_back(site):
@@ -44,5 +44,5 @@ def test_a_second_run_completes_the_removal(site):
         interrupt_removal(site)
         assert site.failures("remove", member="n3") == []
         report = writer.stop()
-    assert (listed(site), site.shell(STATE)["n3"].split()) == (["n1", "n2"], ["inactive", "disabled"])
+    assert (listed(site), site.on_all(STATE)["n3"].split()) == (["n1", "n2"], ["inactive", "disabled"])
     assert (report.lost, list(report.violations)) == (0, [])

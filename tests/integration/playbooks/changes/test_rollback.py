@@ -8,8 +8,9 @@ from __future__ import annotations
 import pytest
 
 from etcd_testbed import waiting
-from tests.integration.playbooks.deployment import BUSY_PORT, codes, deployed
+from tests.integration.playbooks.deployment import BUSY_PORT, deployed
 from tests.support.next_steps import arguments_in, step_of
+from tests.support.site import codes
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
 
@@ -29,7 +30,7 @@ def deployment(tmp_path_factory):
 def site(deployment):
     """Each test ends with a working cluster that has the files of the inventory."""
     files = deployment.files
-    deployment.shell("rm -f /run/continue")
+    deployment.on_all("rm -f /run/continue")
     with deployment.survives():
         yield deployment
         assert deployment.files == files
@@ -51,9 +52,9 @@ def test_check_mode_finds_a_bad_change(site):
 def test_a_slow_member_is_not_rolled_back(site, becomes_ready):
     slow = {"ExecStartPre": WAITS}
     assert codes(site.failures("deploy", unit_settings=slow, wait_timeout=10)) == {"restart_failed"}
-    assert sorted(site.shell(IS_WAITING).values()) == ["running", "running", "start-pre"]
+    assert sorted(site.on_all(IS_WAITING).values()) == ["running", "running", "start-pre"]
     if becomes_ready:
-        site.shell("touch /run/continue")
+        site.on_all("touch /run/continue")
         assert site.failures("deploy", unit_settings=slow) == []
     assert site.failures("deploy", wait_timeout=20) == []
 
@@ -67,48 +68,49 @@ def test_a_member_that_cannot_reach_the_others_is_rolled_back(site):
 
 
 def test_a_stopped_cluster_is_started_with_its_previous_files(site):
-    site.shell("systemctl stop etcd")
+    site.on_all("systemctl stop etcd")
     assert codes(site.failures("deploy", unit_settings=FAILS)) == {"rolled_back"}
 
 
 def test_a_task_that_is_killed_before_its_rollback_is_finished_with_the_old_variables(site):
-    arguments = site.arguments("deploy", unit_settings={"ExecStartPre": [WAITS, "/bin/false"]})
-    with site.killed_after(arguments, "Stage", 3):
-        waiting.until("the start", lambda: None if "start-pre" in site.shell(IS_WAITING).values() else "none", 120)
-    site.shell("for pid in $(pgrep -x timeout); do kill -9 $(ps -o ppid= $pid); done; touch /run/continue")
+    with site.killed_after("Stage", "deploy", results=3, unit_settings={"ExecStartPre": [WAITS, "/bin/false"]}):
+        waiting.until("the start", lambda: None if "start-pre" in site.on_all(IS_WAITING).values() else "none", 120)
+    site.on_all("for pid in $(pgrep -x timeout); do kill -9 $(ps -o ppid= $pid); done; touch /run/continue")
     assert site.failures("deploy") == []
 
 
 @pytest.mark.parametrize(("name", "results"), [("Stage", 3), ("Restart", 1)])
 def test_a_killed_run_is_undone_with_the_old_variables(site, name, results):
     files = site.files
-    with site.killed_after(site.arguments("deploy", unit_settings={"LimitNOFILE": 10000}), name, results):
+    with site.killed_after(name, "deploy", unit_settings={"LimitNOFILE": 10000}, results=results):
         assert site.files != files
     assert site.failures("deploy") == []
-    assert not any(" 10000 " in line for line in site.shell("grep 'open files' /proc/$(pgrep -x etcd)/limits").values())
+    assert not any(
+        " 10000 " in line for line in site.on_all("grep 'open files' /proc/$(pgrep -x etcd)/limits").values()
+    )
 
 
 def test_a_member_that_stops_during_discovery_is_started_again(site):
     """The restart of a killed run may stop it after discovery has read the processes, and before it asks systemd."""
     wrapper = "/usr/local/bin/systemctl"
     lines = """'#!/bin/sh' 'mkdir /run/stopped 2>&- && /bin/systemctl stop etcd' 'exec /bin/systemctl "$@"'"""
-    site.shell(f"printf '%s\\n' {lines} > {wrapper} && chmod +x {wrapper}", ["n2"])
+    site.shell("n2", f"printf '%s\\n' {lines} > {wrapper} && chmod +x {wrapper}")
     failures = site.failures("deploy")
-    site.shell(f"rm {wrapper} && rmdir /run/stopped", ["n2"])
+    site.shell("n2", f"rm {wrapper} && rmdir /run/stopped")
     assert failures == []
 
 
 def test_a_binary_that_was_replaced_by_hand_is_restored(site):
     site.release('[ ! -d "$ETCD_DATA_DIR/member" ] || exit 1')
     site.containers["n1"].put_archive("/root", (site.folder / "release.tar.gz").read_bytes())
-    site.shell("install /root/release/etcd /opt/etcd/bin/etcd", ["n1"])
+    site.shell("n1", "install /root/release/etcd /opt/etcd/bin/etcd")
     assert codes(site.failures("restart", members=["n1"])) == {"rolled_back"}
-    site.shell("cmp /root/release/etcd /opt/etcd/bin/etcd.rejected && rm /opt/etcd/bin/etcd.rejected", ["n1"])
+    site.shell("n1", "cmp /root/release/etcd /opt/etcd/bin/etcd.rejected && rm /opt/etcd/bin/etcd.rejected")
 
 
 @pytest.mark.follows("inventory_differs", "invalid_variable")
 def test_a_restart_needs_known_members_and_their_unit_files(site):
-    site.shell("rm /etc/systemd/system/etcd.service && systemctl daemon-reload", ["n2"])
+    site.shell("n2", "rm /etc/systemd/system/etcd.service && systemctl daemon-reload")
     assert codes(site.failures("restart", members=["n9"])) == {"invalid_variable"}
     (refused,) = site.failures("restart", members=["n2"])
     assert refused["refusal"]["code"] == "inventory_differs"
@@ -118,12 +120,12 @@ def test_a_restart_needs_known_members_and_their_unit_files(site):
 
 def test_a_migration_to_tls_is_rolled_back(site):
     assert codes(site.failures("migrate_tls", tls=True, unit_settings=FAILS)) == {"rolled_back"}
-    site.shell("rm -r /etc/etcd/pki")
+    site.on_all("rm -r /etc/etcd/pki")
 
 
 def test_a_schedule_that_systemd_rejects_can_be_removed(site):
     assert site.failures("deploy", backup_schedule="Mon-Fri 03:00") == []
-    site.shell(
+    site.on_all(
         "systemctl stop etcd-backup.timer; sed -i 's/Mon-Fri/never/' /etc/systemd/system/etcd-backup.timer;"
         "systemctl daemon-reload"
     )
@@ -135,5 +137,5 @@ def test_deploy_finishes_a_failed_rollback_once_its_cause_is_fixed(site):
     member = "/var/lib/etcd/data/member"
     locks_out = {"ExecStartPre": f"/bin/sh -c 'chmod 0 {member}; exit 1'"}
     assert codes(site.failures("deploy", unit_settings=locks_out)) == {"rollback_failed"}
-    site.shell(f"chmod 0700 {member}")
+    site.on_all(f"chmod 0700 {member}")
     assert site.failures("deploy") == []

@@ -20,13 +20,13 @@ def test_deploy_and_renewal_succeed(tmp_path):
         for host in hosts.values():
             host["etcd_cluster_address"] = str(ipaddress.ip_address(host["etcd_address"]) + 8)
         site = Deployment(tmp_path, hosts, tls=True)
-        site.shell(PREPARE)
+        site.on_all(PREPARE)
         for name, host in hosts.items():
             prefix = "$(ip -4 -o address show eth0 | grep -o '/[0-9]*')"
             lines = [f"{'127.0.1.1' if other == name else hosts[other]['etcd_address']} {other}" for other in NAMES]
             names = "\n".join(["127.0.0.1 localhost", *lines])
             site.shell(
-                f"ip address add {host['etcd_cluster_address']}{prefix} dev eth0 && echo '{names}' >/etc/hosts", [name]
+                name, f"ip address add {host['etcd_cluster_address']}{prefix} dev eth0 && echo '{names}' >/etc/hosts"
             )
         assert site.failures("deploy", certificates="private_ca") == []
         assert site.failures("rotate_certificates", certificates="private_ca") == []

@@ -77,7 +77,7 @@ CHANGES = {
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
     with deployed(tmp_path_factory.mktemp("unchanged"), tls=True) as deployment:
-        deployment.shell(SAVE, ["n1"])
+        deployment.shell("n1", SAVE)
         yield deployment
 
 
@@ -96,7 +96,7 @@ def is_unchanged(site, host="n1", **options):
 
 
 def test_a_deployed_member_is_unchanged(site):
-    site.shell(RELOAD, ["n2"])
+    site.shell("n2", RELOAD)
     assert is_unchanged(site, "n2")
 
 
@@ -112,9 +112,9 @@ def test_other_options_than_those_of_the_unit_need_a_trial(site, options):
 @pytest.mark.parametrize("name", CHANGES)
 def test_a_change_after_the_start_needs_a_trial(site, name):
     before, after = CHANGES[name]
-    site.shell(f"{RESTORE} && {before or 'true'} && systemctl restart etcd", ["n1"])
+    site.shell("n1", f"{RESTORE} && {before or 'true'} && systemctl restart etcd")
     assert is_unchanged(site)
-    site.shell(after, ["n1"])
+    site.shell("n1", after)
     assert not is_unchanged(site)
 
 
@@ -123,15 +123,15 @@ def test_an_expired_certificate_needs_a_trial(site):
     validity = datetime.fromisoformat("2020-01-01"), datetime.fromisoformat("2021-01-01")
     expired = x509.CertificateBuilder(name, name, key.public_key(), 1, *validity).sign(key, hashes.SHA256())
     pem = expired.public_bytes(serialization.Encoding.PEM).decode()
-    site.shell(f"{RESTORE} && echo '{pem}' >> {PKI}/ca.crt && systemctl restart etcd", ["n1"])
+    site.shell("n1", f"{RESTORE} && echo '{pem}' >> {PKI}/ca.crt && systemctl restart etcd")
     assert not is_unchanged(site)
 
 
 def test_a_unit_is_reloaded_and_enabled_once(site):
     enable = {"module": "member_service", "args": {"state": "enabled"}}
     for change in ("systemctl disable etcd", f"touch {UNIT}"):
-        site.shell(change, ["n3"])
+        site.shell("n3", change)
         results = call(site, {**enable, "check_mode": True}, enable, enable, host="n3")
         assert [result["changed"] for result in results] == [True, True, False]
-        shown = site.shell("systemctl show --property=UnitFileState,NeedDaemonReload etcd", ["n3"])["n3"]
+        shown = site.shell("n3", "systemctl show --property=UnitFileState,NeedDaemonReload etcd")
         assert set(shown.split()) == {"UnitFileState=enabled", "NeedDaemonReload=no"}

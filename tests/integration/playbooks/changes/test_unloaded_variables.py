@@ -10,10 +10,9 @@ import shutil
 import pytest
 import yaml
 
-from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment, codes, prefixed
-from tests.support.ansible_playbook import run
+from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment
 from tests.support.next_steps import arguments_in, step_of
-from tests.support.site import hosts_with_systemd
+from tests.support.site import codes, hosts_with_systemd, prefixed
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1800)]
 
@@ -29,7 +28,7 @@ PARAMETERS = prefixed(maintain_schedule="2099-01-01")
 def site(tmp_path):
     with hosts_with_systemd(tmp_path, *NAMES) as hosts:
         deployment = Deployment(tmp_path, hosts, tls=False)
-        deployment.shell(PREPARE)
+        deployment.on_all(PREPARE)
         yield deployment
 
 
@@ -46,7 +45,7 @@ def changes(tasks):
 def play(site, checkout, **parameters):
     role = {"role": "quorum.etcd.etcd_cluster", **parameters}
     write(checkout / "site.yml", [{"hosts": "etcd", "gather_facts": False, "roles": [role]}])
-    return changes(run(["-i", str(site.folder / "hosts.yml"), str(checkout / "site.yml")], site.folder))
+    return changes(site.run(checkout / "site.yml"))
 
 
 def findings(tasks):
@@ -71,7 +70,7 @@ def test_only_a_run_that_loads_the_variables_can_remove_them(site):
 
     shutil.move(checkout, moved)
     play(site, moved)
-    assert set(site.shell(TIMERS).values()) == {"etcd-backup.timer"}
+    assert set(site.on_all(TIMERS).values()) == {"etcd-backup.timer"}
     assert site.failures("deploy", "-e", f"@{moved}/group_vars/etcd.yml") == []
     assert play(site, moved) == []
 
@@ -80,4 +79,4 @@ def test_only_a_run_that_loads_the_variables_can_remove_them(site):
     assert (changes(site.run("deploy")), site.pids) == ([], before[1])
     write(site.folder / "group_vars" / "etcd.yml", prefixed(name="orders", settings=SETTINGS))
     assert site.failures("deploy") == []
-    assert set(site.shell(TIMERS).values()) == {"etcd-*.timer"}
+    assert set(site.on_all(TIMERS).values()) == {"etcd-*.timer"}

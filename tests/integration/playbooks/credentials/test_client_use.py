@@ -37,7 +37,7 @@ START = "printf %s {} > /usr/local/bin/app; chmod +x /usr/local/bin/app; systemd
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
     with client_site(tmp_path_factory.mktemp("use"), ("n1",), ("n2",), clients=[APP]) as made:
-        made.run("deploy", tls=False, allow_plaintext=True)
+        made.play("deploy", tls=False, allow_plaintext=True)
         for host, program in (("c1", DAEMON), ("c2", SCRIPT)):
             made.shell(host, START.format(shlex.quote(program)))
         yield made
@@ -54,7 +54,7 @@ def refuses(site, playbook, *options, **variables):
 
 def test_an_unreachable_client_keeps_plaintext_open(site):
     site.unreachable = ("c2",)
-    site.run("migrate_tls")
+    site.play("migrate_tls")
     assert "app on c2" in refuses(site, "deploy")
     site.unreachable = ()
 
@@ -69,7 +69,7 @@ def test_a_client_gets_its_files_first_and_a_reload_without_effect_does_not_coun
 
 def test_a_killed_run_leaves_the_other_host_protected(site):
     site.shell("c1", "systemctl restart app")
-    events = iter(site.start("deploy"))
+    events = iter(site.launch("deploy"))
     next(event for event in events if isinstance(event, TaskEnded) and "reload the clients" in event.name)
     events.close()
     message = refuses(site, "deploy")
@@ -77,16 +77,16 @@ def test_a_killed_run_leaves_the_other_host_protected(site):
 
 
 def test_a_corrected_reload_command_lets_the_run_finish(site):
-    site.run("deploy", clients=[{**APP, "reload_command": "systemctl restart app"}])
-    site.run("check")
+    site.play("deploy", clients=[{**APP, "reload_command": "systemctl restart app"}])
+    site.play("check")
     assert site.changes("deploy") == []
 
 
 def test_the_last_original_member_stays_until_the_clients_have_restarted(site):
-    site.members = ["n1", "n2"]
-    site.run("deploy")
+    site.group = ["n1", "n2"]
+    site.play("deploy")
     assert "app on c1" in refuses(site, "remove", member="n1")
     site.on_clients("systemctl restart app")
-    site.run("remove", member="n1")
-    site.members = ["n2"]
-    site.run("check")
+    site.play("remove", member="n1")
+    site.group = ["n2"]
+    site.play("check")

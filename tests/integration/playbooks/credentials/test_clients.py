@@ -56,7 +56,7 @@ def test_check_mode_writes_nothing(site):
 
 
 def test_each_client_gets_its_own_key_and_only_its_prefix(site):
-    site.run("deploy", "-vvv")
+    site.play("deploy", "-vvv")
     assert "PRIVATE KEY" not in site.output
     assert "`id`" not in site.output
     assert site.reloads() == all_reloaded(site, "n1", "n2", "n3")
@@ -77,7 +77,7 @@ def test_check_reports_a_damaged_client_and_deploy_repairs_only_that_one(site):
     site.shell("c2", "cp /etc/billing/client.key /etc/orders/client.key")
     findings = site.failure("check")["msg"]
     assert ("orders on c2" in findings, "on c1" in findings) == (True, False)
-    site.run("deploy")
+    site.play("deploy")
     assert [reload[:2] for reload in site.reloads()] == [("orders", "c2")]
     assert [old == new for old, new in zip(before, keys(site), strict=True)] == [True, True, False, True]
 
@@ -91,14 +91,14 @@ def test_a_failed_reload_spares_the_other_hosts_and_is_repeated_first(site):
     assert [reload[:2] for reload in site.reloads()] == [("orders", "c1")]
     assert "orders on c2" in site.failure("check")["msg"]
     site.shell("c2", "rm /broken")
-    site.run("rotate_certificates")
+    site.play("rotate_certificates")
     assert [reload[:2] for reload in site.reloads()] == [TARGETS[1], TARGETS[0], *TARGETS[2:]]
     assert set(before).isdisjoint(keys(site))
 
 
 def test_replace_reloads_each_client_once_before_the_removal(site):
-    site.members = ["n1", "n2", "n4"]
-    tasks = [task.name for task in site.run("replace", member="n3") if task.changed]
+    site.group = ["n1", "n2", "n4"]
+    tasks = [task.name for task in site.play("replace", member="n3") if task.changed]
     assert ["reload the clients" in name for name in tasks if "reload the clients" in name or "Remove n3" in name] == [
         True,
         False,
@@ -115,10 +115,10 @@ def test_an_unreachable_client_stops_the_rotation_before_each_lockout(site):
     assert_clients_work(site)
 
     site.unreachable = ()
-    site.run("rotate_certificates", rotate_ca=True, pause_rotation=True)
+    site.play("rotate_certificates", rotate_ca=True, pause_rotation=True)
     assert (trusted_cas(site), site.shell("n1", SERVER_CERTIFICATE)) == (["2", "2"], served)
     assert site.changes("rotate_certificates", "--check", rotate_ca=True, pause_rotation=True) == []
-    site.run("rotate_certificates", rotate_ca=True, keep_old_ca=True)
+    site.play("rotate_certificates", rotate_ca=True, keep_old_ca=True)
     assert site.shell("n1", SERVER_CERTIFICATE) != served
     assert_clients_work(site)
 
@@ -129,29 +129,29 @@ def test_an_unreachable_client_stops_the_rotation_before_each_lockout(site):
 
 
 def test_a_rotation_that_is_killed_before_the_last_clients_does_not_begin_another(site):
-    events = iter(site.start("rotate_certificates", rotate_ca=True))
+    events = iter(site.launch("rotate_certificates", rotate_ca=True))
     restarts = (
         event for event in events if isinstance(event, TaskEnded) and ": Restart n" in event.name and event.changed
     )
-    assert len([next(restarts) for _member in site.members]) == 3
+    assert len([next(restarts) for _member in site.group]) == 3
     events.close()
     ca = (site.folder / "etcd-ca/etcd/ca.crt").read_text()
     assert trusted_cas(site) == ["2", "2"]
-    site.run("rotate_certificates", rotate_ca=True)
+    site.play("rotate_certificates", rotate_ca=True)
     assert ((site.folder / "etcd-ca/etcd/ca.crt").read_text(), trusted_cas(site)) == (ca, ["1", "1"])
     assert_clients_work(site)
-    site.run("check")
+    site.play("check")
 
 
 def test_remove_updates_the_reachable_clients_and_check_reports_the_others(site):
     site.reloads()
-    planned = [one for task in site.run("remove", "--check", member="n4") for one in task.result.get("results", ())]
+    planned = [one for task in site.play("remove", "--check", member="n4") for one in task.result.get("results", ())]
     assert len([one for one in planned if one["changed"] and one["changed_paths"]]) == len(TARGETS)
     site.unreachable = ("c2",)
-    site.run("remove", member="n4")
+    site.play("remove", member="n4")
     assert site.reloads() == [(name, "c1", site.endpoints("n1", "n2")) for name in ("orders", "billing")]
-    site.members, site.unreachable = ["n1", "n2"], ()
+    site.group, site.unreachable = ["n1", "n2"], ()
     findings = site.failure("check")["msg"]
     assert ("orders on c2" in findings, "on c1" in findings) == (True, False)
-    site.run("deploy")
+    site.play("deploy")
     assert site.reloads() == [(name, "c2", site.endpoints("n1", "n2")) for name in ("orders", "billing")]

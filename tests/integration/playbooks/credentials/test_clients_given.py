@@ -22,7 +22,7 @@ def test_a_client_follows_the_migration_and_brings_its_own_certificate(tmp_path)
     with deployed(tmp_path, tls=False) as deployment:
 
         def on_client(command):
-            return deployment.shell(command, ["n1"])["n1"]
+            return deployment.shell("n1", command)
 
         assert deployment.failures("deploy", clients=CLIENTS) == []
         assert (on_client("ls -A /etc/app"), on_client(WRITE).count("http://")) == ("client.env", 3)

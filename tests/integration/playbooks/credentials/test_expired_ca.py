@@ -9,16 +9,13 @@ import json
 import shutil
 import subprocess
 import time
-from contextlib import closing
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.ca_state import CA_OF, CA_PATHS, CAS, private_cas
 
-from etcd_testbed.remote import RemoteCluster
-from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment, codes
-from tests.support.ansible_playbook import PlaybookRun, TaskEnded
+from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment
 from tests.support.private_cas import redated
-from tests.support.site import hosts_with_systemd
+from tests.support.site import codes, hosts_with_systemd
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1800)]
 
@@ -31,16 +28,10 @@ SECONDS_LEFT = 25
 
 class PrivateDeployment(Deployment):
     def __init__(self, folder, hosts):
-        super().__init__(folder, hosts, tls=True)
         self.ca_dir = folder / "ca"
-        self.client = {"ca_cert": "ca.crt", "client_cert": "client.crt", "client_key": "client.key"}
-        files = {option: folder / file for option, file in self.client.items()}
-        self.cluster = RemoteCluster({"endpoints": self.cluster.endpoints, **files})
-
-    def arguments(self, playbook, **variables):
-        given = dict.fromkeys(("server_cert", "server_key", *self.client), "")
-        private = {"certificates": "private_ca", "ca_dir": str(self.ca_dir), "ca_passphrase": PASSPHRASE}
-        return super().arguments(playbook, **{**given, **private, **variables})
+        super().__init__(
+            folder, hosts, True, certificates="private_ca", ca_dir=str(self.ca_dir), ca_passphrase=PASSPHRASE
+        )
 
     @property
     def cas(self):
@@ -50,10 +41,6 @@ class PrivateDeployment(Deployment):
     @property
     def state(self):
         return self.cas, self.files, self.pids
-
-    def update_client(self, *files):
-        for file in files or self.client.values():
-            (self.folder / file).write_text(self.shell(f"cat {PKI}/{file}", ["n1"])["n1"] + "\n")
 
     def identity(self):
         """The cluster ID, the member ID and the stored key, as each member reports them."""
@@ -67,20 +54,20 @@ class PrivateDeployment(Deployment):
 
     def expire(self, *paths, running=True, leaves=False):
         """As if the CAs had expired while the members were running, or stopped."""
-        self.shell("systemctl stop --no-block etcd")
-        self.shell("systemctl stop etcd")
+        self.on_all("systemctl stop --no-block etcd")
+        self.on_all("systemctl stop etcd")
         seconds = SECONDS_LEFT if running else -60
         for path in paths:
             (self.ca_dir / f"{path}.crt").write_text(self.redate(self.cas.certificates[path], path, seconds))
         for kind, ca in CA_OF.items() if leaves else ():
-            for name, text in self.shell(f"cat {PKI}/{kind}.crt").items():
-                self.shell(f"printf %s '{self.redate(text, ca, seconds)}' > {PKI}/{kind}.crt", [name])
+            for name, text in self.on_all(f"cat {PKI}/{kind}.crt").items():
+                self.shell(name, f"printf %s '{self.redate(text, ca, seconds)}' > {PKI}/{kind}.crt")
         expiry = time.time() + seconds
         for name in CAS:
-            self.shell(f"printf %s '{self.cas.bundle(name)}' > {PKI}/{name}.crt")
-        self.shell(f"""sed -i '/^QUORUM_ETCD_TRUST=/s/=.*/="{self.cas.trust_mark}"/' /etc/etcd/etcd.env""")
+            self.on_all(f"printf %s '{self.cas.bundle(name)}' > {PKI}/{name}.crt")
+        self.on_all(f"""sed -i '/^QUORUM_ETCD_TRUST=/s/=.*/="{self.cas.trust_mark}"/' /etc/etcd/etcd.env""")
         if running:
-            self.shell("systemctl start --no-block etcd")
+            self.on_all("systemctl start --no-block etcd")
             time.sleep(max(0, expiry + 1 - time.time()))
 
     def extend_with_openssl(self, name):
@@ -88,21 +75,15 @@ class PrivateDeployment(Deployment):
         key = ["-signkey", file.with_suffix(".key"), "-passin", f"pass:{PASSPHRASE}"]
         file.write_bytes(subprocess.check_output([shutil.which("openssl"), "x509", "-in", file, "-days", "900", *key]))
 
-    def kill_after(self, task, results, *options, **variables):
-        with closing(iter(PlaybookRun([*self.arguments(ROTATE, **variables), *options], self.folder))) as events:
-            done = (event for event in events if isinstance(event, TaskEnded) and event.changed)
-            for _ in range(results):
-                next(one for one in done if task in one.name)
-
 
 @pytest.fixture(scope="module")
 def deployment(tmp_path_factory):
     folder = tmp_path_factory.mktemp("expired_ca")
     with hosts_with_systemd(folder, *NAMES) as hosts:
         made = PrivateDeployment(folder, hosts)
-        made.shell(PREPARE)
+        made.on_all(PREPARE)
         assert made.failures("deploy") == []
-        made.update_client()
+        made.fetch_client_files()
         made.cluster.gateway_of(made.cluster.endpoints[0]).put("kept", "value")
         yield made
 
@@ -112,7 +93,7 @@ def site(deployment):
     """Afterwards a client needs only the new CA bundle, data and IDs are the same, and deploy has nothing to do."""
     identity = deployment.identity()
     yield deployment
-    deployment.update_client("ca.crt")
+    deployment.fetch_client_files("ca.crt")
     assert deployment.identity() == identity
     assert [task.name for task in deployment.run("deploy") if task.changed or task.outcome == "failed"] == []
 
@@ -142,33 +123,33 @@ def test_stopped_members_with_expired_leaves_get_new_cas(site):
     key = (site.ca_dir / "ca.key").read_text()
     assert site.failures(ROTATE, rotate_ca=True) == []
     assert (site.ca_dir / "ca.key").read_text() != key
-    site.update_client()
+    site.fetch_client_files()
 
 
 def test_a_killed_recovery_of_the_peer_ca_resumes(site):
     site.expire("peer-ca", leaves=True)
     client_ca = site.cas.bundle("ca")
-    site.kill_after("Extend the expired CAs", 1)
+    site.kill_after("Extend the expired CAs", ROTATE, changed=True)
     assert "peer-ca.crt" in site.failures("restart")[0]["msg"]
-    site.kill_after("Restart the members together", 1, "--forks=1")
+    site.kill_after("Restart the members together", ROTATE, "--forks=1", changed=True)
     assert site.failures(ROTATE, wait_timeout=30) == []
     assert site.cas.bundle("ca") == client_ca
 
 
 @pytest.mark.parametrize("stage", ["new-trusted", "new-signing"])
 def test_a_rotation_is_finished_after_the_old_cas_expired(site, stage):
-    site.kill_after("Move the new CAs", 1, rotate_ca=True)
+    site.kill_after("Move the new CAs", ROTATE, rotate_ca=True, changed=True)
     (site.ca_dir / "new-trusted").rename(site.ca_dir / stage)
     new = site.cas.certificates[f"{stage}/ca"]
     site.expire(*CAS)
     assert site.failures(ROTATE, rotate_ca=True) == []
     assert (site.cas.stage, site.cas.bundle("ca")) == ("settled", new)
-    site.update_client()
+    site.fetch_client_files()
 
 
 def test_deploy_installs_a_ca_that_was_extended_after_it_expired(site):
     site.expire("ca")
-    site.shell("systemctl stop etcd", ["n3"])
+    site.shell("n3", "systemctl stop etcd")
     site.extend_with_openssl("ca")
     assert site.failures("deploy") == []
 
@@ -184,22 +165,22 @@ def test_a_ca_that_was_extended_in_time_is_rolled_out(site, playbook):
 
 
 def test_keys_that_an_earlier_release_staged_are_removed(site):
-    site.shell(f"cd {PKI} && mkdir new && cp server.* client.key new && cp peer.key new/peer.key.new")
-    site.shell(f"touch {PKI}/new/notes", ["n3"])
+    site.on_all(f"cd {PKI} && mkdir new && cp server.* client.key new && cp peer.key new/peer.key.new")
+    site.shell("n3", f"touch {PKI}/new/notes")
     state = site.state
     assert site.failures("deploy", "--check") == []
     assert site.state == state
     assert site.failures("deploy") == []
-    assert site.shell(f"ls {PKI}/new 2>/dev/null || echo gone") == {"n1": "gone", "n2": "gone", "n3": "notes"}
+    assert site.on_all(f"ls {PKI}/new 2>/dev/null || echo gone") == {"n1": "gone", "n2": "gone", "n3": "notes"}
     assert site.pids == state[2]
 
 
 def test_lost_quorum_is_recovered_after_the_cas_were_extended(deployment):
     keys = [stored for _cluster, _member, stored in deployment.identity()]
     deployment.expire(*CAS, running=False, leaves=True)
-    deployment.shell("rm -r /var/lib/etcd/data/member", ["n2", "n3"])
+    deployment.on_all("rm -r /var/lib/etcd/data/member", ["n2", "n3"])
     for name in CAS:
         deployment.extend_with_openssl(name)
     assert deployment.failures("recover", recover_from="n1") == []
-    deployment.update_client()
+    deployment.fetch_client_files()
     assert [stored for _cluster, _member, stored in deployment.identity()] == keys

@@ -35,7 +35,7 @@ def site(tmp_path_factory):
     folder = tmp_path_factory.mktemp("lost_ca")
     paths = {"ca_dir": str(folder / "ca"), "backup_dir": str(folder / "backups")}
     with client_site(folder, NAMES, clients=[CLIENT], root_password="secret", backup_schedule="daily", **paths) as made:
-        made.run("deploy")
+        made.play("deploy")
         made.shell("c1", "client orders put /orders/kept value")
         made.add_neighbor("n1")
         yield made
@@ -57,7 +57,7 @@ def refusal(site, code, playbook, *options, **variables):
 
 
 def kill_after(site, task, *options):
-    with closing(iter(site.start(ROTATE, *options))) as events:
+    with closing(iter(site.launch(ROTATE, *options))) as events:
         ended = (one for one in events if isinstance(one, TaskEnded))
         last = next(one for one in ended if one.outcome == "failed" or (one.changed and task in one.name))
     assert last.outcome == "ok", last.result
@@ -73,7 +73,7 @@ def writing(site):
 def assert_works(site):
     assert site.shell("c1", "client orders get --print-value-only /orders/kept") == "value"
     site.shell("n1", "systemctl start etcd-backup.service")
-    site.run("check")
+    site.play("check")
 
 
 def assert_only_new_cas(site):
@@ -90,9 +90,9 @@ def test_runs_that_sign_nothing_need_no_directory(site):
     assert site.changes("deploy", renew_before_days=400, certificate_days=800, **absent) == []
     refusal(site, "ca_lost", "deploy", clients=[CLIENT, client("new")], preset="small", **absent)
     site.shell("n2", "systemctl stop etcd")
-    site.run("deploy", **absent)
-    site.run("restart", members=["n1"], **absent)
-    site.run("replace", member="n3", **absent)
+    site.play("deploy", **absent)
+    site.play("restart", members=["n1"], **absent)
+    site.play("replace", member="n3", **absent)
     assert (tls_files(site), (site.folder / "absent").exists()) == (before, False)
     assert site.changes("plan") == []
 
@@ -105,7 +105,7 @@ def test_the_directory_of_another_user_is_neither_needed_nor_replaced(site, tmp_
     program.chmod(0o755)
     monkeypatch.setenv(PROGRAM, str(program))
     before = tls_files(site)
-    site.run("restart", members=["n1"], ca_dir=str(theirs))
+    site.play("restart", members=["n1"], ca_dir=str(theirs))
     assert site.changes("deploy", ca_dir=str(theirs)) == []
     assert f"{theirs}/ca.crt" in site.output
     assert str(theirs) in site.failure(ROTATE, rotate_ca=True, accept=["ca_lost"], ca_dir=str(theirs))["msg"]
@@ -122,7 +122,7 @@ def test_lost_cas_are_replaced_without_downtime(site):
 
     with writing(site):
         kill_after(site, " : Restart n", *command)
-        site.run(ROTATE, *command)
+        site.play(ROTATE, *command)
     assert_only_new_cas(site)
     refusal(site, "ca_stale", ROTATE, *command, ca_dir=str(site.folder / "old"))
 
@@ -131,7 +131,7 @@ def test_one_key_is_lost_while_both_cas_are_in_use(site):
     with writing(site):
         kill_after(site, "Replace and verify the certificates", "-e", "etcd_cluster_rotate_ca=true")
         (site.folder / "ca" / "new-signing" / "peer-ca.key").unlink()
-        site.run(ROTATE, *arguments_in(refusal(site, "ca_lost", ROTATE, rotate_ca=True), ROTATE))
+        site.play(ROTATE, *arguments_in(refusal(site, "ca_lost", ROTATE, rotate_ca=True), ROTATE))
     assert_only_new_cas(site)
 
 
@@ -145,7 +145,7 @@ def test_expired_certificates_get_new_cas(site):
     command = arguments_in(refusal(site, "ca_lost", "deploy"), ROTATE)
     assert site.changes(ROTATE, *command, "--check")
     kill_after(site, "Move the new CAs to new-trusted", *command)
-    site.run(ROTATE, *command)
+    site.play(ROTATE, *command)
     assert_only_new_cas(site)
 
 
@@ -153,16 +153,16 @@ def test_clients_follow_the_cas_that_a_deployment_creates(site):
     lose_cas(site)
     for name in NAMES:
         site.shell(name, f"systemctl stop etcd; rm -r {PKI}")
-    site.run("deploy")
+    site.play("deploy")
     assert_only_new_cas(site)
 
 
 def test_restore_needs_no_directory(site):
     lose_cas(site)
     before = tls_files(site)
-    site.run("backup")
+    site.play("backup")
     snapshot = {"restore_from": str(max((site.folder / "backups").glob("*.db"))), "forget": "etcd"}
-    tasks = site.run("restore", clients=[CLIENT, client("new", hosts=["c2"])], **snapshot)
+    tasks = site.play("restore", clients=[CLIENT, client("new", hosts=["c2"])], **snapshot)
     assert any("new on c2" in step for step in tasks[-1].result["summary"]["next_steps"])
     assert (tls_files(site), (site.folder / "ca").exists()) == (before, False)
     assert_works(site)

@@ -11,9 +11,10 @@ from pathlib import Path
 import pytest
 
 from tests.integration.playbooks.client_site import PASSWORD, client, client_site
-from tests.integration.playbooks.deployment import NAMES, codes
+from tests.integration.playbooks.deployment import NAMES
 from tests.support.findings import cause_in, findings_in
 from tests.support.next_steps import arguments_in, step_of
+from tests.support.site import codes
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -32,7 +33,7 @@ def site(tmp_path_factory):
         "maintain_schedule": "2099-01-01",
     }
     with client_site(tmp_path_factory.mktemp("password"), NAMES, **variables) as made:
-        made.run("deploy")
+        made.play("deploy")
         made.shell("c1", "client app put /app/kept yes")
         made.add_neighbor("n1")
         yield made
@@ -56,17 +57,17 @@ def follow_guide(site, host, step):
 def assert_works(site):
     assert "Sesame" not in site.output
     assert stored(site) == {site.variables["root_password"]}
-    assert "drift" not in [one["code"] for one in findings_in(site.run("check"))]
+    assert "drift" not in [one["code"] for one in findings_in(site.play("check"))]
     assert site.shell("c1", "client app get /app/kept --print-value-only") == "yes"
 
 
 def test_a_change_is_planned_and_finishes_after_a_kill(site):
     site.variables.update(root_password=SECOND, previous_root_password=FIRST)
-    assert "~ change the root password" in [line for one in site.run("plan") for line in one.result.get("changes", ())]
+    assert "~ change the root password" in [line for one in site.play("plan") for line in one.result.get("changes", ())]
     assert codes([site.failure("deploy", "--limit", "n1")]) == {"needs_all_hosts"}
     site.shell("n3", "systemctl stop etcd")
     site.kill_after("change the root password", "deploy")
-    site.run("deploy")
+    site.play("deploy")
     assert_works(site)
     assert site.changes("deploy") == []
     del site.variables["previous_root_password"]
@@ -86,7 +87,7 @@ def test_only_a_confirmation_for_this_run_resets_it(site):
     assert stored(site) == before
 
     site.shell("n1", "systemctl stop etcd")
-    site.run("deploy", "-vvv", *confirmation)
+    site.play("deploy", "-vvv", *confirmation)
     assert "PRIVATE KEY" not in site.output
     assert_works(site)
 
@@ -94,7 +95,7 @@ def test_only_a_confirmation_for_this_run_resets_it(site):
 def test_a_reset_finishes_after_a_kill(site):
     site.variables.update(root_password=FIRST)
     site.kill_after("Reset the root password", "deploy", accept=LOST)
-    site.run("deploy", accept=LOST)
+    site.play("deploy", accept=LOST)
     assert_works(site)
 
 
@@ -104,5 +105,5 @@ def test_the_guide_resets_it_without_the_ca_key(site):
     key.unlink()
     refused = site.failure("deploy", accept=LOST)
     follow_guide(site, "n2", step_of(refused))
-    site.run("deploy")
+    site.play("deploy")
     assert_works(site)

@@ -36,13 +36,13 @@ def test_a_member_that_skipped_writes_is_found_without_hashing_and_replaced(tmp_
         gateway = site.cluster.gateway_of(site.cluster.endpoints[1])
         for number in range(MAX_HASHED_BYTES // MIB + 1):
             gateway.put(f"large/{number}", "x" * MIB, 30)
-        site.shell("etcdctl get applied && systemctl stop etcd", ["n1"])
-        site.shell("etcdctl --command-timeout=30s endpoint health", ["n2"])
+        site.shell("n1", "etcdctl get applied && systemctl stop etcd")
+        site.shell("n2", "etcdctl --command-timeout=30s endpoint health")
         for number in range(40):
             gateway.put(f"skipped/{number}", "value", 30)
         call = f"set_consistent_index(pathlib.Path('/var/lib/etcd/data/member/snap/db'), {gateway.status(30)['index']})"
         script = f"import pathlib, re\n{inspect.getsource(set_consistent_index)}{call}"
-        site.shell(f"python3 -c {shlex.quote(script)} && systemctl start etcd", ["n1"])
+        site.shell("n1", f"python3 -c {shlex.quote(script)} && systemctl start etcd")
         site.wait_healthy()
 
         assert report(site, "status")[1]["data_differs"]["member"] == "n1"

@@ -12,7 +12,7 @@ import pytest
 
 from etcd_testbed import waiting
 from tests.integration.playbooks import incidents
-from tests.integration.playbooks.deployment import NAMES, codes
+from tests.integration.playbooks.deployment import NAMES
 from tests.integration.playbooks.incidents import (
     BINARY,
     MEMBER,
@@ -20,13 +20,20 @@ from tests.integration.playbooks.incidents import (
     REMOVE_DROP_INS,
     START,
     STOP,
+    assert_intact,
+    cause_of,
+    change_addresses,
     drop_in,
     fails_after,
+    follow,
+    set_clock,
     until,
+    write_keys,
 )
 from tests.support.ansible_playbook import run
 from tests.support.findings import cause_in, evidence_of, failures_in, findings_in
 from tests.support.next_steps import arguments_in, step_of
+from tests.support.site import codes
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -54,56 +61,56 @@ def shared(tmp_path_factory):
 @pytest.fixture
 def site(shared):
     yield shared
-    shared.assert_intact()
+    assert_intact(shared)
 
 
 def test_a_stopped_majority(site):
-    site.shell(STOP, ["n1", "n2"])
-    assert site.follow(site.cause("member_stopped", "n1", "n2")) == ["deploy"]
+    site.on_all(STOP, ["n1", "n2"])
+    assert follow(site, cause_of(site, "member_stopped", "n1", "n2")) == ["deploy"]
 
 
 def test_a_masked_unit(site):
-    site.shell(f"{STOP}; rm /etc/systemd/system/etcd.service; systemctl mask etcd", ["n2"])
-    assert site.follow(site.cause("unit_masked", "n2")) == ["systemctl", "deploy"]
+    site.shell("n2", f"{STOP}; rm /etc/systemd/system/etcd.service; systemctl mask etcd")
+    assert follow(site, cause_of(site, "unit_masked", "n2")) == ["systemctl", "deploy"]
 
 
 def test_too_little_memory(site):
-    site.shell(fails_after(drop_in("LimitAS=4G")), ["n2"])
-    cause = site.cause("out_of_memory", "n2")
-    site.shell(REMOVE_DROP_INS, ["n2"])
-    assert site.follow(cause) == ["deploy"]
+    site.shell("n2", fails_after(drop_in("LimitAS=4G")))
+    cause = cause_of(site, "out_of_memory", "n2")
+    site.shell("n2", REMOVE_DROP_INS)
+    assert follow(site, cause) == ["deploy"]
 
 
 def test_a_frozen_process(site):
-    site.shell("systemctl kill --signal=STOP etcd", ["n1"])
-    assert site.follow(site.cause("member_frozen", "n1")) == ["kill"]
+    site.shell("n1", "systemctl kill --signal=STOP etcd")
+    assert follow(site, cause_of(site, "member_frozen", "n1")) == ["kill"]
 
 
 @pytest.mark.parametrize("code", FAILED_STARTS)
 def test_a_failed_start(site, code):
     fault, evidence, repair = FAILED_STARTS[code]
-    site.shell(fails_after(fault), ["n1"])
-    cause = site.cause(code, "n1")
+    site.shell("n1", fails_after(fault))
+    cause = cause_of(site, code, "n1")
     assert evidence in evidence_of(cause)
-    site.shell(repair, ["n1"])
-    assert site.follow(cause) == ["deploy"]
+    site.shell("n1", repair)
+    assert follow(site, cause) == ["deploy"]
 
 
 def test_a_locked_database(site):
     lock = f"systemd-run --unit=holder flock {MEMBER}/snap/db sleep 600"
-    site.shell(f"{STOP}; {lock}; {until(f'! flock --nonblock {MEMBER}/snap/db true')}; {START}", ["n2"])
-    site.shell(until("journalctl --unit etcd --lines 3 | grep flocked"), ["n2"])
-    cause = site.cause("data_in_use", "n2")
-    site.shell("systemctl stop holder", ["n2"])
-    assert site.follow(cause) == ["deploy"]
+    site.shell("n2", f"{STOP}; {lock}; {until(f'! flock --nonblock {MEMBER}/snap/db true')}; {START}")
+    site.shell("n2", until("journalctl --unit etcd --lines 3 | grep flocked"))
+    cause = cause_of(site, "data_in_use", "n2")
+    site.shell("n2", "systemctl stop holder")
+    assert follow(site, cause) == ["deploy"]
 
 
 def test_a_host_clock_that_is_ahead(site):
     """Only Python's, because containers share the system clock."""
     path = "$(python3 -c 'import sitecustomize; print(sitecustomize.__file__)')"
-    site.shell(f"echo 'import time; time.time = lambda now=time.time: now() + 600' >> {path}", ["n3"])
+    site.shell("n3", f"echo 'import time; time.time = lambda now=time.time: now() + 600' >> {path}")
     found = findings_in(site.run("status"))
-    site.shell(f"sed -i '$d' {path}", ["n3"])
+    site.shell("n3", f"sed -i '$d' {path}")
     assert [one["member"] for one in found if one["code"] == "clock_skew"] == ["n3"]
 
 
@@ -121,27 +128,27 @@ def test_a_play_gets_the_findings(site):
         return [task.result["msg"] for task in ended if task.name == "Code" and task.host == "n1"]
 
     own = show("etcd_cluster_diagnosis")
-    site.shell(STOP, ["n3"])
+    site.shell("n3", STOP)
     found = shown({"block": [role("check")], "rescue": [own]})
     found += shown(role("status"), own, {"block": [role("restart")], "rescue": [show("ansible_failed_result")]})
-    site.shell(START, ["n3"])
+    site.shell("n3", START)
     assert found == ["member_stopped"] * 3
 
 
 def test_a_binary_older_than_the_data(site):
     site.copy_release("3.5", "n2", "/root")
-    site.shell(fails_after(f"install /root/etcd {BINARY}"), ["n2"])
-    cause = site.cause("version_incompatible", "n2")
-    site.shell(f"install /usr/bin/etcd {BINARY}", ["n2"])
-    assert site.follow(cause) == ["deploy"]
+    site.shell("n2", fails_after(f"install /root/etcd {BINARY}"))
+    cause = cause_of(site, "version_incompatible", "n2")
+    site.shell("n2", f"install /usr/bin/etcd {BINARY}")
+    assert follow(site, cause) == ["deploy"]
 
 
 def test_a_database_that_cannot_be_opened(site):
-    site.shell(f"{STOP}; mv {MEMBER}/snap/db /root/db; mkdir {MEMBER}/snap/db", ["n1"])
-    cause = site.cause("inspection_failed", "n1")
-    site.shell(f"rmdir {MEMBER}/snap/db; mv /root/db {MEMBER}/snap/db; {START}", ["n1"])
+    site.shell("n1", f"{STOP}; mv {MEMBER}/snap/db /root/db; mkdir {MEMBER}/snap/db")
+    cause = cause_of(site, "inspection_failed", "n1")
+    site.shell("n1", f"rmdir {MEMBER}/snap/db; mv /root/db {MEMBER}/snap/db; {START}")
     assert f"{MEMBER}/snap/db" in evidence_of(cause)
-    assert site.follow(cause) == []
+    assert follow(site, cause) == []
 
 
 def test_a_changed_inventory_or_a_limit_is_no_damage(site):
@@ -155,56 +162,56 @@ def test_a_changed_inventory_or_a_limit_is_no_damage(site):
     assert failures_in(runs["host_not_inspected"]) == []
     for code, tasks in runs.items():
         assert findings_in(tasks)[0]["code"] == code
-        assert {command for one in findings_in(tasks) for command in site.follow(one)} <= {"status"}
+        assert {command for one in findings_in(tasks) for command in follow(site, one)} <= {"status"}
 
 
 def test_data_that_was_put_back_after_a_failure(site):
-    site.shell(f"{STOP}; cp -a {MEMBER} /root/good", ["n2"])
-    site.shell(f"{fails_after(incidents.DAMAGE_WAL)}; {STOP}; rm -r {MEMBER}; mv /root/good {MEMBER}", ["n2"])
-    assert site.follow(site.cause("member_stopped", "n2")) == ["deploy"]
+    site.shell("n2", f"{STOP}; cp -a {MEMBER} /root/good")
+    site.shell("n2", f"{fails_after(incidents.DAMAGE_WAL)}; {STOP}; rm -r {MEMBER}; mv /root/good {MEMBER}")
+    assert follow(site, cause_of(site, "member_stopped", "n2")) == ["deploy"]
 
 
 def test_a_playbook_that_would_refuse_is_not_offered(site):
-    site.shell(f"{STOP}; {drop_in('Environment=ETCD_MAX_WALS=9')}", ["n2"])
-    assert site.follow(site.cause("member_stopped", "n2")) == ["systemctl"]
-    site.shell(f"{REMOVE_DROP_INS}; systemctl restart etcd", ["n2"])
+    site.shell("n2", f"{STOP}; {drop_in('Environment=ETCD_MAX_WALS=9')}")
+    assert follow(site, cause_of(site, "member_stopped", "n2")) == ["systemctl"]
+    site.shell("n2", f"{REMOVE_DROP_INS}; systemctl restart etcd")
 
 
 def test_a_damaged_wal(site):
-    site.shell(fails_after(incidents.DAMAGE_WAL), ["n2"])
-    cause = site.cause("data_damaged", "n2")
+    site.shell("n2", fails_after(incidents.DAMAGE_WAL))
+    cause = cause_of(site, "data_damaged", "n2")
     for playbook in ("check", "deploy"):
         cause_in([task for task in site.run(playbook) if task.outcome == "failed"], "data_damaged", "n2")
-    assert site.follow(cause) == ["replace"]
+    assert follow(site, cause) == ["replace"]
     assert site.failures("check") == []
 
 
 def test_a_reverted_disk(site):
-    site.shell(f"{STOP}; cp -a {MEMBER} /root/old; systemctl start etcd", ["n1"])
-    site.write_keys()
-    site.shell(fails_after(f"rm -r {MEMBER}; mv /root/old {MEMBER}"), ["n1"])
-    assert site.follow(site.cause("data_outdated", "n1")) == ["replace"]
+    site.shell("n1", f"{STOP}; cp -a {MEMBER} /root/old; systemctl start etcd")
+    write_keys(site)
+    site.shell("n1", fails_after(f"rm -r {MEMBER}; mv /root/old {MEMBER}"))
+    assert follow(site, cause_of(site, "data_outdated", "n1")) == ["replace"]
 
 
 def test_lost_data_and_a_failed_join(site):
-    site.shell(fails_after(f"rm -r {MEMBER}"), ["n3"])
-    cause = site.cause("data_lost", "n3")
+    site.shell("n3", fails_after(f"rm -r {MEMBER}"))
+    cause = cause_of(site, "data_lost", "n3")
     with site.firewall("n3", "OUTPUT -p tcp --dport 2380 -m owner --uid-owner etcd -j REJECT"):
         cause_in(site.run("replace", *arguments_in(cause["next_step"], "replace")), "join_failed", "n3")
-    assert site.follow(cause) == ["replace"]
+    assert follow(site, cause) == ["replace"]
 
 
 def test_a_removed_member(site):
     member_id = next(one["ID"] for one in site.cluster.member_list() if one["name"] == "n1")
     other = site.cluster.gateway_of(site.cluster.endpoints[1])
     waiting.for_answer("the removal", lambda: other.member_remove(member_id))
-    site.shell(until("! pgrep -x etcd"), ["n1"])
-    assert site.follow(site.cause("member_removed", "n1")) == ["deploy"]
+    site.shell("n1", until("! pgrep -x etcd"))
+    assert follow(site, cause_of(site, "member_removed", "n1")) == ["deploy"]
 
 
 def test_dropped_peer_traffic(site):
     with site.firewall("n3", "INPUT -i eth0 -p tcp --dport 2380 -j DROP"):
-        cause = site.cause("peer_unreachable", "n3")
+        cause = cause_of(site, "peer_unreachable", "n3")
         failed = [task for task in site.run("deploy", wait_timeout=10) if task.outcome == "failed"]
     assert [line.split()[0] for line in cause["evidence"] if f"{site.address('n3')}:2380" in line] == ["n1", "n2"]
     cause_in(failed, "peer_unreachable", "n3")
@@ -212,17 +219,17 @@ def test_dropped_peer_traffic(site):
 
 
 def test_a_wrong_clock(site):
-    site.set_clock("n2", 30)
-    site.shell(until("journalctl --unit etcd | grep -q 'clock drift'"), ["n2"])
+    set_clock(site, "n2", 30)
+    site.shell("n2", until("journalctl --unit etcd | grep -q 'clock drift'"))
     found = findings_in(site.run("status"))
-    site.set_clock("n2", 0)
+    set_clock(site, "n2", 0)
     assert "clock_skew" in [one["code"] for one in found]
 
 
 def test_a_new_address(site):
     ids = {one["ID"] for one in site.cluster.member_list()}
-    site.change_addresses(["n1"])
-    assert site.follow(site.cause("address_changed", "n1")) == ["deploy"]
+    change_addresses(site, ["n1"])
+    assert follow(site, cause_of(site, "address_changed", "n1")) == ["deploy"]
     assert {one["ID"] for one in site.cluster.member_list()} == ids
 
 
@@ -237,24 +244,24 @@ def recover(site, cause):
 
 
 def test_new_addresses_on_all_hosts(site):
-    site.shell(STOP)
-    site.change_addresses(NAMES)
-    site.shell(START)
-    recover(site, site.cause("address_changed", *NAMES))
+    site.on_all(STOP)
+    change_addresses(site, NAMES)
+    site.on_all(START)
+    recover(site, cause_of(site, "address_changed", *NAMES))
 
 
 def test_two_damaged_databases(site):
-    site.shell(fails_after(incidents.ZERO_DATABASE), ["n1"])
-    site.shell(fails_after(incidents.ZERO_KEY_PAGES), ["n2"])
-    site.shell(f"{STOP}; {START}", ["n3"])
-    assert recover(site, site.cause("data_damaged", "n1", "n2")) == "n3"
+    site.shell("n1", fails_after(incidents.ZERO_DATABASE))
+    site.shell("n2", fails_after(incidents.ZERO_KEY_PAGES))
+    site.shell("n3", f"{STOP}; {START}")
+    assert recover(site, cause_of(site, "data_damaged", "n1", "n2")) == "n3"
 
 
 def test_only_damaged_databases(site, tmp_path):
     assert site.failures("backup", backup_dir=str(tmp_path)) == []
     (backup,) = tmp_path.rglob("*.db")
-    site.shell(fails_after(incidents.ZERO_DATABASE))
-    cause = site.cause("data_damaged", *NAMES)
+    site.on_all(fails_after(incidents.ZERO_DATABASE))
+    cause = cause_of(site, "data_damaged", *NAMES)
     arguments = [one.replace("FILE", str(backup)) for one in arguments_in(cause["next_step"], "restore")]
     (refused,) = site.failures("restore", *arguments)
     assert site.failures("restore", *arguments, *arguments_in(step_of(refused))) == []

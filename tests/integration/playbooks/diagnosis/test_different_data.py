@@ -7,7 +7,13 @@ import pytest
 
 from tests.integration.playbooks import incidents
 from tests.integration.playbooks.deployment import NAMES
-from tests.integration.playbooks.incidents import change_value, fails_after
+from tests.integration.playbooks.incidents import (
+    assert_intact,
+    change_value,
+    fails_after,
+    follow,
+    write_keys,
+)
 from tests.support.findings import cause_in, failures_in
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
@@ -26,32 +32,32 @@ def site(tmp_path_factory):
 def rot_on_the_leader(site, key):
     """Returns the leader and the followers."""
     site.ask(lambda gateway: gateway.put(key, f"{RIGHT}-{key}"))
-    site.write_keys()
+    write_keys(site)
     leader_id = site.ask(lambda gateway: gateway.status(30))["leader"]
     leader = next(one["name"] for one in site.cluster.member_list() if one["ID"] == leader_id)
-    site.shell(change_value(f"{RIGHT}-{key}", "wrong"), [leader])
+    site.shell(leader, change_value(f"{RIGHT}-{key}", "wrong"))
     return leader, *(name for name in NAMES if name != leader)
 
 
 def have_the_right_value(site, key):
-    site.assert_intact()
+    assert_intact(site)
     return {one.name for one in site.cluster.live if one.gateway.range(key)[1][key][0] == f"{RIGHT}-{key}"}
 
 
 def set_aside(site):
-    found = site.shell("find /var/lib/etcd/data -maxdepth 1 -name 'member-before-wipe-*' -print -exec rm -r {} +")
+    found = site.on_all("find /var/lib/etcd/data -maxdepth 1 -name 'member-before-wipe-*' -print -exec rm -r {} +")
     return [name for name, paths in found.items() if paths]
 
 
 def test_an_intact_member_that_cannot_start_is_not_rebuilt(site):
     leader, follower, _other = rot_on_the_leader(site, "first")
-    site.shell(fails_after("true"), [follower])
+    site.shell(follower, fails_after("true"))
     cause, held, *_effects = failures_in(site.run("status"))
     assert [(one["code"], one["member"]) for one in (cause, held)] == [
         ("data_differs", leader),
         ("corruption_check_failed", follower),
     ]
-    assert (site.follow(held), site.follow(cause)) == ([], ["systemctl", "systemctl", "replace"])
+    assert (follow(site, held), follow(site, cause)) == ([], ["systemctl", "systemctl", "replace"])
     assert have_the_right_value(site, "first") == set(NAMES)
     assert set_aside(site) == [leader]
     assert site.failures("check") == []
@@ -61,11 +67,11 @@ def test_a_member_that_was_rebuilt_from_the_wrong_one_is_no_witness(site):
     _leader, follower, other = rot_on_the_leader(site, "second")
     assert site.failures("replace", member=follower) == []
     assert (have_the_right_value(site, "second"), set_aside(site)) == ({other}, [follower])
-    assert site.follow(cause_in(site.run("check"), "data_differs")) == []
+    assert follow(site, cause_in(site.run("check"), "data_differs")) == []
 
     # The repair in docs/guides/troubleshooting.md.
     revision = site.ask(lambda gateway: gateway.put("second", f"{RIGHT}-second"))
     site.ask(lambda gateway: gateway.call("/kv/compaction", {"revision": revision, "physical": True}, 30))
-    site.write_keys()
+    write_keys(site)
     assert have_the_right_value(site, "second") == set(NAMES)
     assert site.failures("check") == []

@@ -7,10 +7,10 @@ import re
 
 import pytest
 
-from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment, codes
+from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment
 from tests.integration.playbooks.diagnosis.test_timers import fire, outcomes
 from tests.support.next_steps import step_of
-from tests.support.site import hosts_with_systemd
+from tests.support.site import codes, hosts_with_systemd
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -28,24 +28,24 @@ def shared(tmp_path_factory):
     folder = tmp_path_factory.mktemp("disks")
     with hosts_with_systemd(folder, *NAMES, capabilities=("SYS_ADMIN",)) as hosts:
         made = Deployment(folder, hosts, tls=False)
-        made.shell(f"{PREPARE}mkdir -p {DISK}; mount -t tmpfs -o size=500m,nr_inodes=500,mode=755 etcd {DISK}")
+        made.on_all(f"{PREPARE}mkdir -p {DISK}; mount -t tmpfs -o size=500m,nr_inodes=500,mode=755 etcd {DISK}")
         assert made.failures("deploy", **GIVEN) == []
-        made.shell("etcdctl.sh put kept yes", ["n1"])
+        made.shell("n1", "etcdctl.sh put kept yes")
         yield made
 
 
 @pytest.fixture
 def site(shared):
     yield shared
-    shared.shell(f"rm -f {DISK}/other*")
+    shared.on_all(f"rm -f {DISK}/other*")
     shared.wait_healthy()
-    assert set(shared.shell("etcdctl.sh put writable yes >/dev/null && etcdctl.sh get kept").values()) == {"kept\nyes"}
+    assert set(shared.on_all("etcdctl.sh put writable yes >/dev/null && etcdctl.sh get kept").values()) == {"kept\nyes"}
     assert not leftovers(shared)
 
 
 def leave(site, name, megabytes):
     size = f"$(( ($(df -B1 --output=avail {DISK} | tail -1) - {megabytes}*1000000) / 4096 * 4096 ))"
-    site.shell(f"rm -f {DISK}/other; fallocate -l {size} {DISK}/other", [name])
+    site.shell(name, f"rm -f {DISK}/other; fallocate -l {size} {DISK}/other")
 
 
 def follow(site, step):
@@ -54,7 +54,7 @@ def follow(site, step):
 
 
 def leftovers(site):
-    return "".join(site.shell(f"find {DISK} -name 'db.tmp*'").values())
+    return "".join(site.on_all(f"find {DISK} -name 'db.tmp*'").values())
 
 
 def refused(site, code, playbook, *options, **variables):
@@ -71,7 +71,7 @@ def findings(site, playbook):
 
 def fill(site, live_keys):
     keys = f"for n in $(seq {live_keys}); do {PUT} /app/blobs/$n; done"
-    site.shell(f"{CLEAR}; {keys}; while {PUT} /app/history; do :; done", ["n1"])
+    site.shell("n1", f"{CLEAR}; {keys}; while {PUT} /app/history; do :; done")
 
 
 @pytest.mark.follows("disk_full")
@@ -92,19 +92,19 @@ def test_a_member_with_a_full_disk_is_not_stopped(site):
 
 def test_little_space_is_enough_for_a_restart_but_no_inodes_are_not(site):
     leave(site, "n1", 17)
-    site.shell(f"n=0; while touch {DISK}/other$n; do n=$((n+1)); done", ["n1"])
+    site.shell("n1", f"n=0; while touch {DISK}/other$n; do n=$((n+1)); done")
     refused(site, "disk_full", "restart")
-    site.shell(f"rm {DISK}/other[0-3]", ["n1"])
+    site.shell("n1", f"rm {DISK}/other[0-3]")
     assert site.failures("restart", members=["n1"], **GIVEN) == []
 
 
 @pytest.mark.follows("disk_read_only")
 def test_a_member_with_a_read_only_disk_is_not_stopped(site):
-    site.shell(f"mount --make-private {DISK} && mount -o bind,ro {DISK} {DISK}", ["n3"])
+    site.shell("n3", f"mount --make-private {DISK} && mount -o bind,ro {DISK} {DISK}")
     try:
         refused(site, "disk_read_only", "restart")
     finally:
-        site.shell(f"umount {DISK}", ["n3"])
+        site.shell("n3", f"umount {DISK}")
     assert site.failures("restart", members=["n3"], **GIVEN) == []
 
 
@@ -116,7 +116,7 @@ def test_maintain_needs_room_for_the_copy_and_deletes_a_failed_one(site):
     refused(site, "server_error", "maintain", accept=["disk_full"])
     assert not leftovers(site)
     follow(site, step_of(failure))
-    site.shell(f"fallocate -l 10M $(find {DISK} -name db).tmp.1", ["n3"])
+    site.shell("n3", f"fallocate -l 10M $(find {DISK} -name db).tmp.1")
     assert site.failures("maintain", "--check", **GIVEN) == []
     assert leftovers(site)
     assert site.failures("maintain", **GIVEN) == []
@@ -134,25 +134,25 @@ def test_no_timer_defragments_a_member_without_room(site):
 def test_the_largest_prefix_is_named_and_deleted_keys_need_no_room(site):
     # The first alarm comes while the database still has free pages.
     more = f"etcdctl.sh defrag --cluster; etcdctl.sh alarm disarm; while {PUT} /app/blobs/$n; do n=$((n+1)); done"
-    site.shell(f"{CLEAR}; n=1; for _ in 1 2 3 4 5; do {more}; done", ["n1"])
+    site.shell("n1", f"{CLEAR}; n=1; for _ in 1 2 3 4 5; do {more}; done")
     message = refused(site, "space_not_freed", "maintain")["msg"]
     assert "vvv" not in message
     prefix = re.search("'(.*?)'", message)[1]
     assert prefix == "/app/blobs/"
-    site.shell(f"etcdctl.sh del --prefix {prefix}", ["n1"])
+    site.shell("n1", f"etcdctl.sh del --prefix {prefix}")
     leave(site, "n1", 8)
     assert site.failures("maintain", **GIVEN) == []
 
 
 def test_status_and_check_need_no_room_for_temporary_files(site):
     directories = "/tmp /var/tmp /root"
-    site.shell(f"for d in {directories}; do mount -t tmpfs -o size=4k full $d; done", ["n1"])
+    site.shell("n1", f"for d in {directories}; do mount -t tmpfs -o size=4k full $d; done")
     try:
         assert site.failures("status", **GIVEN) == []
         # Ansible now fails in another way.
-        site.shell(f"for d in {directories}; do cat /dev/zero > $d/other; done; true", ["n1"])
+        site.shell("n1", f"for d in {directories}; do cat /dev/zero > $d/other; done; true")
         assert site.failures("check", **GIVEN) == []
         options = "ansible_pipelining=false ansible_remote_tmp=/dev/shm/ansible"
         assert site.failures("status", "-e", options, **GIVEN) == []
     finally:
-        site.shell(f"umount {directories}", ["n1"])
+        site.shell("n1", f"umount {directories}")

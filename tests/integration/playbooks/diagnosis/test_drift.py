@@ -36,13 +36,13 @@ def site(tmp_path_factory):
     with client_site(tmp_path_factory.mktemp("drift"), ("n1", "n2", "n3"), **variables) as made:
         listed = "\n".join(planned(made))
         assert [word for word in ("authentication", "user orders", "etcd-backup.timer") if word not in listed] == []
-        made.run("deploy")
+        made.play("deploy")
         made.shell("c1", "client orders put /orders/kept 1")
         yield made
 
 
 def planned(site, **variables):
-    return next(task.result["changes"] for task in site.run("plan", **variables) if "changes" in task.result)
+    return next(task.result["changes"] for task in site.play("plan", **variables) if "changes" in task.result)
 
 
 def reported(tasks):
@@ -59,12 +59,12 @@ def command_of(finding):
 
 def repair(site, finding):
     assert site.changes(*command_of(finding))
-    assert reported(site.run("check")) == {}
+    assert reported(site.play("check")) == {}
     assert site.shell("c1", "client orders get --print-value-only /orders/kept 2>/dev/null") == "1"
 
 
 def test_without_a_difference_all_three_have_nothing_to_do(site):
-    assert reported(site.run("check", ca_dir="/missing")) == {}
+    assert reported(site.play("check", ca_dir="/missing")) == {}
     assert site.changes("plan") == site.changes("deploy") == []
 
 
@@ -73,7 +73,7 @@ def test_manual_changes_are_listed_and_are_a_warning(site):
     site.shell("n1", f"{ETCDCTL} role grant-permission orders read /other")
     state = f"{FILES} cat /run/quorum-etcd/etcd.lease"
     before = site.shell("n2", state)
-    lines, found = planned(site), reported(site.run("check"))
+    lines, found = planned(site), reported(site.play("check"))
     assert (set(found), found["drift"]["evidence"]) == ({"drift"}, lines)
     assert sorted(word for word in (*DAMAGE, "orders") for line in lines if word in line) == sorted([*DAMAGE, "orders"])
     assert site.shell("n2", state) == before
@@ -81,7 +81,7 @@ def test_manual_changes_are_listed_and_are_a_warning(site):
 
 
 def test_pending_settings_and_certificate_names_are_a_warning(site):
-    evidence = "\n".join(reported(site.run("check", preset="ssd", certificate_names=["lb"]))["drift"]["evidence"])
+    evidence = "\n".join(reported(site.play("check", preset="ssd", certificate_names=["lb"]))["drift"]["evidence"])
     assert ("quota-backend-bytes" in evidence, "server.crt" in evidence) == (True, True)
 
 
@@ -125,7 +125,7 @@ def test_a_plaintext_cluster_whose_inventory_has_tls(tmp_path):
 def test_a_schedule_on_a_foreign_cluster(tmp_path):
     schedule = {"maintain_schedule": "2099-01-01"}
     with origin("handmade", tmp_path) as cluster:
-        finding = reported(day_two.play(cluster, "check", **schedule))["schedule_missing"]
+        finding = reported(cluster.run("check", **schedule))["schedule_missing"]
         day_two.succeeds(cluster, *command_of(finding), **schedule)
         for variables in (schedule, {}):
             assert reported(day_two.succeeds(cluster, "check", **variables)) == {}

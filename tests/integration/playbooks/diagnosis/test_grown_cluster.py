@@ -4,10 +4,9 @@
 """A plaintext cluster on etcd 3.5.16, grown from one member to three, whose members have host names."""
 
 import pytest
-import yaml
 
 from tests.integration.playbooks import incidents
-from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment, prefixed
+from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment
 from tests.integration.playbooks.incidents import BINARY, START, STOP, drop_in, fails_after, until
 from tests.support.findings import cause_in, failures_in
 from tests.support.site import hosts_with_systemd
@@ -24,15 +23,11 @@ def shared(tmp_path_factory):
         named = {name: {**host, "etcd_cluster_address": f"{name}.etcd.test"} for name, host in hosts.items()}
         site = Deployment(folder, named, tls=False)
         entries = "".join(f"{host['etcd_address']} {name}.etcd.test\\n" for name, host in hosts.items())
-        site.shell(f"{PREPARE}printf '{entries}' >> /etc/hosts; echo nameserver 127.0.0.1 > /etc/resolv.conf")
+        site.on_all(f"{PREPARE}printf '{entries}' >> /etc/hosts; echo nameserver 127.0.0.1 > /etc/resolv.conf")
         for name in NAMES:
             site.copy_release("3.5.16", name, "/opt/etcd/bin")
-        inventory = yaml.safe_load((folder / "hosts.yml").read_text())
-        listen = prefixed(listen_peer_urls=["http://0.0.0.0:2380"], listen_client_urls=["http://0.0.0.0:2379"])
-        inventory["etcd"]["vars"].update(listen)
-        for group in (NAMES[:1], NAMES):
-            inventory["etcd"]["hosts"] = {name: named[name] for name in group}
-            (folder / "hosts.yml").write_text(yaml.safe_dump(inventory))
+        site.variables.update(listen_peer_urls=["http://0.0.0.0:2380"], listen_client_urls=["http://0.0.0.0:2379"])
+        for site.group in (NAMES[:1], NAMES):
             assert site.failures("deploy", accept="version_bug") == []
         yield site
 
@@ -41,15 +36,15 @@ def shared(tmp_path_factory):
 def site(shared):
     yield shared
     # Only the hosts can resolve the members' names.
-    shared.shell(until("etcdctl endpoint health"))
+    shared.on_all(until("etcdctl endpoint health"))
 
 
 def damage(site, *names):
     """Returns the failures while no member responds, and puts the data back."""
-    site.shell(f"{STOP}; cp -a {incidents.MEMBER} /root/good")
-    site.shell(fails_after(incidents.DAMAGE_WAL), names)
+    site.on_all(f"{STOP}; cp -a {incidents.MEMBER} /root/good")
+    site.on_all(fails_after(incidents.DAMAGE_WAL), names)
     found = failures_in(site.run("status"))
-    site.shell(
+    site.on_all(
         f"{STOP}; rm -r {incidents.MEMBER}; mv /root/good {incidents.MEMBER}; systemctl reset-failed etcd; {START}"
     )
     return found
@@ -62,24 +57,24 @@ def test_the_voters_are_read_from_the_wal(site, damaged, is_lost):
 
 
 def test_idle_connections_up_to_the_limit(site):
-    site.shell(f"{drop_in('LimitNOFILE=1024')}; systemctl restart etcd", ["n3"])
+    site.shell("n3", f"{drop_in('LimitNOFILE=1024')}; systemctl restart etcd")
     flood = f'systemd-run --unit=idle --property=LimitNOFILE=2000 python3 -c "{IDLE.format("n3.etcd.test")}"'
-    site.shell(f"{flood}; {until('[ $(ss -Htn state established dport = 2379 | wc -l) -ge 1000 ]')}", ["n3"])
+    site.shell("n3", f"{flood}; {until('[ $(ss -Htn state established dport = 2379 | wc -l) -ge 1000 ]')}")
     cause = cause_in(site.run("status"), "limit_reached", "n3")
-    site.shell(f"systemctl stop idle; {incidents.REMOVE_DROP_INS}", ["n3"])
+    site.shell("n3", f"systemctl stop idle; {incidents.REMOVE_DROP_INS}")
     assert "1024" in cause["message"]
 
 
 def test_names_that_do_not_resolve(site):
-    site.shell("cp /etc/hosts /root/hosts; grep -v etcd.test /root/hosts > /etc/hosts")
+    site.on_all("cp /etc/hosts /root/hosts; grep -v etcd.test /root/hosts > /etc/hosts")
     tasks = site.run("status")
-    site.shell("cat /root/hosts > /etc/hosts")
+    site.on_all("cat /root/hosts > /etc/hosts")
     cause_in(tasks, "name_unresolved")
 
 
 def test_a_binary_that_skips_a_minor_version(site):
-    site.shell(f"{STOP}; cp {BINARY} /root", ["n2"])
-    site.shell(fails_after(f"install /usr/bin/etcd {BINARY}"), ["n2"])
+    site.shell("n2", f"{STOP}; cp {BINARY} /root")
+    site.shell("n2", fails_after(f"install /usr/bin/etcd {BINARY}"))
     tasks = site.run("status")
-    site.shell(f"{STOP}; install /root/etcd {BINARY}; {START}", ["n2"])
+    site.shell("n2", f"{STOP}; install /root/etcd {BINARY}; {START}")
     cause_in(tasks, "version_incompatible", "n2")

@@ -9,8 +9,12 @@ import pytest
 
 from etcd_testbed import waiting
 from tests.integration.playbooks import incidents
-from tests.integration.playbooks.deployment import NAMES, codes
+from tests.integration.playbooks.deployment import NAMES
+from tests.integration.playbooks.incidents import (
+    assert_intact,
+)
 from tests.support.findings import failures_in
+from tests.support.site import codes
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -24,7 +28,7 @@ def shared(tmp_path_factory):
 @pytest.fixture
 def site(shared):
     yield shared
-    shared.assert_intact()
+    assert_intact(shared)
     assert failures_in(shared.run("status")) == []
 
 
@@ -42,7 +46,7 @@ def test_followers_with_client_ports_as_peer_urls_are_reported_and_corrected(sit
         request = {"ID": members[name]["ID"], "peerURLs": members[name]["clientURLs"]}
         site.ask(lambda gateway, request=request: gateway.call("/cluster/member/update", request))
     for name in followers:
-        site.shell("systemctl restart etcd", [name])
+        site.shell(name, "systemctl restart etcd")
     pids = site.pids
 
     found = {(one["code"], one["member"]) for one in failures_in(site.run("status"))}

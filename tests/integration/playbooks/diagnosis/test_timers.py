@@ -13,8 +13,8 @@ import yaml
 
 from etcd_testbed import waiting
 from etcd_testbed.writer import Writer
-from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment, codes
-from tests.support.site import hosts_with_systemd
+from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment
+from tests.support.site import codes, hosts_with_systemd
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -39,7 +39,7 @@ def site(tmp_path_factory):
     folder = tmp_path_factory.mktemp("timers")
     with hosts_with_systemd(folder, *NAMES, capabilities=("SYS_ADMIN",)) as hosts:
         made = Deployment(folder, hosts, tls=True)
-        made.shell(PREPARE + "install -d -o nobody -m 750 /srv/textfiles")
+        made.on_all(PREPARE + "install -d -o nobody -m 750 /srv/textfiles")
         assert made.failures("deploy", **GIVEN) == []
         yield made
 
@@ -48,7 +48,7 @@ def fire(site, names=NAMES):
     """Starts the services at once, and returns their status files."""
     command = "systemctl start etcd-maintain 2> /dev/null; cat /var/lib/quorum-etcd/etcd-maintain/last_run.json"
     with ThreadPoolExecutor() as pool:
-        return list(pool.map(lambda name: json.loads(site.shell(command, [name])[name]), names))
+        return list(pool.map(lambda name: json.loads(site.shell(name, command)), names))
 
 
 def outcomes(statuses):
@@ -58,13 +58,13 @@ def outcomes(statuses):
 
 def defragmentations(site, since):
     """The member of each start and each end, in order, from etcd's logs."""
-    logs = site.shell(f"journalctl --sync; journalctl --unit etcd --since @{since:.3f} --output cat")
+    logs = site.on_all(f"journalctl --sync; journalctl --unit etcd --since @{since:.3f} --output cat")
     event = re.compile(r'"ts":"([^"]+)".*"msg":"(?:starting|finished) defragment"')
     return [name for _time, name in sorted((time, name) for name, log in logs.items() for time in event.findall(log))]
 
 
 def metrics(site):
-    text = site.shell("systemctl start etcd-metrics && cat /srv/textfiles/*.prom", ["n2"])["n2"]
+    text = site.shell("n2", "systemctl start etcd-metrics && cat /srv/textfiles/*.prom")
     samples = re.findall(r'(?m)^quorum_etcd_(\w+)\{.*?"([^"]*)"\} (\d+)$', text)
     return {(name, last_label): int(value) for name, last_label, value in samples}
 
@@ -74,19 +74,19 @@ def test_a_second_run_and_a_bad_schedule_change_nothing(site):
     assert not any(task.changed for task in site.run("deploy", **GIVEN))
     assert codes(site.failures("deploy", **{**GIVEN, "maintain_schedule": "often"})) == {"preflight_failed"}
     assert site.files == before
-    assert set(site.shell("stat -c '%U %a' /srv/textfiles").values()) == {"nobody 750"}
+    assert set(site.on_all("stat -c '%U %a' /srv/textfiles").values()) == {"nobody 750"}
 
 
 def test_nothing_happens_during_another_run_or_while_a_member_is_down(site):
-    site.shell(FRAGMENT, ["n1"])
+    site.shell("n1", FRAGMENT)
     began, hook = time.time(), site.folder / "wait.yml"
     hook.write_text(yaml.safe_dump([{"pause": {"seconds": 300}}]))
-    with site.killed_after(site.arguments("reboot", before_reboot_tasks=str(hook), **GIVEN), "Plan the cluster", 1):
+    with site.killed_after("Plan the cluster", "reboot", before_reboot_tasks=str(hook), **GIVEN):
         assert outcomes(fire(site)) == {"run_in_progress"}
     assert site.failures("deploy", **GIVEN) == []
-    site.shell("systemctl stop etcd", ["n3"])
+    site.shell("n3", "systemctl stop etcd")
     assert outcomes(fire(site, ["n1", "n2"])) == {"member_unhealthy"}
-    site.shell("systemctl start etcd", ["n3"])
+    site.shell("n3", "systemctl start etcd")
     site.wait_healthy()
     assert defragmentations(site, began) == []
     assert [one["code"] for one in site.run("check", **GIVEN)[-1].result["findings"]].count("job_skipped") == 3
@@ -95,7 +95,7 @@ def test_nothing_happens_during_another_run_or_while_a_member_is_down(site):
 def test_all_timers_at_once_defragment_each_member_once_and_the_leader_last(site):
     leader = next(
         name
-        for name, text in site.shell("etcdctl.sh --endpoints 127.0.0.1:2379 endpoint status -w json").items()
+        for name, text in site.on_all("etcdctl.sh --endpoints 127.0.0.1:2379 endpoint status -w json").items()
         for status in [json.loads(text)[0]["Status"]]
         if status["leader"] == status["header"]["member_id"]
     )
@@ -111,27 +111,27 @@ def test_all_timers_at_once_defragment_each_member_once_and_the_leader_last(site
 
 
 def test_a_full_database_is_repaired_although_the_alarm_blocks_the_lock(site):
-    site.shell(f"while {PUT}; do :; done", ["n1"])
+    site.shell("n1", f"while {PUT}; do :; done")
     assert metrics(site)["alarm", "NOSPACE"] == 1
     began = time.time()
     assert outcomes(fire(site)) == {"done"}
     events = defragmentations(site, began)
     assert (events[::2], sorted(events[::2])) == (events[1::2], list(NAMES))
     assert metrics(site)["alarm", "NOSPACE"] == 0
-    site.shell(PUT)
+    site.on_all(PUT)
 
 
 def test_maintenance_settings_without_the_data_directory_still_work(site):
     path = "/etc/etcd/maintain.conf"
-    site.shell(f"grep -q data_dir {path} && sed -i s/data_dir/unknown_key/ {path}", ["n1"])
+    site.shell("n1", f"grep -q data_dir {path} && sed -i s/data_dir/unknown_key/ {path}")
     found = outcomes(fire(site, ["n1"]))
-    site.shell(f"sed -i s/unknown_key/data_dir/ {path}", ["n1"])
+    site.shell("n1", f"sed -i s/unknown_key/data_dir/ {path}")
     assert found == {"done"}
 
 
 def test_a_failed_run_and_a_stopped_timer_are_reported_and_repaired(site):
-    site.shell("sed -i s/client.key/missing.key/ /etc/etcd/maintain.conf; systemctl stop etcd-maintain.timer", ["n2"])
-    site.shell("systemctl stop etcd-maintain.timer", ["n3"])
+    site.shell("n2", "sed -i s/client.key/missing.key/ /etc/etcd/maintain.conf; systemctl stop etcd-maintain.timer")
+    site.shell("n3", "systemctl stop etcd-maintain.timer")
     assert outcomes(fire(site, ["n2"])) == {"failed"}
     found = metrics(site)
     assert (found["task_failed", "maintain"], found["task_overdue", "maintain"]) == (1, 1)
@@ -143,22 +143,22 @@ def test_a_failed_run_and_a_stopped_timer_are_reported_and_repaired(site):
 @pytest.mark.parametrize("default", ["ln -s python3.99 python3", "ln -s false python3", "true"])
 def test_the_jobs_survive_the_removal_of_their_interpreter(site, default):
     """After a distribution upgrade, python3 is the new version, fails the version test, or is missing."""
-    old = site.shell("readlink /usr/bin/python3", ["n2"])["n2"]
-    site.shell(f"cd /usr/bin && mv {old} python3.99 && rm python3 && {default}", ["n2"])
+    old = site.shell("n2", "readlink /usr/bin/python3")
+    site.shell("n2", f"cd /usr/bin && mv {old} python3.99 && rm python3 && {default}")
     try:
-        site.shell("rm /srv/textfiles/*.prom && systemctl start etcd-maintain", ["n2"])
+        site.shell("n2", "rm /srv/textfiles/*.prom && systemctl start etcd-maintain")
         assert metrics(site)["task_failed", "maintain"] == 0
     finally:
-        site.shell(f"cd /usr/bin && mv python3.99 {old} && ln -sf {old} python3", ["n2"])
+        site.shell("n2", f"cd /usr/bin && mv python3.99 {old} && ln -sf {old} python3")
 
 
 def test_the_jobs_and_the_script_log_in_and_unset_variables_remove_the_jobs(site):
     given, pids = {**GIVEN, "root_password": "Xq7-test-only", "accept": ["would_lock_out_clients"]}, site.pids
     assert site.failures("deploy", **given) == []
     assert (outcomes(fire(site)), metrics(site)["alarms_known", "etcd"]) == ({"done"}, 1)
-    site.shell("ETCDCTL_PASSWORD=Xq7-test-only etcdctl.sh user list && ! grep Xq7 /usr/local/bin/etcdctl.sh")
+    site.on_all("ETCDCTL_PASSWORD=Xq7-test-only etcdctl.sh user list && ! grep Xq7 /usr/local/bin/etcdctl.sh")
     assert site.failures("deploy", **{**given, "textfile_dir": "/srv/other"}) == []
-    assert set(site.shell("find /srv -name '*.prom'").values()) == {"/srv/other/quorum-etcd-etcd.prom"}
+    assert set(site.on_all("find /srv -name '*.prom'").values()) == {"/srv/other/quorum-etcd-etcd.prom"}
     assert site.failures("deploy", **{**given, "textfile_dir": "", "maintain_schedule": ""}) == []
-    left = site.shell("find /srv /etc /var/lib | grep -E 'etcd.(maintain|metrics)|[.]prom' || true")
+    left = site.on_all("find /srv /etc /var/lib | grep -E 'etcd.(maintain|metrics)|[.]prom' || true")
     assert (set(left.values()), site.pids) == ({""}, pids)

@@ -5,18 +5,14 @@
 
 from __future__ import annotations
 
-import json
 from contextlib import contextmanager
 
 import pytest
-import yaml
 
 from etcd_testbed.docker.engine import connect
 from etcd_testbed.images.build import build
-from tests.support.ansible_playbook import run
-from tests.support.commands import printed_by
 from tests.support.mirror import ARCHITECTURE, serving
-from tests.support.site import hosts_with_systemd
+from tests.support.site import Site, failed, hosts_with_systemd
 from tests.support.tested_releases import ETCD_3_5, ETCD_3_6, ETCD_3_7
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
@@ -28,55 +24,38 @@ chmod 755 /usr/sbin/restorecon
 """
 
 
-class Hosts:
+class Hosts(Site):
     def __init__(self, folder, hosts, mirror):
-        self.folder, self.mirror = folder, mirror
-        addresses = {host["etcd_address"] for host in hosts.values()}
-        self.containers = [
-            container
-            for container in connect().containers.list(ignore_removed=True)
-            for network in container.attrs["NetworkSettings"]["Networks"].values()
-            if network["IPAddress"] in addresses
-        ]
-        variables = {
-            "ansible_become": False,
-            "etcd_cluster_address": "{{ etcd_address }}",
-            "etcd_cluster_settings": {"unsafe-no-fsync": True},
-            "etcd_cluster_mirror": mirror.url,
-            "etcd_cluster_download_dir": str(folder / "downloads"),
-        }
-        (folder / "hosts.yml").write_text(yaml.safe_dump({"etcd": {"hosts": hosts, "vars": variables}}))
+        super().__init__(folder, hosts, mirror=mirror.url, download_dir=str(folder / "downloads"))
+        self.mirror = mirror
 
-    def shell(self, command):
+    def inventory_content(self):
+        content = super().inventory_content()
+        del content["etcd"]["vars"]["etcd_cluster_install_from"]
+        return content
+
+    def outputs(self, command):
         """The distinct outputs of the hosts."""
-        return {printed_by(container, command).strip() for container in self.containers}
-
-    def run(self, playbook, *options, **variables):
-        extra = json.dumps({f"etcd_cluster_{name}": value for name, value in variables.items()})
-        name = playbook if "/" in playbook else f"quorum.etcd.{playbook}"
-        return run(["-i", str(self.folder / "hosts.yml"), name, "-e", extra, *options], self.folder)
-
-    def failures(self, playbook, **variables):
-        return [task.result for task in self.run(playbook, **variables) if task.outcome == "failed"]
+        return set(self.on_all(command).values())
 
     def succeeds(self, playbook, *options, **variables):
         """Returns the summary, and whether any task reported a change."""
         ended = self.run(playbook, *options, **variables)
-        assert [task.result for task in ended if task.outcome not in ("ok", "skipped")] == []
+        assert failed(ended) == []
         return ended[-1].result["summary"], any(task.changed for task in ended)
 
     @property
     def running(self):
         """The paths and versions of the running binaries."""
         process = "/proc/$(systemctl show --property MainPID --value etcd)"
-        return self.shell(
+        return self.outputs(
             f"binary=$(setpriv --reuid etcd --regid etcd --clear-groups readlink {process}/exe)\n"
             "echo $binary $($binary --version | sed -n 's/etcd Version: //p')"
         )
 
     @property
     def leftovers(self):
-        return self.shell("find /usr /etc -name '.quorum-etcd*' -o -name '.etcd*'") - {""}
+        return self.outputs("find /usr /etc -name '.quorum-etcd*' -o -name '.etcd*'") - {""}
 
 
 @pytest.fixture
@@ -97,16 +76,16 @@ def test_the_version_alone_installs_and_upgrades_on_debian_13(hosts_of):
     with hosts_of(13, "n1", "n2", "n3") as hosts:
         hosts.mirror.add(ETCD_3_6)
         hosts.mirror.add(ETCD_3_7)
-        hosts.shell(RESTORECON)
+        hosts.outputs(RESTORECON)
 
         (failure,) = hosts.failures("deploy", version="3.6.99")
         assert "v3.6.99/SHA256SUMS" in str(failure)
-        assert hosts.shell("getent passwd etcd; ls -d /etc/etcd 2> /dev/null; true") == {""}
+        assert hosts.outputs("getent passwd etcd; ls -d /etc/etcd 2> /dev/null; true") == {""}
 
         hosts.succeeds("deploy", version=ETCD_3_6)
         assert hosts.running == {f"/usr/local/bin/etcd {ETCD_3_6}"}
         assert hosts.mirror.downloads == [f"etcd-v{ETCD_3_6}-linux-{ARCHITECTURE}.tar.gz"]
-        (relabeled,) = hosts.shell("sort -u /root/relabeled")
+        (relabeled,) = hosts.outputs("sort -u /root/relabeled")
         installed = ("/usr/local/bin/etcd", "/etc/systemd/system/etcd.service", "/etc/etcd/pki/peer.key")
         assert {*installed, "/var/lib/etcd/data"} <= set(relabeled.split())
 
@@ -134,29 +113,29 @@ def test_the_package_of_debian_12_is_replaced_only_by_an_upgrade(hosts_of):
         hosts.mirror.add(ETCD_3_5)
         hosts.succeeds("deploy")
         assert hosts.running == {"/usr/bin/etcd 3.4.23"}
-        assert hosts.shell("apt-mark showhold | xargs") == {"etcd-client etcd-server"}
-        assert hosts.shell("etcdctl.sh put before upgrade") == {"OK"}
+        assert hosts.outputs("apt-mark showhold | xargs") == {"etcd-client etcd-server"}
+        assert hosts.outputs("etcdctl.sh put before upgrade") == {"OK"}
 
         _summary, changed = hosts.succeeds("deploy", version=ETCD_3_5)
         assert (changed, hosts.running) == (False, {"/usr/bin/etcd 3.4.23"})
 
         drop_in = "/etc/systemd/system/etcd.service.d"
         fails = "[Service]\\nExecStartPre=/usr/bin/test ! -e /usr/local/bin/etcd\\n"
-        hosts.shell(f"mkdir {drop_in} && printf '{fails}' > {drop_in}/test.conf && systemctl daemon-reload")
+        hosts.outputs(f"mkdir {drop_in} && printf '{fails}' > {drop_in}/test.conf && systemctl daemon-reload")
         (failure,) = hosts.failures("upgrade", version=ETCD_3_5)
         assert (failure["error"]["code"], hosts.running) == ("rolled_back", {"/usr/bin/etcd 3.4.23"})
 
-        hosts.shell(f"rm -r {drop_in} && systemctl daemon-reload")
+        hosts.outputs(f"rm -r {drop_in} && systemctl daemon-reload")
         hosts.succeeds("upgrade", version=ETCD_3_5)
         assert hosts.running == {f"/usr/local/bin/etcd {ETCD_3_5}"}
-        assert hosts.shell("etcdctl.sh get before --print-value-only") == {"upgrade"}
+        assert hosts.outputs("etcdctl.sh get before --print-value-only") == {"upgrade"}
         _summary, changed = hosts.succeeds("deploy", version=ETCD_3_5)
         assert (changed, hosts.leftovers) == (False, set())
 
         hosts.succeeds("uninstall", version=ETCD_3_5, forget="etcd")
-        assert hosts.shell("apt-mark showhold; find /usr/local/bin -name 'etcd*' ! -name 'etcd-st*'") == {""}
+        assert hosts.outputs("apt-mark showhold; find /usr/local/bin -name 'etcd*' ! -name 'etcd-st*'") == {""}
         hosts.succeeds("deploy", version=ETCD_3_5)
-        assert hosts.shell("etcdctl.sh get before --print-value-only") == {"upgrade"}
+        assert hosts.outputs("etcdctl.sh get before --print-value-only") == {"upgrade"}
 
 
 @pytest.mark.follows("binary_unavailable")
@@ -177,11 +156,11 @@ def test_the_package_of_debian_13_is_installed_and_held(hosts_of):
     with hosts_of(13, "n1") as hosts:
         hosts.succeeds("deploy")
         assert [binary.startswith("/usr/bin/etcd 3.5.") for binary in hosts.running] == [True]
-        hosts.shell("apt-mark unhold etcd-server")
+        hosts.outputs("apt-mark unhold etcd-server")
         _summary, changed = hosts.succeeds("deploy", "--check")
-        assert (changed, hosts.shell("apt-mark showhold")) == (True, {"etcd-client"})
+        assert (changed, hosts.outputs("apt-mark showhold")) == (True, {"etcd-client"})
         hosts.succeeds("deploy")
-        assert hosts.shell("apt-mark showhold | xargs") == {"etcd-client etcd-server"}
+        assert hosts.outputs("apt-mark showhold | xargs") == {"etcd-client etcd-server"}
 
 
 @pytest.mark.parametrize(("release", "service"), [(12, "etcd"), (13, "etcd"), (13, "kv")])
@@ -189,15 +168,16 @@ def test_the_packages_are_uninstalled_without_the_data(hosts_of, release, servic
     script = "etcdctl.sh" if service == "etcd" else f"etcdctl-{service}.sh"
     with hosts_of(release, "n1") as hosts:
         hosts.succeeds("deploy", service=service)
-        hosts.shell(f"{script} put key kept")
+        hosts.outputs(f"{script} put key kept")
         hosts.succeeds("uninstall", "--check", service=service, forget="etcd")
         task = {"include_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": "uninstall"}}
-        (hosts.folder / "play.yml").write_text(json.dumps([{"hosts": "etcd", "check_mode": True, "tasks": [task]}]))
-        hosts.succeeds(str(hosts.folder / "play.yml"), service=service, forget="etcd")
-        assert hosts.shell(f"systemctl is-active {service}") == {"active"}
-        assert hosts.shell("apt-mark showhold | xargs") == {"etcd-client etcd-server"}
+        hosts.succeeds(
+            hosts.write_play(gather_facts=True, check_mode=True, tasks=[task]), service=service, forget="etcd"
+        )
+        assert hosts.outputs(f"systemctl is-active {service}") == {"active"}
+        assert hosts.outputs("apt-mark showhold | xargs") == {"etcd-client etcd-server"}
         hosts.succeeds("uninstall", service=service, forget="etcd")
-        assert hosts.shell("apt-mark showhold; find /usr/bin /etc/systemd/system -name 'etcd*'") == {""}
+        assert hosts.outputs("apt-mark showhold; find /usr/bin /etc/systemd/system -name 'etcd*'") == {""}
         assert not hosts.succeeds("uninstall", service=service, forget="etcd")[1]
         hosts.succeeds("deploy", service=service)
-        assert hosts.shell(f"{script} get key --print-value-only") == {"kept"}
+        assert hosts.outputs(f"{script} get key --print-value-only") == {"kept"}

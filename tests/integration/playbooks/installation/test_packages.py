@@ -14,20 +14,13 @@ import json
 import re
 import shutil
 from collections.abc import Iterator
-from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
 import pytest
-import yaml
 
 from etcd_testbed import archives, releases
-from etcd_testbed.docker import lab
-from etcd_testbed.docker.lab import Scenario
-from etcd_testbed.docker.ownership import LAB
-from tests.integration.playbooks.deployment import prefixed
-from tests.support.ansible_playbook import TaskEnded, run
-from tests.support.commands import printed_by
+from tests.support.site import Site, hosts_with_systemd, prefixed, shared_directory
 from tests.support.tested_releases import ETCD_3_6, ETCD_3_7
 
 OLD, NEW = ETCD_3_6, ETCD_3_7
@@ -112,31 +105,27 @@ apt-get update
 """What is done on the host, given a folder with the programs of each release."""
 
 
-@dataclass(frozen=True)
-class AptHost:
-    """A host, as the user of the playbooks and as root on it."""
+class AptHost(Site):
+    """One host. The variables of a run have their prefix, because `release` is not one of the role's."""
 
-    folder: Path
-    programs: Path
-    """The programs of each release, on the host."""
-    container: Any
+    @property
+    def programs(self) -> Path:
+        """The programs of each release, on the host."""
+        return shared_directory(self.folder) / "programs"
 
     def root(self, command: str, *arguments: object) -> str:
-        return printed_by(self.container, command, *arguments).strip()
+        return self.shell("etcd1", command, *arguments)
 
-    def play(self, playbook: str, *options: str, **variables: object) -> list[TaskEnded]:
-        arguments = ["-i", str(self.folder / "hosts.yml"), f"quorum.etcd.{playbook}", *options]
-        return run([*arguments, "--extra-vars", json.dumps(variables)], self.folder)
+    def inventory_content(self) -> dict[str, Any]:
+        return {"etcd": {"hosts": self.hostvars, "vars": VARIABLES}}
 
-    def plays(self, playbook: str, *options: str, **variables: object) -> list[TaskEnded]:
-        ended = self.play(playbook, *options, **variables)
-        assert [task.result.get("msg") for task in ended if task.outcome not in ("ok", "skipped")] == []
-        return ended
+    def arguments(self, playbook: str | Path, *options: str, **variables: Any) -> list[str]:
+        return super().arguments(playbook, *options, "--extra-vars", json.dumps(variables))
 
     def stops(self, playbook: str, **variables: object) -> str:
         """What a run says that fails. It has restarted nothing, and left nothing behind."""
         starts = self.starts
-        failed = [task for task in self.play(playbook, **variables) if task.outcome == "failed"]
+        failed = [task for task in self.run(playbook, **variables) if task.outcome == "failed"]
         assert failed, "it did not fail"
         assert self.starts == starts
         assert self.leftovers == ""
@@ -158,37 +147,20 @@ class AptHost:
 
 @pytest.fixture
 def host(engine, tmp_path: Path) -> Iterator[AptHost]:
-    scenario = Scenario(
-        "packages",
-        tmp_path / "lab",
-        ("etcd1",),
-        cluster={},
-        kind="systemd",
-        version=NEW,
-        capabilities=("SYS_ADMIN",),
-        has_etcd=False,
-    )
-    try:
-        lab.create(scenario)
-        inventory = yaml.safe_load(scenario.inventory.read_text())
-        inventory["etcd"] = {"hosts": {"etcd1": {}}, "vars": VARIABLES}
-        (tmp_path / "hosts.yml").write_text(yaml.safe_dump(inventory))
-        programs = scenario.files / "programs"
+    with hosts_with_systemd(tmp_path, "etcd1", version=NEW, capabilities=("SYS_ADMIN",), has_etcd=False) as hosts:
+        host = AptHost(tmp_path, hosts)
         for version in (OLD, NEW):
-            (programs / version).mkdir(parents=True)
+            (host.programs / version).mkdir(parents=True)
             for program in releases.find(version).programs:
-                shutil.copy(program, programs / version)
-        (container,) = engine.containers.list(filters={"label": f"{LAB}={scenario.lab}"})
-        yield AptHost(tmp_path, programs, container)
-    finally:
-        lab.destroy(scenario)
+                shutil.copy(program, host.programs / version)
+        yield host
 
 
 @pytest.fixture
 def deployed(host: AptHost) -> AptHost:
     """The host with the old release running, one key, and a locally modified configuration file."""
     host.root(PACKAGES, host.programs, TOO_LARGE, ANOTHER)
-    host.plays("deploy", release=f"={OLD}*")
+    host.play("deploy", release=f"={OLD}*")
     assert host.root("etcdctl put before upgrade") == "OK"
     host.root(f"echo '{OWN_DEFAULTS}' >> /etc/default/etcd")
     return host
@@ -220,25 +192,25 @@ def test_two_clusters_on_one_package_change_their_versions_separately(deployed):
     released = prefixed(version=NEW, archive=str(archive), archive_checksum=checksum)
     up, down = ({"release": f"={one}-*", **prefixed(upgrade_to=one, downgrade_to=one)} for one in (NEW, OLD))
     rehearsal = "systemctl start etcd-backup && grep rehearse_with /etc/etcd/backup.conf | cut -d '\"' -f 4"
-    host.plays("deploy", **rehearsed)
-    host.plays("deploy", **second)
+    host.play("deploy", **rehearsed)
+    host.play("deploy", **second)
     assert host.stops("upgrade", **up).startswith("Refused (would_affect_other_etcd)")
 
-    host.plays("upgrade", **released, **rehearsed)
+    host.play("upgrade", **released, **rehearsed)
     assert (host.version, host.root(rehearsal)) == (NEW, "/usr/local/bin/etcd")
     starts = host.starts
     for playbook, variables in (("upgrade", up), ("downgrade", down)):
-        host.plays(playbook, **variables, **second)
+        host.play(playbook, **variables, **second)
         assert (host.starts, host.root("systemctl is-enabled etcd")) == (starts, "enabled")
 
-    host.plays("uninstall", **second, etcd_cluster_forget="events")
+    host.play("uninstall", **second, etcd_cluster_forget="events")
     assert OLD in host.root("/usr/bin/etcd --version")
-    host.plays("deploy", **second)
+    host.play("deploy", **second)
 
-    host.plays("downgrade", **down, **rehearsed)
+    host.play("downgrade", **down, **rehearsed)
     assert (host.version, host.root(rehearsal)) == (OLD, "/usr/bin/etcd")
-    host.plays("upgrade", **up, etcd_cluster_accept="would_affect_other_etcd")
-    host.plays("upgrade", **up, **second)
+    host.play("upgrade", **up, etcd_cluster_accept="would_affect_other_etcd")
+    host.play("upgrade", **up, **second)
     assert NEW in host.root("etcdctl-events.sh endpoint status")
 
 
@@ -248,10 +220,10 @@ def test_two_clusters_on_one_package_change_their_versions_separately(deployed):
 def test_an_upgrade_fails_if_the_unit_still_runs_the_old_release(deployed):
     upgrade = {"release": f"={NEW}-*", "etcd_cluster_upgrade_to": NEW}
     deployed.root(DROP_IN, f"BindReadOnlyPaths={deployed.programs}/{OLD}/etcd:/usr/lib/etcd/etcd")
-    (failure,) = (task.result for task in deployed.play("upgrade", **upgrade) if task.outcome == "failed")
+    (failure,) = (task.result for task in deployed.run("upgrade", **upgrade) if task.outcome == "failed")
     assert (failure["error"]["code"], "findings" in failure, deployed.version) == ("verification_failed", True, OLD)
     deployed.root(DROP_IN, "")
-    deployed.plays("upgrade", **upgrade)
+    deployed.play("upgrade", **upgrade)
     assert (deployed.version, deployed.root("etcdctl get before --print-value-only")) == (NEW, "upgrade")
 
 
@@ -261,7 +233,7 @@ def test_an_upgrade_fails_if_the_unit_still_runs_the_old_release(deployed):
 def test_a_release_that_fails_is_rolled_back_unless_it_has_migrated_the_data(deployed):
     def fails(playbook, release, hook, script):
         deployed.root(DROP_IN, f"{hook}=/bin/sh -c 'etcd --version | grep -q {release} || exit 0; {script}'")
-        ended = deployed.play(playbook, release=f"={release}-*", **{f"etcd_cluster_{playbook}_to": release})
+        ended = deployed.run(playbook, release=f"={release}-*", **{f"etcd_cluster_{playbook}_to": release})
         assert deployed.leftovers == ""
         return [task.result["error"]["code"] for task in ended if task.outcome == "failed"]
 
@@ -271,7 +243,7 @@ def test_a_release_that_fails_is_rolled_back_unless_it_has_migrated_the_data(dep
     migrated = "until etcdctl endpoint status -w json | grep -q storageVersion...3.7; do sleep 1; done; exit 1"
     assert fails("upgrade", NEW, "ExecStartPost", migrated) == ["rollback_unsafe"]
     deployed.root(DROP_IN + "systemctl restart etcd", "")
-    deployed.plays("upgrade", release=f"={NEW}-*", etcd_cluster_upgrade_to=NEW)
+    deployed.play("upgrade", release=f"={NEW}-*", etcd_cluster_upgrade_to=NEW)
     assert (deployed.version, deployed.root("dpkg-query --show etcd-server").split()[1]) == (NEW, f"{NEW}-1")
 
     assert fails("downgrade", OLD, "ExecStartPre", "exit 1") == ["rolled_back"]
@@ -312,14 +284,14 @@ def refuses_an_archive_without_room(host: AptHost) -> None:
 def goes_up_and_down(host: AptHost) -> None:
     starts = host.starts
     for playbook, release in (("upgrade", NEW), ("downgrade", OLD)):
-        host.plays(playbook, release=f"={release}-*", **{f"etcd_cluster_{playbook}_to": release})
+        host.play(playbook, release=f"={release}-*", **{f"etcd_cluster_{playbook}_to": release})
         starts += 1
         # By the run alone, and not by the packages.
         assert (host.version, host.starts) == (release, starts)
         assert host.root("etcdctl get before --print-value-only") == "upgrade"
         assert host.root("apt-mark showhold").split() == ["etcd-client", "etcd-server"]
         assert host.root("dpkg-query --show etcd-server").split() == ["etcd-server", f"{release}-1"]
-        assert [task.name for task in host.plays("deploy", release=f"={release}-*") if task.changed] == []
+        assert [task.name for task in host.play("deploy", release=f"={release}-*") if task.changed] == []
         assert OWN_DEFAULTS in host.root("cat /etc/default/etcd")
         assert host.leftovers == ""
 
@@ -330,6 +302,6 @@ def restarts_a_program_that_was_replaced_by_hand(host: AptHost) -> None:
     assert words.startswith("Refused (version_unsupported)")
     assert BEFORE in words
     host.root(LOWER)
-    ended = host.plays("restart", "--check", "--diff", etcd_cluster_install_from="present")
+    ended = host.play("restart", "--check", "--diff", etcd_cluster_install_from="present")
     (written,) = (task.result["diff"] for task in ended if task.name.endswith("Stage and test the changed files"))
     assert 'ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT="2000"' in str(written)

@@ -20,8 +20,7 @@ def site(tmp_path_factory):
     folder = tmp_path_factory.mktemp("preflight")
     with hosts_with_systemd(folder, "n1") as hosts:
         site = Site(folder, hosts)
-        site.group("n1")
-        site.play("quorum.etcd.deploy")
+        site.play("deploy")
         yield site
 
 

@@ -10,13 +10,12 @@ import urllib.request
 from contextlib import closing
 
 import pytest
-import yaml
 
 from etcd_testbed import releases
 from etcd_testbed.gateway import encoded
-from tests.integration.playbooks.deployment import NAMES, Deployment, codes, prefixed
+from tests.integration.playbooks.deployment import NAMES, Deployment
 from tests.support.next_steps import arguments_in, step_of
-from tests.support.site import hosts_with_systemd
+from tests.support.site import codes, hosts_with_systemd
 from tests.support.tested_releases import ETCD_3_5
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.several_releases, pytest.mark.timeout(900)]
@@ -38,18 +37,15 @@ def site(tmp_path_factory):
         archive.add(releases.find(ETCD_3_5).etcd, "etcd")
     with hosts_with_systemd(folder, *NAMES) as hosts:
         made = Deployment(folder, hosts, tls=False)
-        made.shell("mkdir -p /opt/etcd/bin")
+        made.on_all("mkdir -p /opt/etcd/bin")
         for container in made.containers.values():
             container.put_archive("/opt/etcd/bin", binary.getvalue())
         made.backups, made.url = folder / "backups", f"http://{hosts['n1']['etcd_address']}:2379"
-        inventory = yaml.safe_load((folder / "hosts.yml").read_text())
-        given = {"settings": {"enable-v2": True}, "backup_before_change": True, "backup_dir": str(made.backups)}
-        inventory["etcd"]["vars"].update(prefixed(**given))
-        (folder / "hosts.yml").write_text(yaml.safe_dump(inventory))
+        made.variables.update(settings={"enable-v2": True}, backup_before_change=True, backup_dir=str(made.backups))
         assert made.failures("deploy") == []
         for day in ("monday", "tuesday"):
             put(made, day)
-            made.shell("etcdctl snapshot save /root/day.db", ["n1"])
+            made.shell("n1", "etcdctl snapshot save /root/day.db")
             (folder / day).write_bytes(b"".join(made.containers["n1"].get_archive("/root/day.db")[0]))
         yield made
 
@@ -91,11 +87,9 @@ def compaction_seen_after(site, revision):
 def test_an_older_snapshot_raises_the_revision_also_after_kills(site):
     succeeds(site, "restore", **restoring(site, "tuesday"))
     assert backups(site) == 1
-    arguments = [*site.arguments("restore", **restoring(site, "monday")), "--forks=1"]
-    with site.killed_after(arguments, "Rehearse the restore", 1):
+    with site.killed_after("Rehearse the restore", "restore", "--forks=1", **restoring(site, "monday")):
         seen = put(site, "late")
-    with site.killed_after(arguments, "Activate the restored", 1):
-        pass
+    site.kill_after("Activate the restored", "restore", "--forks=1", **restoring(site, "monday"))
     succeeds(site, "restore", **restoring(site, "monday"))
     assert compaction_seen_after(site, seen) == 2_000_000_002
 
@@ -103,7 +97,7 @@ def test_an_older_snapshot_raises_the_revision_also_after_kills(site):
 @pytest.mark.parametrize("fault", FAULTS)
 def test_a_cluster_that_cannot_be_backed_up_is_kept_and_reported(site, fault):
     seen, before = put(site, fault * 200), backups(site)
-    site.shell(FAULTS[fault])
+    site.on_all(FAULTS[fault])
     summary = succeeds(site, "restore", **restoring(site, "monday", restore_again=fault))[-1]["summary"]
     assert compaction_seen_after(site, seen)
     assert backups(site) == before
@@ -113,7 +107,7 @@ def test_a_cluster_that_cannot_be_backed_up_is_kept_and_reported(site, fault):
 @pytest.mark.parametrize("lost", ["hosts", "controller"])
 def test_the_revision_rises_if_the_replaced_data_is_gone(site, lost):
     seen = put(site, lost)
-    site.shell(f"systemctl stop etcd && rm -r {DATA}/* {'/var/lib/quorum-etcd' * (lost == 'hosts')}")
+    site.on_all(f"systemctl stop etcd && rm -r {DATA}/* {'/var/lib/quorum-etcd' * (lost == 'hosts')}")
     if lost == "controller":
         shutil.rmtree(site.backups)
     succeeds(site, "restore", **restoring(site, "monday"))
@@ -130,10 +124,10 @@ def test_v2_keys_are_lost_only_with_consent(site):
     assert codes(site.failures("restore", **restoring(site, "tuesday"))) == {"v2_keys"}
     assert codes(site.failures("uninstall", forget="etcd", wipe_stale_data=True)) == {"v2_keys"}
     assert site.pids == pids
-    site.shell("systemctl stop etcd", ["n1"])
-    site.shell("until etcdctl put key behind; do sleep 1; done", ["n2"])
+    site.shell("n1", "systemctl stop etcd")
+    site.shell("n2", "until etcdctl put key behind; do sleep 1; done")
     seen = put(site, "unknown to n1")
-    site.shell(f"systemctl stop etcd && rm -r {DATA}/member", ["n2", "n3"])
+    site.on_all(f"systemctl stop etcd && rm -r {DATA}/member", ["n2", "n3"])
     (refused,) = site.failures("recover", recover_from="n1")
     assert codes([refused]) == {"v2_keys"}
     succeeds(site, "recover", *arguments_in(step_of(refused)), recover_from="n1")
@@ -143,7 +137,7 @@ def test_v2_keys_are_lost_only_with_consent(site):
 def test_a_later_wipe_takes_the_backup_from_the_data(site):
     seen = put(site, "last")
     succeeds(site, "uninstall", forget="etcd", backup_before_change=False)
-    site.shell("rm /opt/etcd/bin/etcd")
+    site.on_all("rm /opt/etcd/bin/etcd")
     results = succeeds(site, "uninstall", forget="etcd", wipe_stale_data=True)
     assert [one["snapshot"]["revision"] for one in results if "snapshot" in one] == [seen]
-    assert all("member" not in names.split() for names in site.shell(f"ls {DATA} || true").values())
+    assert all("member" not in names.split() for names in site.on_all(f"ls {DATA} || true").values())

@@ -21,7 +21,7 @@ WRITE = "for number in $(seq {} {}); do client app put /app/key$number x; done"
 def test_recover_returns_every_key(tmp_path):
     variables = {"clients": [client("app")], "root_password": "root-secret", "settings": {"snapshot-count": 20}}
     with client_site(tmp_path, ["n1"], **variables) as site:
-        site.run("deploy")
+        site.play("deploy")
         site.add_neighbor("n1")
         site.shell("c1", WRITE.format(1, 26))
         site.shell("n1", f"systemctl stop etcd && cp {MEMBER}/snap/db /root/db && systemctl start etcd")
@@ -35,7 +35,7 @@ def test_recover_returns_every_key(tmp_path):
         assert refusal["code"] == "recovery_unconfirmed"
         options = re.findall(r"(-e) (\S+)", refusal["next_step"])[0]
         assert site.changes("recover", *options, "--check")
-        site.run("recover", *options)
+        site.play("recover", *options)
 
-        site.run("check")
+        site.play("check")
         assert len(site.shell("c1", "client app get --prefix --keys-only /app/key").split()) == 71

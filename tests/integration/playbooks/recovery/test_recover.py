@@ -9,8 +9,9 @@ from contextlib import closing
 
 import pytest
 
-from tests.integration.playbooks.deployment import BUSY_PORT, codes, deployed
+from tests.integration.playbooks.deployment import BUSY_PORT, deployed
 from tests.support.ansible_playbook import PlaybookRun, TaskEnded
+from tests.support.site import codes
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
 
@@ -34,8 +35,8 @@ def site(tmp_path_factory):
     with deployed(tmp_path_factory.mktemp("recover"), tls=False) as made:
         for number in range(50):
             made.cluster.live[0].gateway.put(f"key{number}", VALUE)
-        made.shell(f"timeout 60 sh -c 'until grep -q key49 {MEMBER}/snap/db; do sleep 0.1; done'", ["n1"])
-        made.shell(f"systemctl stop etcd && rm -r {MEMBER}", ["n2", "n3"])
+        made.shell("n1", f"timeout 60 sh -c 'until grep -q key49 {MEMBER}/snap/db; do sleep 0.1; done'")
+        made.on_all(f"systemctl stop etcd && rm -r {MEMBER}", ["n2", "n3"])
         yield made
 
 
@@ -43,9 +44,9 @@ def site(tmp_path_factory):
 def test_a_fault_is_found_before_the_stop(site, fault):
     host, cause, undo, code = FAULTS[fault]
     pids = site.pids
-    site.shell(cause, [host])
+    site.shell(host, cause)
     failures = site.failures("recover", recover_from="n1")
-    site.shell(undo, [host])
+    site.shell(host, undo)
     assert (codes(failures), site.pids) == ({code}, pids), failures
 
 
@@ -57,7 +58,7 @@ def test_a_bad_configuration_is_found_before_the_stop(site):
 
 @pytest.mark.follows("data_damaged")
 def test_the_database_alone_is_recovered_with_consent_and_after_kills(site, tmp_path):
-    site.shell(f"dd if=/dev/zero of=$(ls {MEMBER}/wal/*.wal) bs=4096 seek=3 count=1 conv=notrunc", ["n1"])
+    site.shell("n1", f"dd if=/dev/zero of=$(ls {MEMBER}/wal/*.wal) bs=4096 seek=3 count=1 conv=notrunc")
     pids = site.pids
     assert (codes(site.failures("recover", recover_from="n1")), site.pids) == ({"data_damaged"}, pids)
     consent = {"recover_from": "n1", "recover_database_only": True, "backup_dir": str(tmp_path)}

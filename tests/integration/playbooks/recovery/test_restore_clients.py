@@ -38,7 +38,7 @@ def site(tmp_path_factory):
     clients = [client("orders", password=PASSWORD), client("billing", hosts="c2", health_command=[])]
     variables = {"clients": clients, "root_password": STAGING, "backup_schedule": "daily"}
     with client_site(tmp_path_factory.mktemp("staging"), MEMBERS, ["n4"], ("NET_ADMIN",), **variables) as made:
-        made.run("deploy")
+        made.play("deploy")
         made.add_neighbor("n1")
         yield made
 
@@ -50,8 +50,8 @@ def pids(site):
 def assert_usable(site):
     assert site.on_clients("client orders get /orders/6 --print-value-only") == ["from production"] * 2
     assert site.shell("c2", "client billing put /billing/key value") == "OK"
-    site.shell(site.members[-1], "systemctl start etcd-backup.service")
-    site.run("check")
+    site.shell(site.group[-1], "systemctl start etcd-backup.service")
+    site.play("check")
 
 
 def test_wrong_password_and_missing_consent_stop_no_member(site, snapshots):
@@ -68,7 +68,7 @@ def test_killed_restore_of_production_ends_with_the_passwords_of_staging(site, s
     site.reloads()
     for task in ("Stop etcd", "Verify the restored data"):
         site.kill_after(task, "restore", **variables)
-    site.run("restore", **variables)
+    site.play("restore", **variables)
     assert PRODUCTION not in site.output
     assert [one[:2] for one in site.reloads()] == ALL_CLIENTS
     assert_usable(site)
@@ -87,7 +87,7 @@ def test_a_repeated_restore_fails_for_a_client_without_access(site, snapshots):
         site.shell("c1", f"iptables --delete {rule}")
     assert re.findall(r"\w+ on c\d", failure["msg"]) == ["orders on c1"]
     assert failure["error"]["code"] == "client_failed"
-    site.run("restore", **snapshots["protected"])
+    site.play("restore", **snapshots["protected"])
     assert_usable(site)
 
 
@@ -98,9 +98,11 @@ def test_a_repeated_restore_gives_the_timers_no_future_password(site, snapshots)
 
 
 def test_disabled_authentication_is_reported_with_the_command_that_enables_it(site, snapshots):
-    summary = next(one.result["summary"] for one in site.run("restore", **snapshots["open"]) if "summary" in one.result)
+    summary = next(
+        one.result["summary"] for one in site.play("restore", **snapshots["open"]) if "summary" in one.result
+    )
     (accept,) = re.findall(r"quorum.etcd.deploy -e (\S*\w)", " ".join(summary["next_steps"]))
-    site.run("deploy", "-e", accept)
+    site.play("deploy", "-e", accept)
     assert_usable(site)
 
 
@@ -108,10 +110,10 @@ def test_killed_recovery_onto_a_new_host_sets_up_the_clients_and_timers(site):
     site.reloads()
     for name in MEMBERS[1:]:
         site.shell(name, "systemctl stop etcd; rm -r /var/lib/etcd/data/member")
-    site.members[-1] = "n4"
+    site.group[-1] = "n4"
     site.kill_after("Activate the restored data", "recover", "--forks=1", recover_from="n1", results=3)
     site.kill_after("Start etcd", "recover", recover_from="n1", results=3)
-    site.run("recover", recover_from="n1")
+    site.play("recover", recover_from="n1")
     assert [one[:2] for one in site.reloads()] == ALL_CLIENTS
     assert_usable(site)
     assert site.changes("recover", recover_from="n1", backup_schedule="") == site.changes("deploy") == []

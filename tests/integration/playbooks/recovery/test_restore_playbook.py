@@ -10,7 +10,8 @@ import re
 import pytest
 
 from tests.integration.modules.restoring import small_snapshot
-from tests.integration.playbooks.deployment import codes, deployed
+from tests.integration.playbooks.deployment import deployed
+from tests.support.site import codes
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
 
@@ -45,11 +46,11 @@ def test_damaged_page_stops_no_member(site, snapshot, tmp_path):
 def test_failed_rehearsal_on_one_host_stops_no_member(site, snapshot):
     pids = site.pids
     script = '#!/bin/sh\n[ "$1" = --version ] && exec /usr/bin/etcd --version'
-    site.shell(f"cd /opt/etcd/bin; mv etcd real; echo '{script}' > etcd; chmod +x etcd", ["n2"])
+    site.shell("n2", f"cd /opt/etcd/bin; mv etcd real; echo '{script}' > etcd; chmod +x etcd")
     try:
         assert codes(restore(site, snapshot)) == {"rehearsal_failed"}
     finally:
-        site.shell("cd /opt/etcd/bin; mv real etcd", ["n2"])
+        site.shell("n2", "cd /opt/etcd/bin; mv real etcd")
     assert site.pids == pids
     assert site.failures("deploy") == []
 
@@ -62,8 +63,8 @@ def test_compressed_database_copy_and_power_cut_between_renames(site, snapshot, 
     consent = {"restore_skip_hash_check": True}
     assert codes(restore(site, archive, restore_max_size="4KiB", **consent)) == {"snapshot_too_large"}
     assert restore(site, archive, **consent) == []
-    site.shell(f"systemctl stop etcd; mv {DATA}/member {DATA}/member.new")
+    site.on_all(f"systemctl stop etcd; mv {DATA}/member {DATA}/member.new")
     assert codes(site.failures("deploy", forget="etcd")) == {"restore_interrupted"}
     assert set(site.pids.values()) == {"0"}
     assert restore(site, archive, **consent) == []
-    assert set(site.shell("etcdctl get key299 --print-value-only").values()) == {"x" * 100}
+    assert set(site.on_all("etcdctl get key299 --print-value-only").values()) == {"x" * 100}

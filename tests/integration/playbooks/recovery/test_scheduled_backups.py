@@ -57,12 +57,12 @@ def site(tmp_path):
         leaf.private_key_pem.write_to_path(site.certificates.server_key)
         for container in site.containers.values():
             docker_cp(rclone, f"{container.id}:/usr/bin/rclone")
-        site.shell(PREPARE)
+        site.on_all(PREPARE)
         yield site
 
 
 def on_n2(site, command):
-    return site.shell(command, ["n2"])["n2"]
+    return site.shell("n2", command)
 
 
 def etcdctl(site, arguments):
@@ -71,7 +71,7 @@ def etcdctl(site, arguments):
 
 @pytest.mark.follows("job_failed")
 def test_only_the_failing_host_is_reported_and_authentication_is_on(site):
-    site.shell(SERVER, ["n1", "n3"])
+    site.on_all(SERVER, ["n1", "n3"])
     (failed,) = (task for task in site.run("deploy", **GIVEN) if task.outcome not in ("ok", "skipped"))
     assert (failed.host, failed.result["error"]["code"]) == ("n2", "job_failed"), failed
     assert "rclone" in failed.result["msg"]
@@ -85,7 +85,7 @@ def test_only_the_failing_host_is_reported_and_authentication_is_on(site):
 
 
 def test_offsite_copy_is_encrypted_and_restores(site, tmp_path):
-    site.shell(SERVER)
+    site.on_all(SERVER)
     assert site.failures("deploy", **GIVEN) == []
     assert on_n2(site, "systemctl show --property=MemoryDenyWriteExecute --value etcd-backup") == "yes"
     etcdctl(site, "put key before-the-backup")

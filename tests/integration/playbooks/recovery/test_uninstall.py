@@ -6,9 +6,9 @@
 import pytest
 import yaml
 
-from tests.integration.playbooks.deployment import NAMES, Deployment, codes
+from tests.integration.playbooks.deployment import NAMES, Deployment
 from tests.support.next_steps import arguments_in, step_of
-from tests.support.site import hosts_with_systemd
+from tests.support.site import codes, hosts_with_systemd
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -33,19 +33,18 @@ def site(tmp_path_factory):
     folder = tmp_path_factory.mktemp("uninstall")
     with hosts_with_systemd(folder, *NAMES) as hosts:
         made = Deployment(folder, hosts, tls=False)
-        inventory = yaml.safe_load((folder / "hosts.yml").read_text())
-        given = {"tls": True, "certificates": "private_ca", "backup_before_change": True, **made.release("")}
-        inventory["etcd"]["vars"].update({f"etcd_cluster_{name}": value for name, value in given.items()})
-        inventory["some"] = {"hosts": dict.fromkeys(NAMES[:2])}
-        (folder / "hosts.yml").write_text(yaml.safe_dump(inventory))
-        made.pristine = made.shell(PATHS)
+        made.variables.update(tls=True, certificates="private_ca", backup_before_change=True, **made.release(""))
+        made.write_inventory()
+        with made.inventory.open("a") as inventory:
+            inventory.write(yaml.safe_dump({"some": {"hosts": dict.fromkeys(NAMES[:2])}}))
+        made.pristine = made.on_all(PATHS)
         assert made.failures("deploy", **TIMERS) == []
-        made.shell("etcdctl.sh put key kept")
+        made.on_all("etcdctl.sh put key kept")
         yield made
 
 
 def value(site, script="etcdctl.sh"):
-    return set(site.shell(f"{script} get key --print-value-only").values())
+    return set(site.on_all(f"{script} get key --print-value-only").values())
 
 
 def backups(site):
@@ -67,7 +66,7 @@ def test_a_preview_and_each_refusal_change_nothing(site):
 
 
 def test_a_stopped_cluster_needs_all_hosts_and_a_backup(site):
-    site.shell("systemctl stop etcd")
+    site.on_all("systemctl stop etcd")
     assert codes(site.failures("uninstall", forget="etcd", group="some")) == {"needs_all_hosts"}
     assert codes(site.failures("uninstall", forget="etcd")) == {"no_quorum"}
     assert site.failures("deploy", **TIMERS) == []
@@ -75,17 +74,17 @@ def test_a_stopped_cluster_needs_all_hosts_and_a_backup(site):
 
 @pytest.mark.follows("uninstall_unconfirmed")
 def test_the_data_is_kept_and_a_later_deploy_uses_it(site):
-    site.shell(DEPENDENT, ["n2"])
-    site.shell("touch /etc/etcd/notes", ["n1"])
+    site.shell("n2", DEPENDENT)
+    site.shell("n1", "touch /etc/etcd/notes")
     (refused,) = site.failures("uninstall")
     summary = site.run("uninstall", *arguments_in(step_of(refused)))[-1].result["summary"]
     assert {"/etc/etcd/notes", "/var/lib/etcd/data", "/var/backups/etcd"} <= {
         one.split()[0] for one in summary["remains"]
     }
     assert [one.split()[0] for one in summary["affected"]] == ["app.service"]
-    site.shell("rm -r /etc/etcd/notes /etc/etcd", ["n1"])
-    assert (site.shell(PATHS), len(backups(site))) == (site.pristine, 1)
-    assert set(site.shell("pgrep -x etcd; systemctl list-units --no-legend 'etcd*'").values()) == {""}
+    site.shell("n1", "rm -r /etc/etcd/notes /etc/etcd")
+    assert (site.on_all(PATHS), len(backups(site))) == (site.pristine, 1)
+    assert set(site.on_all("pgrep -x etcd; systemctl list-units --no-legend 'etcd*'").values()) == {""}
     assert not any(task.changed or task.outcome == "failed" for task in site.run("uninstall", forget="etcd"))
     assert site.failures("deploy") == []
     assert value(site) == {"kept"}
@@ -93,14 +92,13 @@ def test_the_data_is_kept_and_a_later_deploy_uses_it(site):
 
 def test_a_killed_wipe_is_finished_and_spares_another_cluster(site):
     assert site.failures("deploy", **SECOND) == []
-    site.shell("etcdctl-events.sh put key other")
+    site.on_all("etcdctl-events.sh put key other")
     wipe = {"forget": "etcd", "wipe_stale_data": True}
     for task in ("Record that", "Remove the timers", "Delete the files"):
-        with site.killed_after([*site.arguments("uninstall", **wipe), "--forks=1"], task, 2):
-            pass
+        site.kill_after(task, "uninstall", "--forks=1", results=2, **wipe)
     assert site.failures("uninstall", **wipe) == []
-    site.shell("test ! -e /var/lib/etcd/data && test ! -e /etc/etcd && systemctl restart events")
-    site.shell("test ! -e /var/lib/quorum-etcd/etcd.history.json")
+    site.on_all("test ! -e /var/lib/etcd/data && test ! -e /etc/etcd && systemctl restart events")
+    site.on_all("test ! -e /var/lib/quorum-etcd/etcd.history.json")
     assert site.failures("deploy") == []
     assert (value(site), value(site, "etcdctl-events.sh")) == ({""}, {"other"})
-    assert set(site.shell("ls /var/lib/quorum-etcd").values()) == {"etcd.history.json\nevents.history.json"}
+    assert set(site.on_all("ls /var/lib/quorum-etcd").values()) == {"etcd.history.json\nevents.history.json"}

@@ -10,9 +10,9 @@ from contextlib import contextmanager
 import pytest
 
 from tests.integration.playbooks.client_site import ClientSite
-from tests.integration.playbooks.deployment import NAMES, codes
+from tests.integration.playbooks.deployment import NAMES
 from tests.support.next_steps import arguments_in
-from tests.support.site import hosts_with_systemd
+from tests.support.site import codes, hosts_with_systemd
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1800)]
 
@@ -27,8 +27,8 @@ def site(tmp_path_factory):
     folder = tmp_path_factory.mktemp("site")
     directories = {"ca_dir": str(folder / "ca"), "backup_dir": str(folder / "backups")}
     with hosts_with_systemd(folder, *NAMES) as hosts:
-        site = ClientSite(folder, hosts, NAMES, {"name": "prod", "root_password": PASSWORD, **directories})
-        site.run("deploy")
+        site = ClientSite(folder, hosts, NAMES, name="prod", root_password=PASSWORD, **directories)
+        site.play("deploy")
         yield site
 
 
@@ -71,7 +71,7 @@ def test_another_name_is_refused_unless_the_cluster_is_renamed(site):
     step = refused(site, "cluster_name_mismatch", "uninstall", **wrong)
     pids = [site.shell(name, "pgrep -x etcd") for name in NAMES]
     site.variables["name"] = "orders"
-    site.run("deploy", *arguments_in(step, "deploy"))
+    site.play("deploy", *arguments_in(step, "deploy"))
     assert (history(site)["name"], [site.shell(name, "pgrep -x etcd") for name in NAMES]) == ("orders", pids)
     assert site.changes("deploy") == []
 
@@ -79,10 +79,10 @@ def test_another_name_is_refused_unless_the_cluster_is_renamed(site):
 @pytest.mark.follows("ca_stale")
 def test_a_copy_of_the_cas_does_not_undo_a_rotation(site):
     before = str(shutil.copytree(site.folder / "ca", site.folder / "before"))
-    site.run("rotate_certificates", rotate_ca=True, pause_rotation=True)
+    site.play("rotate_certificates", rotate_ca=True, pause_rotation=True)
     middle = str(shutil.copytree(site.folder / "ca", site.folder / "middle"))
     refused(site, "ca_stale", "deploy", ca_dir=before)
-    site.run("rotate_certificates", rotate_ca=True)
+    site.play("rotate_certificates", rotate_ca=True)
     refused(site, "ca_stale", "deploy", ca_dir=middle)
     refused(site, "ca_stale", "rotate_certificates", ca_dir=middle)
     assert len(history(site)["retired_cas"]) == 2
@@ -90,17 +90,17 @@ def test_a_copy_of_the_cas_does_not_undo_a_rotation(site):
 
 
 def test_a_host_that_has_formed_its_own_cluster_is_shown_and_joins_again(site):
-    site.members = list(NAMES)
+    site.group = list(NAMES)
     etcdctl(site, "n2", "put written before")
     alone = f"ETCD_INITIAL_CLUSTER=n1={site.endpoints('n1').replace(':2379', ':2380')} ETCD_INITIAL_CLUSTER_STATE=new"
     site.shell("n1", "systemctl stop etcd; rm -r /var/lib/etcd/data/member")
     site.shell("n1", f"printf '%s\\n' {alone} > /etc/etcd/first_start.env; timeout 120 systemctl start etcd")
     (status,) = json.loads(etcdctl(site, "n1", "endpoint status --write-out json 2>/dev/null"))
-    shown = json.dumps(site.run("status")[-1].result)
+    shown = json.dumps(site.play("status")[-1].result)
     assert history(site)["cluster_id"] in shown
     assert f"{status['Status']['header']['cluster_id']:x}" in shown
     step = refused(site, MIXED, "restart")
     site.shell("n1", "systemctl stop etcd")
-    site.run("deploy", *arguments_in(step, "deploy"))
+    site.play("deploy", *arguments_in(step, "deploy"))
     assert etcdctl(site, "n1", "get written --print-value-only") == "before"
     site.shell("n1", "test -d /var/lib/etcd/data/member-before-wipe-*")
