@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A cluster with two clients on two hosts outside its group. A client is etcdctl with the delivered files."""
+"""A cluster with clients on hosts outside its group. A client is etcdctl with the delivered files."""
 
 from __future__ import annotations
 
@@ -60,6 +60,7 @@ class ClientSite(Site):
 
     def __init__(self, folder, hosts, group, **variables):
         super().__init__(folder, hosts, group, backup_before_change=False, **variables)
+        self.client_hosts = [name for name in CLIENT_HOSTS if name in hosts]
         self.unreachable = ()
         self._neighbors = {}
 
@@ -69,14 +70,14 @@ class ClientSite(Site):
         self._neighbors[name] = self.shell(name, NEIGHBOR_STATE)
 
     def on_clients(self, command):
-        return [self.shell(name, command) for name in CLIENT_HOSTS]
+        return [self.shell(name, command) for name in self.client_hosts]
 
     def endpoints(self, *names):
         return ",".join(sorted(f"https://{self.address(name)}:2379" for name in names))
 
     def reloads(self):
         """The client, host and endpoints of the reloads since the last call, in order."""
-        logs = zip(CLIENT_HOSTS, self.on_clients("cat /reloads; : > /reloads"), strict=True)
+        logs = zip(self.client_hosts, self.on_clients("cat /reloads; : > /reloads"), strict=True)
         lines = [(*line.split(), host) for host, log in logs for line in log.splitlines()]
         return [(name, host, urls) for name, _time, urls, host in sorted(lines, key=lambda line: int(line[1]))]
 
@@ -89,7 +90,7 @@ class ClientSite(Site):
     def inventory_content(self):
         return {
             "etcd": self._group(self.group),
-            "apps": self._group(name for name in CLIENT_HOSTS if name in self.hostvars),
+            "apps": self._group(self.client_hosts),
             "all": {"vars": {**VARIABLES, **prefixed(**self.variables)}},
         }
 
@@ -100,8 +101,8 @@ class ClientSite(Site):
 
 
 @contextmanager
-def client_site(folder, members, spares=(), capabilities=(), **variables):
-    with hosts_with_systemd(folder, *members, *spares, *CLIENT_HOSTS, capabilities=capabilities) as hosts:
+def client_site(folder, members, spares=(), capabilities=(), client_hosts=CLIENT_HOSTS, **variables):
+    with hosts_with_systemd(folder, *members, *spares, *client_hosts, capabilities=capabilities) as hosts:
         site = ClientSite(folder, hosts, members, **variables)
         site.on_clients(PREPARE)
         yield site

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A cluster of three that the role has deployed on hosts with systemd, and what must hold after each run."""
+"""A cluster that the role has deployed on hosts with systemd, and what must hold after each run."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ class Deployment(Site):
     def wait_healthy(self):
         def problem():
             live = sorted(member.name for member in self.cluster.live)
-            return None if live == list(NAMES) else f"only {live} are healthy"
+            return None if live == sorted(self.group) else f"only {live} are healthy"
 
         waiting.until("all members to be healthy", problem, waiting.DEADLINE_SECONDS)
 
@@ -105,9 +105,16 @@ class Deployment(Site):
 
 
 @contextmanager
-def deployed(folder, tls):
-    with hosts_with_systemd(folder, *NAMES) as hosts:
-        deployment = Deployment(folder, hosts, tls)
+def prepared(folder, tls, names=NAMES, capabilities=(), **variables):
+    """Hosts with the etcd binary, before the first deployment."""
+    with hosts_with_systemd(folder, *names, capabilities=capabilities) as hosts:
+        deployment = Deployment(folder, hosts, tls, **variables)
         deployment.on_all(PREPARE)
-        assert deployment.failures("deploy") == []
+        yield deployment
+
+
+@contextmanager
+def deployed(folder, tls, **options):
+    with prepared(folder, tls, **options) as deployment:
+        deployment.play("deploy")
         yield deployment
