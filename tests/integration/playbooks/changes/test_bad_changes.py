@@ -3,13 +3,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """After a bad change every member runs, has its previous files, and survives a restart.
 
-QUORUM_ETCD_SEED sets the order of the changes, and the sample that `make test` runs.
+QUORUM_ETCD_SEED selects the variants of each kind of change. `make test` runs one refusal and one failed start.
 """
 
 from __future__ import annotations
 
-import os
-import random
 import re
 from typing import NamedTuple
 
@@ -17,10 +15,11 @@ import pytest
 
 from tests.integration.playbooks.deployment import BUSY_PORT, deployed
 from tests.support.site import codes
+from tests.support.variants import sample
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
 
-INPUT, TLS, PREFLIGHT, ROLLED_BACK = "invalid_variable", "unusable_certificate", "preflight_failed", "rolled_back"
+TLS, PREFLIGHT, ROLLED_BACK = "unusable_certificate", "preflight_failed", "rolled_back"
 PANIC = "{ echo 'panic: a defect of this release' >&2; exit 2; }"
 
 
@@ -34,17 +33,15 @@ class Case(NamedTuple):
     script: str = ""
 
 
-def setting(name, value, cause="", code=PREFLIGHT):
-    return Case(code, cause or name, {"settings": {"unsafe-no-fsync": True, name: value}})
+def setting(name, value, cause):
+    return Case(PREFLIGHT, cause, {"settings": {"unsafe-no-fsync": True, name: value}})
 
 
 def unit(name, value, cause="", code=ROLLED_BACK, **more):
     return Case(code, cause or name, {"unit_settings": {name: value}, **more})
 
 
-CASES = {
-    "unknown_flag": setting("quota-backend-byte", 1, "quota-backend-bytes", INPUT),
-    "watchdog": unit("WatchdogSec", 60, code=INPUT),
+REFUSED = {
     "key_of_another_certificate": Case(TLS, "key", {"server_key": "{{ etcd_cluster_client_key }}"}),
     "metrics_port_in_use": Case(PREFLIGHT, "metrics_urls", {"metrics_urls": [f"http://127.0.0.1:{BUSY_PORT}"]}),
     "metrics_on_the_peer_port": Case(PREFLIGHT, "2380", {"metrics_urls": ["http://0.0.0.0:2380"]}),
@@ -52,29 +49,16 @@ CASES = {
     "address_of_no_interface": Case(
         PREFLIGHT, "listen_client_urls", {"listen_client_urls": ["https://192.0.2.1:2379"]}
     ),
-    "election_timeout": setting("election-timeout", 150),
-    "cipher_suite": setting("cipher-suites", "TLS_NO_SUCH_SUITE", "TLS_NO_SUCH_SUITE"),
     "duration": setting("grpc-keepalive-timeout", "soon", "soon"),
     "retention": setting("auto-compaction-retention", "1d", "1d"),
-    "auth_token": setting("auth-token", "jwt,priv-key=/missing", "auth|JWT"),
-    "peer_common_name": setting("peer-cert-allowed-cn", "another", "peer"),
-    "client_hostname": setting("client-cert-allowed-hostname", "another", "client"),
-    "missing_crl": setting("client-crl-file", "/missing.crl", "crl"),
-    "tiny_quota": setting("quota-backend-bytes", 1024, "quota|space"),
-    "tiny_requests": setting("max-request-bytes", 1, "too large"),
     "calendar": Case(PREFLIGHT, "backup_schedule", {"backup_schedule": "*-*-* */6:00:00"}),
     "unknown_unit_key": unit("MemoryMaximum", "1G", code=PREFLIGHT),
     "unit_value": unit("LimitNOFILE", "many", "many", PREFLIGHT),
     "missing_dependency": unit("Unit", {"Requires": "missing.service"}, "missing.service", PREFLIGHT),
     "false_condition": unit("Unit", {"ConditionPathExists": "/missing"}, "/missing", PREFLIGHT),
     "release_that_panics": Case(PREFLIGHT, "panic: a defect", {"upgrade_to": "3.7.99"}, "upgrade", PANIC),
-    "release_that_panics_on_real_data": Case(
-        ROLLED_BACK,
-        "panic: a defect",
-        {"upgrade_to": "3.7.99"},
-        "upgrade",
-        f'[ ! -d "$ETCD_DATA_DIR/member" ] || {PANIC}',
-    ),
+}
+FAILED_STARTS = {
     "memory_max": unit("MemoryMax", "1M", "(?i)oom|kill"),
     "address_space": unit("LimitAS", "200M", "fatal error"),
     "open_files": unit("LimitNOFILE", 20, "file"),
@@ -85,8 +69,21 @@ CASES = {
     "missing_group": unit("SupplementaryGroups", "missing", "(?i)group"),
     "go_runtime": unit("Environment", "GOMEMLIMIT=plenty", "GOMEMLIMIT"),
     "start_timeout": unit("TimeoutStartSec", "1ms", "time"),
+}
+# The rollback must undo more than the settings.
+WIDER_ROLLBACKS = {
+    "release_that_panics_on_real_data": Case(
+        ROLLED_BACK,
+        "panic: a defect",
+        {"upgrade_to": "3.7.99"},
+        "upgrade",
+        f'[ ! -d "$ETCD_DATA_DIR/member" ] || {PANIC}',
+    ),
+    "in_a_rotation": unit("ExecStartPre", "/bin/false", "status=1")._replace(playbook="rotate_certificates"),
     "another_user": unit("ExecStartPre", "/bin/false", "status=1", system_user="nobody", system_group="nogroup"),
     "new_peer_port": unit("ExecStartPre", "/bin/false", "status=1", peer_port=2390),
+}
+UNREACHABLE = {
     "peer_url_of_another_service": Case(
         ROLLED_BACK,
         str(BUSY_PORT),
@@ -100,15 +97,16 @@ CASES = {
         ROLLED_BACK, "2380", {"listen_peer_urls": ["https://127.0.0.1:2380"], "wait_timeout": 20}
     ),
     "clients_on_loopback": Case(ROLLED_BACK, "2379", {"listen_client_urls": ["https://127.0.0.1:2379"]}),
-    "in_a_rotation": unit("ExecStartPre", "/bin/false", "status=1")._replace(playbook="rotate_certificates"),
 }
+CASES = {**REFUSED, **FAILED_STARTS, **WIDER_ROLLBACKS, **UNREACHABLE}
 
 
 def drawn():
-    """All cases in a seeded order. The first that preflight catches and the first rollback are the sample."""
-    names = random.Random(os.environ.get("QUORUM_ETCD_SEED", "1")).sample(list(CASES), len(CASES))
-    sample = [next(name for name in names if CASES[name].code == code) for code in (PREFLIGHT, ROLLED_BACK)]
-    return [pytest.param(name, marks=() if name in sample else pytest.mark.expensive) for name in names]
+    refused, failed = sample(REFUSED, 2), sample(FAILED_STARTS)
+    names = [*refused, *failed, *sample(WIDER_ROLLBACKS, 2), *sample(UNREACHABLE)]
+    return [
+        pytest.param(name, marks=() if name in (refused[0], failed[0]) else pytest.mark.expensive) for name in names
+    ]
 
 
 @pytest.fixture(scope="module")

@@ -3,13 +3,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A cluster that an earlier release has deployed, and the runs of that release that were killed."""
 
-from contextlib import closing
-
 import pytest
 
-from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment
-from tests.support.ansible_playbook import PlaybookRun, TaskEnded, environment_for_commit, run
-from tests.support.site import codes, hosts_with_systemd
+from tests.integration.playbooks.deployment import prepared
+from tests.support.ansible_playbook import environment_for_commit
+from tests.support.variants import sample
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1800)]
 
@@ -21,19 +19,17 @@ HISTORY = "/var/lib/quorum-etcd/etcd.history.json"
 OPEN_FILES = "grep 'open files' /proc/$(pgrep -x etcd)/limits"
 
 
-@pytest.fixture(scope="module", params=RELEASES)
+@pytest.fixture(scope="module", params=sample(RELEASES))
 def earlier(request, tmp_path_factory):
     return environment_for_commit(request.param, tmp_path_factory.mktemp("earlier"))
 
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory, earlier):
-    folder = tmp_path_factory.mktemp("site")
-    with hosts_with_systemd(folder, *NAMES) as hosts:
-        deployment = Deployment(folder, hosts, tls=True)
-        deployment.on_all(PREPARE)
-        ended = run(deployment.arguments("deploy"), folder, earlier)
-        assert {task.outcome for task in ended} == {"ok", "skipped"}
+    with prepared(tmp_path_factory.mktemp("site"), tls=True) as deployment:
+        deployment.environment = earlier
+        deployment.play("deploy")
+        deployment.environment = {}
         deployment.on_all(f"test ! -e {HISTORY}")
         yield deployment
 
@@ -41,24 +37,20 @@ def site(tmp_path_factory, earlier):
 def test_its_cluster_is_taken_over_without_a_restart(site):
     assert site.failures("restart") == []
     before = site.on_all(WITHOUT_COMMENTS), site.pids
-    assert codes(site.failures("uninstall", name="other", forget="other")) == {"cluster_name_mismatch"}
     assert site.failures("deploy") == []
     site.on_all(f"etcdctl.sh endpoint health && test -s {HISTORY}")
     assert not any(task.changed for task in site.run("deploy"))
     assert (site.on_all(WITHOUT_COMMENTS), site.pids) == before
 
 
-@pytest.mark.parametrize(
-    ("name", "results", "limit"), [("Stage", 3, 10001), ("Restart", 1, 10002)], ids=["staged", "rolling"]
-)
-def test_its_killed_run_is_finished(site, earlier, name, results, limit):
+@pytest.mark.parametrize(("name", "results"), sample([("Stage", 3), ("Restart", 1)]))
+def test_its_killed_run_is_finished(site, earlier, name, results):
+    limit = 10000 + results
     change = {"unit_settings": {"LimitNOFILE": limit}}
     with site.survives():
-        with closing(iter(PlaybookRun(site.arguments("deploy", **change), site.folder, earlier))) as events:
-            done = (event for event in events if isinstance(event, TaskEnded) and event.changed)
-            for _ in range(results):
-                next(task for task in done if f" : {name}" in task.name)
+        site.environment = earlier
+        site.kill_after(f" : {name}", "deploy", results=results, changed=True, **change)
+        site.environment = {}
         assert any(site.on_all("find /etc/etcd -name change.json").values())
         assert site.failures("deploy", **change) == []
         assert all(f" {limit} " in line for line in site.on_all(OPEN_FILES).values())
-        assert not any(task.changed for task in site.run("deploy", **change))

@@ -16,15 +16,14 @@ REVISION = "etcdctl get key --write-out=fields | grep '\"Revision'"
 
 
 def test_a_member_catches_up_without_a_write(tmp_path):
-    with deployed(tmp_path, tls=False) as site:
-        assert site.failures("deploy", settings=COMPACTING) == []
+    with deployed(tmp_path, tls=False, settings=COMPACTING) as site:
         site.shell("n3", "systemctl stop etcd")
         site.shell("n1", "etcdctl --command-timeout=30s endpoint health")
         gateway = site.cluster.live[0].gateway
         with ThreadPoolExecutor(10) as writers:
             list(writers.map(lambda _: gateway.put("key", "value", 30), range(6000)))
         revision = site.shell("n1", REVISION)
-        assert site.failures("deploy", settings=COMPACTING) == []
+        assert site.failures("deploy") == []
         site.shell("n2", "systemctl stop etcd && rm -r /var/lib/etcd/data/member")
-        assert site.failures("replace", member="n2", settings=COMPACTING) == []
+        assert site.failures("replace", member="n2") == []
         assert set(site.on_all(REVISION).values()) == {revision}

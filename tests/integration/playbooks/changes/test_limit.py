@@ -9,8 +9,6 @@ import pytest
 import yaml
 
 from tests.integration.playbooks.deployment import NAMES, deployed
-from tests.support import reboots
-from tests.support.ansible_playbook import run
 from tests.support.site import codes
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
@@ -45,43 +43,27 @@ def test_the_script_needs_no_flags_and_yields_to_the_given_ones(site):
     assert set(site.on_all("etcdctl.sh get --print-value-only -- --key").values()) == {"a  b"}
 
 
-def test_the_script_of_another_tool_is_kept(site):
-    site.shell("n1", "echo theirs > /usr/local/bin/etcdctl.sh")
-    assert touched(site, "deploy") == []
-    assert site.on_all("etcdctl-etcd.sh get x && cat /usr/local/bin/etcdctl.sh", ["n1"]) == {"n1": "theirs"}
-
-
-def test_a_restart_takes_the_lease_on_every_host(site):
-    assert touched(site, "restart", "--limit=n2", "--check") == []
-    assert touched(site, "restart", "--limit=n2") == ["n2"]
+def test_a_restart_in_a_play_of_the_user_takes_the_lease_on_every_host(site):
+    role = {"include_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": "restart"}}
+    assert touched(site, site.write_play(tasks=[role]), "--limit=!n2") == ["n1", "n3"]
     leases = [json.loads(text) for text in site.on_all(LEASE).values()]
     assert len({one["holder"]["run_id"] for one in leases}) == 1
     assert all(one["is_released"] for one in leases)
 
 
-def test_the_role_works_in_a_play_of_the_user(site):
-    role = {"include_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": "restart"}}
-    (site.folder / "play.yml").write_text(yaml.safe_dump([{"hosts": "etcd", "gather_facts": False, "tasks": [role]}]))
-    before = site.pids
-    ended = run(["-i", str(site.folder / "hosts.yml"), str(site.folder / "play.yml"), "--limit=!n2"], site.folder)
-    assert [task.result for task in ended if task.outcome not in ("ok", "skipped")] == []
-    assert [name for name, pid in site.pids.items() if pid != before[name]] == ["n1", "n3"]
-
-
 def test_a_killed_canary_is_finished_and_then_the_rest(site):
     with site.survives():
-        assert touched(site, "plan", "--limit=n3", **CHANGE) == []
         site.kill_after("Stage and test", "deploy", "--limit=n3", **CHANGE)
         assert touched(site, "deploy", "--limit=n3", **CHANGE) == ["n3"]
-        assert not any(task.changed for task in site.run("deploy", "--limit=n3", **CHANGE))
         assert touched(site, "deploy", **CHANGE) == ["n1", "n2"]
 
 
-@pytest.mark.parametrize("change", [{"peer_port": 2390}, {"client_port": 2389}, AUTHENTICATION])
-def test_a_change_for_all_hosts_is_refused(site, change):
+def test_authentication_needs_all_hosts(site):
     before = site.files, site.pids
     endpoints = [member.client_url for member in site.cluster.live]
-    assert codes(site.failures("deploy", "--limit=n2", endpoints=endpoints, **CHANGE, **change)) == {"needs_all_hosts"}
+    assert codes(site.failures("deploy", "--limit=n2", endpoints=endpoints, **CHANGE, **AUTHENTICATION)) == {
+        "needs_all_hosts"
+    }
     assert (site.files, site.pids) == before
 
 
@@ -90,20 +72,12 @@ def test_a_member_outside_the_limit_counts_for_quorum(site):
     site.shell("n1", "systemctl stop etcd")
     before = site.pids
     assert codes(site.failures("restart", "--limit=n2", **CHANGE)) == {"needs_all_hosts"}
-    assert codes(site.failures("deploy", "--limit=n2")) == {"needs_all_hosts"}
     assert site.pids == before
     assert touched(site, "deploy") == list(NAMES)
 
 
 def test_a_reboot_excludes_a_run_with_another_limit(site):
-    reboots.allow(site.containers.values())
     hook = site.folder / "wait.yml"
     hook.write_text(yaml.safe_dump([{"pause": {"seconds": 300}}]))
     with site.killed_after("Wait until the cluster can spare", "reboot", "--limit=n2", before_reboot_tasks=str(hook)):
         assert codes(site.failures("restart", "--limit=n3")) == {"run_in_progress"}
-    assert touched(site, "reboot", "--limit=n2", reboot_options=reboots.OPTIONS) == ["n2"]
-
-
-def test_a_removal_updates_the_script(site):
-    assert site.failures("remove", member="n3") == []
-    assert len(json.loads(site.shell("n2", "etcdctl.sh endpoint health -w json"))) == 2

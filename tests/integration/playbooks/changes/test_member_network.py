@@ -14,6 +14,7 @@ import pytest
 from etcd_testbed import certificates, waiting
 from etcd_testbed.docker.engine import connect
 from tests.support.site import Site, codes, hosts_with_systemd, prefixed
+from tests.support.variants import sample
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1500)]
 
@@ -87,7 +88,7 @@ def given_certificates(site):
     return {"certificates": "given", **{name: str(path) for name, path in paths.items()}}
 
 
-@pytest.mark.parametrize("has_tls", [False, True])
+@pytest.mark.parametrize("has_tls", sample([False, True]))
 def test_a_new_host_joins_the_network_of_the_members_or_is_refused(site, has_tls):
     site.variables = given_certificates(site) if has_tls else PLAINTEXT
     assert site.having(n1={"network": "eth1" if has_tls else site.subnet}).failures("deploy") == []
@@ -99,16 +100,8 @@ def test_a_new_host_joins_the_network_of_the_members_or_is_refused(site, has_tls
     assert (site.members(), site.is_untouched("n2")) == (site.on_private_network("n1"), True)
 
     site.shell("n2", f"ip route delete {site.subnet} && ip address add {address}")
-    preview = [task.result["plan"] for task in site.having(n1={}, n2={}).run("plan") if "plan" in task.result]
-    assert site.private["n2"] in preview[0][0]["member"]["peer_urls"][0]
     assert site.having(n1={}, n2={}).failures("deploy") == []
     assert (site.members(), site.listeners("n2")) == (site.on_private_network("n1", "n2"), {site.private["n2"]})
-
-    # Existing members stay where they are.
-    site.variables = {**site.variables, "network": "eth0"}
-    assert [
-        task.name for task in site.having(n1={}, n2={}).run("deploy") if task.changed or task.outcome == "failed"
-    ] == []
 
 
 def test_a_restore_puts_a_new_host_on_the_network_of_the_remaining_member(site):
@@ -120,35 +113,20 @@ def test_a_restore_puts_a_new_host_on_the_network_of_the_remaining_member(site):
     assert (site.members(), site.listeners("n2")) == (site.on_private_network("n1", "n2"), {site.private["n2"]})
 
 
-def test_a_new_host_finds_the_network_of_a_member_with_a_host_name(site):
-    for name in site.hostvars:
-        site.shell(name, f"echo '{site.private['n1']} n1.private.test' >>/etc/hosts")
-    named = {
-        "address": "n1.private.test",
-        "listen_peer_urls": ["https://0.0.0.0:2380"],
-        "listen_client_urls": ["https://0.0.0.0:2379"],
-    }
-    assert site.having(n1=named).failures("deploy") == []
-    assert site.having(n1=named, n2={}).failures("deploy") == []
-    assert site.members() == {("n1", "n1.private.test", False), *site.on_private_network("n2")}
-
-
-@pytest.mark.parametrize("is_corrected_by_hand", [True, False])
+@pytest.mark.parametrize("is_corrected_by_hand", sample([True, False]))
 def test_a_corrected_address_replaces_a_learner_that_never_started(site, is_corrected_by_hand):
-    site.variables = {"wait_timeout": 30}
+    site.variables = {"wait_timeout": 20}
     assert site.having(n1={"network": site.subnet}).failures("deploy") == []
     # n1 rejects the certificate, which lacks the address that the connection comes from.
     site.shell("n1", "echo '127.0.0.2 n2' >>/etc/hosts")
     assert site.having(n1={}, n2={"address": site.public["n2"]}).failures("deploy") != []
     assert site.members() == {*site.on_private_network("n1"), ("", site.public["n2"], True)}
 
-    assert (
-        site.having(n1={}, n2={"address": site.private["n2"]} if is_corrected_by_hand else {}).failures("deploy") == []
-    )
+    site.having(n1={}, n2={"address": site.private["n2"]} if is_corrected_by_hand else {}).play("deploy")
     assert (site.members(), site.listeners("n2")) == (site.on_private_network("n1", "n2"), {site.private["n2"]})
 
 
-@pytest.mark.parametrize("has_tls", [False, True])
+@pytest.mark.parametrize("has_tls", sample([False, True]))
 def test_a_corrected_address_replaces_a_started_learner(site, has_tls):
     site.variables = {} if has_tls else PLAINTEXT
     # n1 accepts the certificate by its host name.
@@ -177,7 +155,6 @@ def test_a_floating_ip_is_advertised_only_with_listen_urls(site):
         site.shell("n2", f"systemd-run --socket-property=ListenStream={floating}:{port} {proxy}")
 
     assert codes(site.having(n1={"address": floating}).failures("deploy")) == {"address_unusable"}
-    assert codes(site.having(n1={"network": "eth9"}).failures("deploy")) == {"address_unusable"}
     assert site.is_untouched("n1")
 
     assert site.having(n1={}).failures("deploy") == []

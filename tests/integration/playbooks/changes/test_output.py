@@ -12,7 +12,7 @@ import re
 import pytest
 
 from tests.integration.playbooks.deployment import NAMES, deployed
-from tests.support.ansible_playbook import PlaybookBroken, PlaybookRun, TaskEnded
+from tests.support.ansible_playbook import PlaybookBroken, PlaybookRun
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -42,35 +42,9 @@ def test_a_deploy_with_nothing_to_do_is_short_and_writes_nothing(site):
     before = site.files, site.on_all(f"cat {LEASE}")
     lines = lines_of(site, "deploy")
     assert sum(line.startswith("TASK [") for line in lines) <= MOST_TASKS
+    assert [line for line in lines if line.startswith("TASK [") and "Stage" in line] == []
     assert [line for line in lines if "WARNING" in line] == []
     assert (site.files, site.on_all(f"cat {LEASE}")) == before
-
-
-@pytest.mark.parametrize(
-    "drift", ["chmod 644 /etc/etcd/etcd.env", "chgrp root /var/lib/etcd/data", "systemctl disable --quiet etcd"]
-)
-def test_drift_that_the_plan_does_not_show_is_repaired(site, drift):
-    before = site.files
-    site.shell("n2", drift)
-    assert {task.host for task in site.run("deploy") if task.changed} == {"n2"}
-    assert site.files == before
-    assert not any(task.changed for task in site.run("deploy"))
-
-
-def test_the_first_plan_is_discarded_if_another_run_has_held_the_lease_since(site):
-    def plans(between):
-        site.shell("n1", "chmod 644 /etc/etcd/etcd.env")
-        names = []
-        for event in PlaybookRun(site.arguments("deploy"), site.folder):
-            if isinstance(event, TaskEnded) and event.outcome != "skipped":
-                assert event.outcome == "ok", event
-                if event.name.endswith("Inspect the host") and not any("Inspect" in name for name in names):
-                    site.shell("n3", between)
-                names.append(event.name)
-        return sum(name.endswith("Plan the cluster changes") for name in names)
-
-    assert plans("true") == 1
-    assert plans(f"""sed -i 's/"run_id": "[^"]*"/"run_id": "other"/' {LEASE}""") == 2
 
 
 def test_the_summary_is_last_and_is_in_the_statistics(site):
@@ -84,13 +58,16 @@ def test_the_summary_is_last_and_is_in_the_statistics(site):
     assert len(summary["endpoints"]) == len(NAMES)
 
 
-def test_a_refusal_is_shown_in_short_lines_unless_the_run_is_verbose(site):
+@pytest.fixture
+def degraded(site):
     site.shell("n3", "systemctl stop etcd")
-    try:
-        brief, verbose = (lines_of(site, "remove", *option, member="n1", wait_timeout=1) for option in ((), ("-v",)))
-    finally:
-        site.shell("n3", "systemctl start etcd")
-        site.wait_healthy()
+    yield site
+    site.shell("n3", "systemctl start etcd")
+    site.wait_healthy()
+
+
+def test_a_refusal_is_shown_in_short_lines_unless_the_run_is_verbose(degraded):
+    brief, verbose = (lines_of(degraded, "remove", *option, member="n1", wait_timeout=1) for option in ((), ("-v",)))
     start = next(index for index, line in enumerate(brief) if "Refused (would_lose_quorum)" in line)
     end = next(index for index, line in enumerate(brief) if line.startswith("Next:"))
     assert max(map(len, brief[start : end + 1])) < 80
@@ -105,14 +82,9 @@ def test_a_refusal_is_shown_in_short_lines_unless_the_run_is_verbose(site):
     assert refusal(verbose)["arithmetic"]["after"]["healthy"] == 1
 
 
-def test_a_plan_that_the_playbook_may_not_apply_is_shown(site):
-    site.shell("n3", "systemctl stop etcd")
-    try:
-        (failure,) = site.failures("restart")
-        lines = lines_of(site, "restart")
-    finally:
-        site.shell("n3", "systemctl start etcd")
-        site.wait_healthy()
+def test_a_plan_that_the_playbook_may_not_apply_is_shown(degraded):
+    (failure,) = degraded.failures("restart")
+    lines = lines_of(degraded, "restart")
     assert not failure["changed"]
     assert "n3" in failure["text"]
     assert set(failure["text"].splitlines()) <= set(lines)

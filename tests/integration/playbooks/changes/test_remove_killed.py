@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 
 from etcd_testbed import waiting
@@ -27,8 +29,7 @@ def listed(site):
 
 
 def interrupt_removal(site):
-    with site.killed_after("Stop the member before its removal", "remove", member="n3"):
-        pass
+    site.kill_after("Stop the member before its removal", "remove", member="n3")
     assert (listed(site), site.on_all(STATE)["n3"].split()) == (list(NAMES), ["inactive", "disabled"])
 
 
@@ -46,3 +47,4 @@ def test_a_second_run_completes_the_removal(site):
         report = writer.stop()
     assert (listed(site), site.on_all(STATE)["n3"].split()) == (["n1", "n2"], ["inactive", "disabled"])
     assert (report.lost, list(report.violations)) == (0, [])
+    assert len(json.loads(site.shell("n2", "etcdctl.sh endpoint health -w json"))) == 2

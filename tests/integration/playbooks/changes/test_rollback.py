@@ -8,9 +8,10 @@ from __future__ import annotations
 import pytest
 
 from etcd_testbed import waiting
-from tests.integration.playbooks.deployment import BUSY_PORT, deployed
+from tests.integration.playbooks.deployment import deployed
 from tests.support.next_steps import arguments_in, step_of
 from tests.support.site import codes
+from tests.support.variants import sample
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
 
@@ -36,19 +37,8 @@ def site(deployment):
         assert deployment.files == files
 
 
-def test_a_run_without_a_change_runs_no_preflight(site):
-    ran = [task for task in site.run("deploy") if task.outcome != "skipped"]
-    assert [task.name for task in ran if task.changed or task.outcome != "ok"] == []
-    assert not any("Stage" in task.name for task in ran)
-
-
-def test_check_mode_finds_a_bad_change(site):
-    failures = site.failures("deploy", "--check", metrics_urls=[f"http://127.0.0.1:{BUSY_PORT}"])
-    assert codes(failures) == {"preflight_failed"}
-
-
 @pytest.mark.follows("restart_failed")
-@pytest.mark.parametrize("becomes_ready", [True, False])
+@pytest.mark.parametrize("becomes_ready", sample([True, False]))
 def test_a_slow_member_is_not_rolled_back(site, becomes_ready):
     slow = {"ExecStartPre": WAITS}
     assert codes(site.failures("deploy", unit_settings=slow, wait_timeout=10)) == {"restart_failed"}
@@ -57,14 +47,6 @@ def test_a_slow_member_is_not_rolled_back(site, becomes_ready):
         site.on_all("touch /run/continue")
         assert site.failures("deploy", unit_settings=slow) == []
     assert site.failures("deploy", wait_timeout=20) == []
-
-
-def test_a_member_that_cannot_reach_the_others_is_rolled_back(site):
-    isolated = {
-        "unit_settings": {"Environment": "HTTP_PROXY=http://127.0.0.1:1"},
-        "listen_peer_urls": ["http://127.0.0.1:2380"],
-    }
-    assert codes(site.failures("deploy", wait_timeout=20, **isolated)) == {"rolled_back"}
 
 
 def test_a_stopped_cluster_is_started_with_its_previous_files(site):

@@ -9,24 +9,21 @@ import ipaddress
 
 import pytest
 
-from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment
-from tests.support.site import hosts_with_systemd
+from tests.integration.playbooks.deployment import NAMES, prepared
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
 
 def test_deploy_and_renewal_succeed(tmp_path):
-    with hosts_with_systemd(tmp_path, *NAMES, capabilities=("NET_ADMIN",)) as hosts:
-        for host in hosts.values():
-            host["etcd_cluster_address"] = str(ipaddress.ip_address(host["etcd_address"]) + 8)
-        site = Deployment(tmp_path, hosts, tls=True)
-        site.on_all(PREPARE)
+    with prepared(tmp_path, tls=True, capabilities=("NET_ADMIN",), certificates="private_ca") as site:
+        hosts = site.hostvars
         for name, host in hosts.items():
+            host["etcd_cluster_address"] = str(ipaddress.ip_address(host["etcd_address"]) + 8)
             prefix = "$(ip -4 -o address show eth0 | grep -o '/[0-9]*')"
             lines = [f"{'127.0.1.1' if other == name else hosts[other]['etcd_address']} {other}" for other in NAMES]
             names = "\n".join(["127.0.0.1 localhost", *lines])
             site.shell(
                 name, f"ip address add {host['etcd_cluster_address']}{prefix} dev eth0 && echo '{names}' >/etc/hosts"
             )
-        assert site.failures("deploy", certificates="private_ca") == []
-        assert site.failures("rotate_certificates", certificates="private_ca") == []
+        assert site.failures("deploy") == []
+        assert site.failures("rotate_certificates") == []

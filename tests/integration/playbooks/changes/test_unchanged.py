@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import json
 from datetime import datetime
 
 import pytest
@@ -14,7 +13,6 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
 from tests.integration.playbooks.deployment import deployed
-from tests.support.ansible_playbook import run
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -76,46 +74,47 @@ CHANGES = {
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
-    with deployed(tmp_path_factory.mktemp("unchanged"), tls=True) as deployment:
+    with deployed(tmp_path_factory.mktemp("unchanged"), tls=True, names=["n1"]) as deployment:
         deployment.shell("n1", SAVE)
         yield deployment
 
 
-def call(site, *calls, host="n1"):
-    tasks = [{f"quorum.etcd.{one['module']}": one["args"], "check_mode": one.get("check_mode", False)} for one in calls]
-    play = {"hosts": host, "gather_facts": False, "tasks": tasks}
-    (site.folder / "play.yml").write_text(json.dumps([play]))
-    ended = run(["-i", str(site.folder / "hosts.yml"), str(site.folder / "play.yml")], site.folder)
-    assert [task for task in ended if task.outcome != "ok"] == []
-    return [task.result for task in ended]
+def call(site, *tasks):
+    """The results of the collection's modules. A string is a shell command."""
+    ended = site.play_tasks("n1", *({"name": "Shell", "raw": one} if isinstance(one, str) else one for one in tasks))
+    return [task.result for task in ended if task.name != "Shell"]
 
 
-def is_unchanged(site, host="n1", **options):
-    (result,) = call(site, {"module": "etcd_host_info", "args": {**HOST_INFO, **options}}, host=host)
-    return result["service"]["unchanged_since_start"]
+def inspect(**options):
+    return {"quorum.etcd.etcd_host_info": {**HOST_INFO, **options}}
 
 
-def test_a_deployed_member_is_unchanged(site):
-    site.shell("n2", RELOAD)
-    assert is_unchanged(site, "n2")
+def unchanged(site, *tasks):
+    return [result["service"]["unchanged_since_start"] for result in call(site, *tasks)]
 
 
-@pytest.mark.parametrize(
-    "options",
-    [{"program": "/usr/bin/etcd"}, {"system_user": "nobody"}, {"settings_file": "/etc/other.env"}],
-    ids=lambda options: next(iter(options)),
-)
-def test_other_options_than_those_of_the_unit_need_a_trial(site, options):
-    assert not is_unchanged(site, "n2", **options)
+def test_a_deployed_member_is_unchanged_only_with_the_options_of_its_unit(site):
+    others = [inspect(program="/usr/bin/etcd"), inspect(system_user="nobody"), inspect(settings_file="/etc/other.env")]
+    assert unchanged(site, RELOAD, inspect(), *others) == [True, False, False, False]
 
 
-@pytest.mark.parametrize("name", CHANGES)
-def test_a_change_after_the_start_needs_a_trial(site, name):
-    before, after = CHANGES[name]
-    site.shell("n1", f"{RESTORE} && {before or 'true'} && systemctl restart etcd")
-    assert is_unchanged(site)
-    site.shell("n1", after)
-    assert not is_unchanged(site)
+def test_a_unit_is_reloaded_and_enabled_once(site):
+    enable = {"quorum.etcd.member_service": {"state": "enabled"}}
+    for change in ("systemctl disable etcd", f"touch {UNIT}"):
+        results = call(site, change, {**enable, "check_mode": True}, enable, enable)
+        assert [result["changed"] for result in results] == [True, True, False]
+        shown = site.shell("n1", "systemctl show --property=UnitFileState,NeedDaemonReload etcd")
+        assert set(shown.split()) == {"UnitFileState=enabled", "NeedDaemonReload=no"}
+
+
+def test_every_change_after_the_start_needs_a_trial(site):
+    """One play has all changes, because starting Ansible takes longer than a case."""
+    tasks = []
+    for before, after in CHANGES.values():
+        tasks += [f"{RESTORE} && {before or 'true'} && systemctl restart etcd", inspect(), after, inspect()]
+    found = unchanged(site, *tasks)
+    pairs = zip(found[::2], found[1::2], strict=True)
+    assert dict(zip(CHANGES, pairs, strict=True)) == dict.fromkeys(CHANGES, (True, False))
 
 
 def test_an_expired_certificate_needs_a_trial(site):
@@ -124,14 +123,4 @@ def test_an_expired_certificate_needs_a_trial(site):
     expired = x509.CertificateBuilder(name, name, key.public_key(), 1, *validity).sign(key, hashes.SHA256())
     pem = expired.public_bytes(serialization.Encoding.PEM).decode()
     site.shell("n1", f"{RESTORE} && echo '{pem}' >> {PKI}/ca.crt && systemctl restart etcd")
-    assert not is_unchanged(site)
-
-
-def test_a_unit_is_reloaded_and_enabled_once(site):
-    enable = {"module": "member_service", "args": {"state": "enabled"}}
-    for change in ("systemctl disable etcd", f"touch {UNIT}"):
-        site.shell("n3", change)
-        results = call(site, {**enable, "check_mode": True}, enable, enable, host="n3")
-        assert [result["changed"] for result in results] == [True, True, False]
-        shown = site.shell("n3", "systemctl show --property=UnitFileState,NeedDaemonReload etcd")
-        assert set(shown.split()) == {"UnitFileState=enabled", "NeedDaemonReload=no"}
+    assert unchanged(site, inspect()) == [False]

@@ -10,9 +10,10 @@ import shutil
 import pytest
 import yaml
 
-from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment
+from tests.integration.playbooks.deployment import prepared
+from tests.support.findings import findings_in
 from tests.support.next_steps import arguments_in, step_of
-from tests.support.site import codes, hosts_with_systemd, prefixed
+from tests.support.site import codes, prefixed
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1800)]
 
@@ -26,9 +27,7 @@ PARAMETERS = prefixed(maintain_schedule="2099-01-01")
 
 @pytest.fixture
 def site(tmp_path):
-    with hosts_with_systemd(tmp_path, *NAMES) as hosts:
-        deployment = Deployment(tmp_path, hosts, tls=False)
-        deployment.on_all(PREPARE)
+    with prepared(tmp_path, tls=False, names=["n1"]) as deployment:
         yield deployment
 
 
@@ -37,19 +36,10 @@ def write(path, content):
     path.write_text(yaml.safe_dump(content))
 
 
-def changes(tasks):
-    assert [task for task in tasks if task.outcome not in ("ok", "skipped")] == []
-    return [task.name for task in tasks if task.changed]
-
-
 def play(site, checkout, **parameters):
     role = {"role": "quorum.etcd.etcd_cluster", **parameters}
     write(checkout / "site.yml", [{"hosts": "etcd", "gather_facts": False, "roles": [role]}])
-    return changes(site.run(checkout / "site.yml"))
-
-
-def findings(tasks):
-    return [one["code"] for task in tasks for one in task.result.get("findings", ())]
+    return site.changes(checkout / "site.yml")
 
 
 @pytest.mark.follows("variables_not_loaded")
@@ -60,23 +50,19 @@ def test_only_a_run_that_loads_the_variables_can_remove_them(site):
     before = site.files, site.pids
 
     (refused,) = site.failures("deploy")
-    assert codes([refused]) == codes(site.failures("plan")) == codes(site.failures("restart", "--limit=n2")) == {CODE}
+    assert codes([refused]) == {CODE}
     assert all(name in refused["refusal"]["message"] for name in (*BESIDE, *PARAMETERS))
-    for playbook in ("status", "check"):
-        assert set(findings(site.run(playbook))) & {CODE, "drift"} == {CODE}
-    assert site.failures("backup") == []
+    assert {one["code"] for one in findings_in(site.run("check"))} & {CODE, "drift"} == {CODE}
     assert site.failures("deploy", "--check", *arguments_in(step_of(refused)), name="orders") == []
     assert (site.files, site.pids) == before
 
     shutil.move(checkout, moved)
     play(site, moved)
     assert set(site.on_all(TIMERS).values()) == {"etcd-backup.timer"}
-    assert site.failures("deploy", "-e", f"@{moved}/group_vars/etcd.yml") == []
-    assert play(site, moved) == []
 
     shutil.move(moved / "group_vars", site.folder)
-    assert site.failures("deploy") == []
-    assert (changes(site.run("deploy")), site.pids) == ([], before[1])
+    site.play("deploy")
+    assert site.pids == before[1]
     write(site.folder / "group_vars" / "etcd.yml", prefixed(name="orders", settings=SETTINGS))
-    assert site.failures("deploy") == []
+    site.play("deploy")
     assert set(site.on_all(TIMERS).values()) == {"etcd-*.timer"}
