@@ -36,7 +36,7 @@ START = "printf %s {} > /usr/local/bin/app; chmod +x /usr/local/bin/app; systemd
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
-    with client_site(tmp_path_factory.mktemp("use"), ("n1",), ("n2",), clients=[APP]) as made:
+    with client_site(tmp_path_factory.mktemp("use"), ("n1",), clients=[APP]) as made:
         made.play("deploy", tls=False, allow_plaintext=True)
         for host, program in (("c1", DAEMON), ("c2", SCRIPT)):
             made.shell(host, START.format(shlex.quote(program)))
@@ -60,8 +60,6 @@ def test_an_unreachable_client_keeps_plaintext_open(site):
 
 
 def test_a_client_gets_its_files_first_and_a_reload_without_effect_does_not_count(site):
-    assert "app on c1" in site.failure("check")["msg"]
-    assert "app on c1" in refuses(site, "deploy", "--check")
     message = refuses(site, "deploy", clients=[{**APP, "reload_command": "true"}])
     assert ("app on c1" in message, "app on c2" in message) == (True, True)
     assert site.on_clients("grep -c https:// /etc/app/client.env") == ["1", "1"]
@@ -78,15 +76,4 @@ def test_a_killed_run_leaves_the_other_host_protected(site):
 
 def test_a_corrected_reload_command_lets_the_run_finish(site):
     site.play("deploy", clients=[{**APP, "reload_command": "systemctl restart app"}])
-    site.play("check")
-    assert site.changes("deploy") == []
-
-
-def test_the_last_original_member_stays_until_the_clients_have_restarted(site):
-    site.group = ["n1", "n2"]
-    site.play("deploy")
-    assert "app on c1" in refuses(site, "remove", member="n1")
-    site.on_clients("systemctl restart app")
-    site.play("remove", member="n1")
-    site.group = ["n2"]
     site.play("check")

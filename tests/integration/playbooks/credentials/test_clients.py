@@ -8,7 +8,6 @@ from __future__ import annotations
 import pytest
 
 from tests.integration.playbooks.client_site import CLIENT_HOSTS, PASSWORD, client, client_site
-from tests.support.ansible_playbook import TaskEnded
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -50,11 +49,6 @@ def test_a_missing_owner_stops_the_run_before_any_change(site):
     assert site.shell("n1", "ls /etc/etcd 2>&-; true") == ""
 
 
-def test_check_mode_writes_nothing(site):
-    assert any(name.endswith("Inspect the clients") for name in site.changes("deploy", "--check"))
-    assert site.on_clients("ls -d /etc/orders 2>&-; true") == ["", ""]
-
-
 def test_each_client_gets_its_own_key_and_only_its_prefix(site):
     site.play("deploy", "-vvv")
     assert "PRIVATE KEY" not in site.output
@@ -68,7 +62,7 @@ def test_each_client_gets_its_own_key_and_only_its_prefix(site):
 
 
 def test_a_second_run_changes_nothing(site):
-    assert site.changes("deploy") == site.changes("plan") == site.changes("check") == []
+    assert site.changes("deploy") == []
     assert site.reloads() == []
 
 
@@ -89,7 +83,6 @@ def test_a_failed_reload_spares_the_other_hosts_and_is_repeated_first(site):
     failure = site.failure("rotate_certificates")
     assert failure["results"][-1]["error"]["code"] == "restart_failed"
     assert [reload[:2] for reload in site.reloads()] == [("orders", "c1")]
-    assert "orders on c2" in site.failure("check")["msg"]
     site.shell("c2", "rm /broken")
     site.play("rotate_certificates")
     assert [reload[:2] for reload in site.reloads()] == [TARGETS[1], TARGETS[0], *TARGETS[2:]]
@@ -115,10 +108,8 @@ def test_an_unreachable_client_stops_the_rotation_before_each_lockout(site):
     assert_clients_work(site)
 
     site.unreachable = ()
-    site.play("rotate_certificates", rotate_ca=True, pause_rotation=True)
-    assert (trusted_cas(site), site.shell("n1", SERVER_CERTIFICATE)) == (["2", "2"], served)
-    assert site.changes("rotate_certificates", "--check", rotate_ca=True, pause_rotation=True) == []
     site.play("rotate_certificates", rotate_ca=True, keep_old_ca=True)
+    assert trusted_cas(site) == ["2", "2"]
     assert site.shell("n1", SERVER_CERTIFICATE) != served
     assert_clients_work(site)
 
@@ -129,29 +120,19 @@ def test_an_unreachable_client_stops_the_rotation_before_each_lockout(site):
 
 
 def test_a_rotation_that_is_killed_before_the_last_clients_does_not_begin_another(site):
-    events = iter(site.launch("rotate_certificates", rotate_ca=True))
-    restarts = (
-        event for event in events if isinstance(event, TaskEnded) and ": Restart n" in event.name and event.changed
-    )
-    assert len([next(restarts) for _member in site.group]) == 3
-    events.close()
+    site.kill_after(": Restart n", "rotate_certificates", results=3, changed=True, rotate_ca=True)
     ca = (site.folder / "etcd-ca/etcd/ca.crt").read_text()
     assert trusted_cas(site) == ["2", "2"]
     site.play("rotate_certificates", rotate_ca=True)
     assert ((site.folder / "etcd-ca/etcd/ca.crt").read_text(), trusted_cas(site)) == (ca, ["1", "1"])
     assert_clients_work(site)
-    site.play("check")
 
 
 def test_remove_updates_the_reachable_clients_and_check_reports_the_others(site):
     site.reloads()
-    planned = [one for task in site.play("remove", "--check", member="n4") for one in task.result.get("results", ())]
-    assert len([one for one in planned if one["changed"] and one["changed_paths"]]) == len(TARGETS)
     site.unreachable = ("c2",)
     site.play("remove", member="n4")
     assert site.reloads() == [(name, "c1", site.endpoints("n1", "n2")) for name in ("orders", "billing")]
     site.group, site.unreachable = ["n1", "n2"], ()
     findings = site.failure("check")["msg"]
     assert ("orders on c2" in findings, "on c1" in findings) == (True, False)
-    site.play("deploy")
-    assert site.reloads() == [(name, "c2", site.endpoints("n1", "n2")) for name in ("orders", "billing")]

@@ -14,18 +14,17 @@ from tests.integration.playbooks.deployment import deployed
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
 CLIENTS = [{"name": "app", "hosts": "n1", "dest": "/etc/app"}]
-TLS = {"clients": CLIENTS, "tls": True, "allow_plaintext": False}
+TLS = {"tls": True, "allow_plaintext": False}
 WRITE = "set -a; . /etc/app/client.env; etcdctl put a b >/dev/null 2>&1 && echo $ETCDCTL_ENDPOINTS"
 
 
 def test_a_client_follows_the_migration_and_brings_its_own_certificate(tmp_path):
-    with deployed(tmp_path, tls=False) as deployment:
+    with deployed(tmp_path, tls=False, names=["n1"], clients=CLIENTS) as deployment:
 
         def on_client(command):
             return deployment.shell("n1", command)
 
-        assert deployment.failures("deploy", clients=CLIENTS) == []
-        assert (on_client("ls -A /etc/app"), on_client(WRITE).count("http://")) == ("client.env", 3)
+        assert (on_client("ls -A /etc/app"), on_client(WRITE).count("http://")) == ("client.env", 1)
 
         assert deployment.failures("migrate_tls", **TLS) == []
         assert on_client("ls -A /etc/app").split() == ["ca.crt", "client.env"]
@@ -34,5 +33,5 @@ def test_a_client_follows_the_migration_and_brings_its_own_certificate(tmp_path)
         files = deployment.certificates
         for name, path in (("client.crt", files.client), ("client.key", files.client_key)):
             on_client(f"printf %s {shlex.quote(path.read_text())} > /etc/app/{name}")
-        assert on_client(WRITE).count("https://") == 3
+        assert on_client(WRITE).count("https://") == 1
         assert deployment.failures("check", **TLS) == []

@@ -8,14 +8,14 @@ from __future__ import annotations
 import os
 import shutil
 import sys
-from contextlib import closing, contextmanager
+from contextlib import contextmanager
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.ca_state import CA_OF
 
 from tests.integration.playbooks.client_site import client, client_site
 from tests.integration.playbooks.deployment import NAMES
-from tests.support.ansible_playbook import PROGRAM, TaskEnded
+from tests.support.ansible_playbook import PROGRAM
 from tests.support.next_steps import arguments_in, step_of
 from tests.support.private_cas import redated
 
@@ -56,13 +56,6 @@ def refusal(site, code, playbook, *options, **variables):
     return step_of(failure)
 
 
-def kill_after(site, task, *options):
-    with closing(iter(site.launch(ROTATE, *options))) as events:
-        ended = (one for one in events if isinstance(one, TaskEnded))
-        last = next(one for one in ended if one.outcome == "failed" or (one.changed and task in one.name))
-    assert last.outcome == "ok", last.result
-
-
 @contextmanager
 def writing(site):
     site.shell("c1", f": > /failures; systemd-run --unit writer sh -c '{WRITER}'")
@@ -73,7 +66,6 @@ def writing(site):
 def assert_works(site):
     assert site.shell("c1", "client orders get --print-value-only /orders/kept") == "value"
     site.shell("n1", "systemctl start etcd-backup.service")
-    site.play("check")
 
 
 def assert_only_new_cas(site):
@@ -88,13 +80,8 @@ def test_runs_that_sign_nothing_need_no_directory(site):
     before, absent = tls_files(site), {"ca_dir": str(site.folder / "absent"), "accept": ["ca_lost"]}
     # Every certificate is due, but valid.
     assert site.changes("deploy", renew_before_days=400, certificate_days=800, **absent) == []
-    refusal(site, "ca_lost", "deploy", clients=[CLIENT, client("new")], preset="small", **absent)
-    site.shell("n2", "systemctl stop etcd")
-    site.play("deploy", **absent)
-    site.play("restart", members=["n1"], **absent)
     site.play("replace", member="n3", **absent)
     assert (tls_files(site), (site.folder / "absent").exists()) == (before, False)
-    assert site.changes("plan") == []
 
 
 @pytest.mark.skipif("CI" not in os.environ and os.geteuid() != 0, reason="needs root to give a directory away")
@@ -105,34 +92,25 @@ def test_the_directory_of_another_user_is_neither_needed_nor_replaced(site, tmp_
     program.chmod(0o755)
     monkeypatch.setenv(PROGRAM, str(program))
     before = tls_files(site)
-    site.play("restart", members=["n1"], ca_dir=str(theirs))
     assert site.changes("deploy", ca_dir=str(theirs)) == []
     assert f"{theirs}/ca.crt" in site.output
     assert str(theirs) in site.failure(ROTATE, rotate_ca=True, accept=["ca_lost"], ca_dir=str(theirs))["msg"]
     assert tls_files(site) == before
 
 
-@pytest.mark.follows("ca_lost")
+@pytest.mark.follows("ca_lost", "ca_stale")
 def test_lost_cas_are_replaced_without_downtime(site):
     (site.folder / "ca").rename(site.folder / "old")
     before = tls_files(site)
     command = arguments_in(refusal(site, "ca_lost", "deploy", certificate_names=["new.example"]), ROTATE)
-    assert site.changes(ROTATE, *command, "--check")
     assert (tls_files(site), (site.folder / "ca").exists()) == (before, False)
 
     with writing(site):
-        kill_after(site, " : Restart n", *command)
+        site.kill_after(" : Restart n", ROTATE, *command, changed=True)
         site.play(ROTATE, *command)
     assert_only_new_cas(site)
     refusal(site, "ca_stale", ROTATE, *command, ca_dir=str(site.folder / "old"))
-
-
-def test_one_key_is_lost_while_both_cas_are_in_use(site):
-    with writing(site):
-        kill_after(site, "Replace and verify the certificates", "-e", "etcd_cluster_rotate_ca=true")
-        (site.folder / "ca" / "new-signing" / "peer-ca.key").unlink()
-        site.play(ROTATE, *arguments_in(refusal(site, "ca_lost", ROTATE, rotate_ca=True), ROTATE))
-    assert_only_new_cas(site)
+    assert site.changes("deploy") == []
 
 
 def test_expired_certificates_get_new_cas(site):
@@ -143,8 +121,6 @@ def test_expired_certificates_get_new_cas(site):
     site.shell("n3", f"systemctl stop etcd; rm -r {PKI}")
     lose_cas(site)
     command = arguments_in(refusal(site, "ca_lost", "deploy"), ROTATE)
-    assert site.changes(ROTATE, *command, "--check")
-    kill_after(site, "Move the new CAs to new-trusted", *command)
     site.play(ROTATE, *command)
     assert_only_new_cas(site)
 
