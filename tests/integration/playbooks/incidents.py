@@ -5,15 +5,15 @@
 
 from __future__ import annotations
 
-import inspect
 import ipaddress
+import re
 import shlex
 from contextlib import contextmanager
 
-from etcd_testbed import clock
-from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment
+from tests.integration.playbooks.deployment import NAMES, prepared
 from tests.support import findings
-from tests.support.site import VARIABLES, hosts_with_systemd
+from tests.support.next_steps import arguments_in, step_of
+from tests.support.site import VARIABLES, codes
 
 PASSWORD = "correct horse"
 BINARY = "/opt/etcd/bin/etcd"
@@ -73,20 +73,22 @@ def change_addresses(site, names):
     site.connect()
 
 
-def set_clock(site, name, ahead):
-    """Only that of etcd, because containers share the system clock."""
-    script = f"{inspect.getsource(clock)}\nraise SystemExit(not set_clock({site.pids[name]}, {ahead}))"
-    signal = "systemctl kill etcd --signal"
-    site.shell(name, until(f"{signal}=CONT; {signal}=STOP; python3 -c {shlex.quote(script)}"))
-    site.shell(name, f"{signal}=CONT")
-
-
 def cause_of(site, code, *members):
     return findings.cause_in(site.run("status"), code, *members)
 
 
 def follow(site, finding):
     return findings.follow(finding, site.shell, site.failures)
+
+
+def recover(site, cause):
+    """The first run names the survivor. Returns its name."""
+    arguments = arguments_in(cause["next_step"], "recover")
+    refused = site.failures("recover", *arguments)
+    assert codes(refused) == {"recovery_unconfirmed"}, refused
+    confirmation = re.search(r"etcd_cluster_recover_from=(\w+)", step_of(refused[0]))
+    assert site.failures("recover", *arguments, "-e", confirmation[0]) == []
+    return confirmation[1]
 
 
 def write_keys(site):
@@ -104,9 +106,8 @@ def assert_intact(site):
 @contextmanager
 def site_with_keys(folder, **settings):
     settings = {**VARIABLES["etcd_cluster_settings"], **settings}
-    with hosts_with_systemd(folder, *NAMES, capabilities=("NET_ADMIN", "SYS_PTRACE")) as hosts:
-        site = Deployment(folder, hosts, tls=True, certificates="private_ca", root_password=PASSWORD, settings=settings)
-        site.on_all(PREPARE)
+    variables = {"certificates": "private_ca", "root_password": PASSWORD, "settings": settings}
+    with prepared(folder, tls=True, capabilities=("NET_ADMIN",), **variables) as site:
         change_addresses(site, NAMES)
         site.play("deploy")
         site.fetch_client_files()

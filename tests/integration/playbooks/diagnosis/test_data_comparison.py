@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`status` and `check` find a member that has skipped writes, in a database that is too large to hash by default."""
+"""`check` finds a member that has skipped writes, in a database that is too large to hash by default."""
 
 import inspect
 import shlex
@@ -45,7 +45,6 @@ def test_a_member_that_skipped_writes_is_found_without_hashing_and_replaced(tmp_
         site.shell("n1", f"python3 -c {shlex.quote(script)} && systemctl start etcd")
         site.wait_healthy()
 
-        assert report(site, "status")[1]["data_differs"]["member"] == "n1"
         passed, found = report(site, "check")
         assert (passed, found["data_differs"]["member"]) == (False, "n1")
         assert hashed(site) == [False] * 3

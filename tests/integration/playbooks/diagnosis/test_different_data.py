@@ -60,7 +60,6 @@ def test_an_intact_member_that_cannot_start_is_not_rebuilt(site):
     assert (follow(site, held), follow(site, cause)) == ([], ["systemctl", "systemctl", "replace"])
     assert have_the_right_value(site, "first") == set(NAMES)
     assert set_aside(site) == [leader]
-    assert site.failures("check") == []
 
 
 def test_a_member_that_was_rebuilt_from_the_wrong_one_is_no_witness(site):

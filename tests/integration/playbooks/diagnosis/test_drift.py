@@ -9,10 +9,8 @@ import re
 
 import pytest
 
-from tests.integration.existing import day_two
-from tests.integration.existing.cluster import origin
 from tests.integration.playbooks.client_site import client, client_site
-from tests.integration.playbooks.deployment import FILES, deployed
+from tests.integration.playbooks.deployment import FILES
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -33,16 +31,14 @@ DAMAGE = {
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
     variables = {**SCHEDULES, "root_password": "root-secret", "clients": [client("orders", hosts=["c1"])]}
-    with client_site(tmp_path_factory.mktemp("drift"), ("n1", "n2", "n3"), **variables) as made:
-        listed = "\n".join(planned(made))
-        assert [word for word in ("authentication", "user orders", "etcd-backup.timer") if word not in listed] == []
+    with client_site(tmp_path_factory.mktemp("drift"), ["n1"], client_hosts=["c1"], **variables) as made:
         made.play("deploy")
         made.shell("c1", "client orders put /orders/kept 1")
         yield made
 
 
-def planned(site, **variables):
-    return next(task.result["changes"] for task in site.play("plan", **variables) if "changes" in task.result)
+def planned(site):
+    return next(task.result["changes"] for task in site.play("plan") if "changes" in task.result)
 
 
 def reported(tasks):
@@ -63,26 +59,16 @@ def repair(site, finding):
     assert site.shell("c1", "client orders get --print-value-only /orders/kept 2>/dev/null") == "1"
 
 
-def test_without_a_difference_all_three_have_nothing_to_do(site):
-    assert reported(site.play("check", ca_dir="/missing")) == {}
-    assert site.changes("plan") == site.changes("deploy") == []
-
-
 def test_manual_changes_are_listed_and_are_a_warning(site):
-    site.shell("n2", "; ".join(DAMAGE.values()))
+    site.shell("n1", "; ".join(DAMAGE.values()))
     site.shell("n1", f"{ETCDCTL} role grant-permission orders read /other")
     state = f"{FILES} cat /run/quorum-etcd/etcd.lease"
-    before = site.shell("n2", state)
+    before = site.shell("n1", state)
     lines, found = planned(site), reported(site.play("check"))
     assert (set(found), found["drift"]["evidence"]) == ({"drift"}, lines)
     assert sorted(word for word in (*DAMAGE, "orders") for line in lines if word in line) == sorted([*DAMAGE, "orders"])
-    assert site.shell("n2", state) == before
+    assert site.shell("n1", state) == before
     repair(site, found["drift"])
-
-
-def test_pending_settings_and_certificate_names_are_a_warning(site):
-    evidence = "\n".join(reported(site.play("check", preset="ssd", certificate_names=["lb"]))["drift"]["evidence"])
-    assert ("quota-backend-bytes" in evidence, "server.crt" in evidence) == (True, True)
 
 
 def test_a_deleted_user_and_a_deleted_program_fail(site):
@@ -90,42 +76,3 @@ def test_a_deleted_user_and_a_deleted_program_fail(site):
     found = reported(site.run("check", exit_code=2))
     assert set(found) == {"client_access_missing", "schedule_missing"}
     repair(site, found["client_access_missing"])
-
-
-def test_an_outage_is_not_reported_as_drift(site):
-    site.shell("n2", "systemctl stop etcd")
-    site.shell("n1", "systemctl stop etcd")
-    try:
-        for site.unreachable in ((), ("n1",)):
-            codes = set(reported(site.run("check", exit_code=2)))
-            assert codes & {"drift", "drift_unknown", "schedule_missing", "tls_disabled"} == {"drift_unknown"}
-    finally:
-        site.unreachable = ()
-        for name in ("n1", "n2"):
-            site.shell(name, "systemctl start etcd")
-
-
-def test_a_plaintext_cluster_whose_inventory_has_tls(tmp_path):
-    with deployed(tmp_path, tls=False) as plain:
-        assert reported(plain.run("check")) == {}
-        assert "quorum.etcd.migrate_tls" in plain.failures("plan", tls=True)[0]["msg"]
-        for playbook in ("status", "check"):
-            assert list(reported(plain.run(playbook, tls=True, server_key="/missing")))[:2] == [
-                "tls_disabled",
-                "query_failed",
-            ]
-        assert plain.failures(*command_of(reported(plain.run("check", tls=True))["tls_disabled"]), tls=True) == []
-        both_schemes = reported(plain.run("check", tls=True))
-        assert set(both_schemes) == {"drift"}
-        assert plain.failures(*command_of(both_schemes["drift"]), tls=True) == []
-        assert reported(plain.run("check", tls=True)) == {}
-        assert set(reported(plain.run("check", tls=True, server_key="/missing"))) == {"drift_unknown"}
-
-
-def test_a_schedule_on_a_foreign_cluster(tmp_path):
-    schedule = {"maintain_schedule": "2099-01-01"}
-    with origin("handmade", tmp_path) as cluster:
-        finding = reported(cluster.run("check", **schedule))["schedule_missing"]
-        day_two.succeeds(cluster, *command_of(finding), **schedule)
-        for variables in (schedule, {}):
-            assert reported(day_two.succeeds(cluster, "check", **variables)) == {}

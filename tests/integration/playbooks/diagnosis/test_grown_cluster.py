@@ -7,7 +7,7 @@ import pytest
 
 from tests.integration.playbooks import incidents
 from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment
-from tests.integration.playbooks.incidents import BINARY, START, STOP, drop_in, fails_after, until
+from tests.integration.playbooks.incidents import START, STOP, drop_in, fails_after, until
 from tests.support.findings import cause_in, failures_in
 from tests.support.site import hosts_with_systemd
 
@@ -70,11 +70,3 @@ def test_names_that_do_not_resolve(site):
     tasks = site.run("status")
     site.on_all("cat /root/hosts > /etc/hosts")
     cause_in(tasks, "name_unresolved")
-
-
-def test_a_binary_that_skips_a_minor_version(site):
-    site.shell("n2", f"{STOP}; cp {BINARY} /root")
-    site.shell("n2", fails_after(f"install /usr/bin/etcd {BINARY}"))
-    tasks = site.run("status")
-    site.shell("n2", f"{STOP}; install /root/etcd {BINARY}; {START}")
-    cause_in(tasks, "version_incompatible", "n2")

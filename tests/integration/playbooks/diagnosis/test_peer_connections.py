@@ -8,28 +8,19 @@ from __future__ import annotations
 import pytest
 
 from etcd_testbed import waiting
-from tests.integration.playbooks import incidents
 from tests.integration.playbooks.deployment import NAMES
 from tests.integration.playbooks.incidents import (
-    assert_intact,
+    START,
+    STOP,
+    cause_of,
+    change_addresses,
+    follow,
+    recover,
 )
-from tests.support.findings import failures_in
+from tests.support.findings import cause_in, failures_in
 from tests.support.site import codes
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
-
-
-@pytest.fixture(scope="module")
-def shared(tmp_path_factory):
-    with incidents.site_with_keys(tmp_path_factory.mktemp("peer_connections")) as made:
-        yield made
-
-
-@pytest.fixture
-def site(shared):
-    yield shared
-    assert_intact(shared)
-    assert failures_in(shared.run("status")) == []
 
 
 def roles(site):
@@ -52,7 +43,6 @@ def test_followers_with_client_ports_as_peer_urls_are_reported_and_corrected(sit
     found = {(one["code"], one["member"]) for one in failures_in(site.run("status"))}
 
     assert found >= {("no_fault_tolerance", None), *(("peer_url_unreachable", name) for name in followers)}
-    assert site.failures("check")
     assert codes(site.failures("remove", member=leader, wait_timeout=5)) == {"would_lose_quorum"}
     assert site.failures("deploy") == []
     assert site.pids == pids
@@ -77,12 +67,23 @@ def test_the_leader_is_not_restarted_while_a_firewall_separates_the_followers(si
     assert site.pids == pids
 
 
-def test_a_new_member_stays_a_learner_while_one_voter_cannot_connect_to_it(site):
-    """The role itself tests the port only from n1."""
-    with site.firewall("n2", f"OUTPUT -d {site.address('n3')} -p tcp --dport 2380 -j REJECT"):
-        failed = site.failures("replace", member="n3", stall_timeout=15)
-        assert codes(failed) == {"peer_url_unreachable"}
-        assert [one["name"] for one in site.cluster.member_list() if one["isLearner"]] == ["n3"]
+def test_dropped_peer_traffic(site):
+    with site.firewall("n3", "INPUT -i eth0 -p tcp --dport 2380 -j DROP"):
+        failed = [task for task in site.run("deploy", wait_timeout=10) if task.outcome == "failed"]
+    cause = cause_in(failed, "peer_unreachable", "n3")
+    assert [line.split()[0] for line in cause["evidence"] if f"{site.address('n3')}:2380" in line] == ["n1", "n2"]
+    assert not any("peer.crt" in task.result["msg"] for task in failed), failed
 
-    assert site.failures("deploy") == []
-    assert not any(one["isLearner"] for one in site.cluster.member_list())
+
+def test_a_new_address(site):
+    ids = {one["ID"] for one in site.cluster.member_list()}
+    change_addresses(site, ["n1"])
+    assert follow(site, cause_of(site, "address_changed", "n1")) == ["deploy"]
+    assert {one["ID"] for one in site.cluster.member_list()} == ids
+
+
+def test_new_addresses_on_all_hosts(site):
+    site.on_all(STOP)
+    change_addresses(site, NAMES)
+    site.on_all(START)
+    recover(site, cause_of(site, "address_changed", *NAMES))

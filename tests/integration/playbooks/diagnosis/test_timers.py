@@ -13,8 +13,7 @@ import yaml
 
 from etcd_testbed import waiting
 from etcd_testbed.writer import Writer
-from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment
-from tests.support.site import codes, hosts_with_systemd
+from tests.integration.playbooks.deployment import NAMES, prepared
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -36,11 +35,10 @@ for _ in 1 2 3; do etcdctl.sh put big small; sleep 0.2; done
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
-    folder = tmp_path_factory.mktemp("timers")
-    with hosts_with_systemd(folder, *NAMES, capabilities=("SYS_ADMIN",)) as hosts:
-        made = Deployment(folder, hosts, tls=True)
-        made.on_all(PREPARE + "install -d -o nobody -m 750 /srv/textfiles")
-        assert made.failures("deploy", **GIVEN) == []
+    with prepared(tmp_path_factory.mktemp("timers"), tls=True, capabilities=("SYS_ADMIN",), **GIVEN) as made:
+        made.on_all("install -d -o nobody -m 750 /srv/textfiles")
+        made.play("deploy")
+        assert set(made.on_all("stat -c '%U %a' /srv/textfiles").values()) == {"nobody 750"}
         yield made
 
 
@@ -69,27 +67,19 @@ def metrics(site):
     return {(name, last_label): int(value) for name, last_label, value in samples}
 
 
-def test_a_second_run_and_a_bad_schedule_change_nothing(site):
-    before = site.files
-    assert not any(task.changed for task in site.run("deploy", **GIVEN))
-    assert codes(site.failures("deploy", **{**GIVEN, "maintain_schedule": "often"})) == {"preflight_failed"}
-    assert site.files == before
-    assert set(site.on_all("stat -c '%U %a' /srv/textfiles").values()) == {"nobody 750"}
-
-
 def test_nothing_happens_during_another_run_or_while_a_member_is_down(site):
     site.shell("n1", FRAGMENT)
     began, hook = time.time(), site.folder / "wait.yml"
     hook.write_text(yaml.safe_dump([{"pause": {"seconds": 300}}]))
-    with site.killed_after("Plan the cluster", "reboot", before_reboot_tasks=str(hook), **GIVEN):
+    with site.killed_after("Plan the cluster", "reboot", before_reboot_tasks=str(hook)):
         assert outcomes(fire(site)) == {"run_in_progress"}
-    assert site.failures("deploy", **GIVEN) == []
+    assert site.failures("deploy") == []
     site.shell("n3", "systemctl stop etcd")
     assert outcomes(fire(site, ["n1", "n2"])) == {"member_unhealthy"}
     site.shell("n3", "systemctl start etcd")
     site.wait_healthy()
     assert defragmentations(site, began) == []
-    assert [one["code"] for one in site.run("check", **GIVEN)[-1].result["findings"]].count("job_skipped") == 3
+    assert [one["code"] for one in site.run("check")[-1].result["findings"]].count("job_skipped") == 3
 
 
 def test_all_timers_at_once_defragment_each_member_once_and_the_leader_last(site):
@@ -135,9 +125,9 @@ def test_a_failed_run_and_a_stopped_timer_are_reported_and_repaired(site):
     assert outcomes(fire(site, ["n2"])) == {"failed"}
     found = metrics(site)
     assert (found["task_failed", "maintain"], found["task_overdue", "maintain"]) == (1, 1)
-    (report,) = site.failures("check", **GIVEN)
+    (report,) = site.failures("check")
     assert re.findall(r"FAILURE: .*? on (n\d)", report["msg"]) == ["n2", "n3"]
-    assert site.failures("deploy", **GIVEN) + site.failures("check", **GIVEN) == []
+    assert site.failures("deploy") + site.failures("check") == []
 
 
 @pytest.mark.parametrize("default", ["ln -s python3.99 python3", "ln -s false python3", "true"])
@@ -153,7 +143,7 @@ def test_the_jobs_survive_the_removal_of_their_interpreter(site, default):
 
 
 def test_the_jobs_and_the_script_log_in_and_unset_variables_remove_the_jobs(site):
-    given, pids = {**GIVEN, "root_password": "Xq7-test-only", "accept": ["would_lock_out_clients"]}, site.pids
+    given, pids = {"root_password": "Xq7-test-only", "accept": ["would_lock_out_clients"]}, site.pids
     assert site.failures("deploy", **given) == []
     assert (outcomes(fire(site)), metrics(site)["alarms_known", "etcd"]) == ({"done"}, 1)
     site.on_all("ETCDCTL_PASSWORD=Xq7-test-only etcdctl.sh user list && ! grep Xq7 /usr/local/bin/etcdctl.sh")

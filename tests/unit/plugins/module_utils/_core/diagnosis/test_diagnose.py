@@ -187,6 +187,14 @@ def test_member_with_a_new_address_is_not_also_missing_from_the_cluster():
     assert incident.codes() == ["address_changed", "no_fault_tolerance", "not_a_member", "member_unlisted"]
 
 
+def test_other_peer_urls_in_the_inventory_are_no_damage():
+    incident = Incident()
+    incident.response = {**incident.cluster(), "plan": [move("update_peer_urls", 3)]}
+    (found,) = incident.findings()
+    assert (found["code"], found["member"]) == ("peer_urls_differ", "n3")
+    assert {"replace", "remove", "recover", "restore"}.isdisjoint(playbooks(found))
+
+
 def test_dead_member_outside_the_group_is_not_to_be_started():
     incident = Incident()
     incident.members["h4"] = member(4, healthy=False)
