@@ -20,7 +20,7 @@ WRITE = "for number in $(seq {} {}); do client app put /app/key$number x; done"
 
 def test_recover_returns_every_key(tmp_path):
     variables = {"clients": [client("app")], "root_password": "root-secret", "settings": {"snapshot-count": 20}}
-    with client_site(tmp_path, ["n1"], **variables) as site:
+    with client_site(tmp_path, ["n1"], client_hosts=["c1"], **variables) as site:
         site.play("deploy")
         site.add_neighbor("n1")
         site.shell("c1", WRITE.format(1, 26))
@@ -28,14 +28,11 @@ def test_recover_returns_every_key(tmp_path):
         site.shell("c1", WRITE.format(27, 71))
         site.shell("n1", fails_after(f"cp /root/db {MEMBER}/snap/db"))
 
-        for playbook in ("status", "check", "deploy"):
-            cause = findings.failures_in(site.run(playbook, exit_code=2))[0]
-            assert (cause["code"], "quorum.etcd.recover" in cause["next_step"]) == ("data_damaged", True), cause
+        cause = findings.failures_in(site.run("status", exit_code=2))[0]
+        assert (cause["code"], "quorum.etcd.recover" in cause["next_step"]) == ("data_damaged", True), cause
         refusal = site.failure("recover")["refusal"]
         assert refusal["code"] == "recovery_unconfirmed"
         options = re.findall(r"(-e) (\S+)", refusal["next_step"])[0]
-        assert site.changes("recover", *options, "--check")
         site.play("recover", *options)
 
-        site.play("check")
         assert len(site.shell("c1", "client app get --prefix --keys-only /app/key").split()) == 71

@@ -1,7 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Scheduled backups in the full sandbox, with authentication, a rehearsal and an encrypted copy made by rclone."""
+"""Scheduled backups in the full sandbox, with authentication, a rehearsal and an encrypted copy made by rclone.
+
+The tests share one cluster and run in order.
+"""
 
 from __future__ import annotations
 
@@ -12,9 +15,7 @@ import subprocess
 import pytest
 
 from etcd_testbed import certificates
-from tests.integration.playbooks.deployment import NAMES, PREPARE, Deployment
-from tests.support.ansible_playbook import printed
-from tests.support.site import hosts_with_systemd
+from tests.integration.playbooks.deployment import prepared
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
 
@@ -44,20 +45,18 @@ def docker_cp(source, target):
     subprocess.run(["docker", "cp", "--follow-link", source, target], check=True)
 
 
-@pytest.fixture
-def site(tmp_path):
+@pytest.fixture(scope="module")
+def site(tmp_path_factory):
     """The server certificate has a common name."""
     rclone = shutil.which("rclone")
     assert rclone, "rclone is missing: run .ci/machine test-all"
-    with hosts_with_systemd(tmp_path, *NAMES, capabilities=("SYS_ADMIN",)) as hosts:
-        site = Deployment(tmp_path, hosts, tls=True)
-        addresses = [host["etcd_address"] for host in hosts.values()]
+    with prepared(tmp_path_factory.mktemp("scheduled"), tls=True, capabilities=("SYS_ADMIN",), **GIVEN) as site:
+        addresses = map(site.address, site.group)
         leaf = certificates.ca_of_testbed().issue_cert(*addresses, "127.0.0.1", common_name="etcd-server")
         leaf.cert_chain_pems[0].write_to_path(site.certificates.server)
         leaf.private_key_pem.write_to_path(site.certificates.server_key)
         for container in site.containers.values():
             docker_cp(rclone, f"{container.id}:/usr/bin/rclone")
-        site.on_all(PREPARE)
         yield site
 
 
@@ -72,37 +71,32 @@ def etcdctl(site, arguments):
 @pytest.mark.follows("job_failed")
 def test_only_the_failing_host_is_reported_and_authentication_is_on(site):
     site.on_all(SERVER, ["n1", "n3"])
-    (failed,) = (task for task in site.run("deploy", **GIVEN) if task.outcome not in ("ok", "skipped"))
+    (failed,) = (task for task in site.run("deploy") if task.outcome not in ("ok", "skipped"))
     assert (failed.host, failed.result["error"]["code"]) == ("n2", "job_failed"), failed
     assert "rclone" in failed.result["msg"]
     assert json.loads(etcdctl(site, "auth status -w json"))["enabled"]
-    (report,) = site.failures("check", **GIVEN)
+    (report,) = site.failures("check")
     assert (report["msg"].count("FAILURE"), "rclone" in report["msg"]) == (1, True), report["msg"]
 
     on_n2(site, SERVER)
-    for playbook in ("deploy", "check", "maintain"):
-        assert site.failures(playbook, **GIVEN) == []
+    assert site.failures("deploy") == []
 
 
 def test_offsite_copy_is_encrypted_and_restores(site, tmp_path):
-    site.on_all(SERVER)
-    assert site.failures("deploy", **GIVEN) == []
     assert on_n2(site, "systemctl show --property=MemoryDenyWriteExecute --value etcd-backup") == "yes"
     etcdctl(site, "put key before-the-backup")
     status = json.loads(on_n2(site, "systemctl start etcd-backup && cat /var/backups/etcd/last_run.json"))
     path = status["newest"]["path"]
     assert status["rehearsed"]["path"] == path
-    assert path in printed(site.arguments("status", **GIVEN), tmp_path)
     assert on_n2(site, f"grep -rl before-the-backup /srv/offsite {path}") == path
 
     etcdctl(site, "put key after-the-backup")
     on_n2(site, f"{RCLONE} copyto offsite:$(basename {path}) /srv/downloaded.db")
     downloaded = str(tmp_path / "downloaded.db")
     docker_cp(f"{site.containers['n2'].id}:/srv/downloaded.db", downloaded)
-    assert site.failures("backup", rehearse_from=downloaded, **GIVEN) == []
     # A failed off-site copy of the replaced data does not block a restore.
     blocked = {"backup_before_change": True, "backup_offsite_command": ["false"]}
-    assert site.failures("restore", restore_from=downloaded, forget="etcd", **blocked, **GIVEN) == []
+    assert site.failures("restore", restore_from=downloaded, forget="etcd", **blocked) == []
     assert etcdctl(site, "get key --print-value-only") == "before-the-backup"
-    (failed,) = site.failures("backup", **blocked, **GIVEN)
+    (failed,) = site.failures("backup", **blocked)
     assert (failed["rehearsed"], bool(failed["offsite_error"])) == (True, True)

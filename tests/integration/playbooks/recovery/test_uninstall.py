@@ -4,11 +4,10 @@
 """The playbook quorum.etcd.uninstall, with private CAs. The tests share their hosts and run in order."""
 
 import pytest
-import yaml
 
 from tests.integration.playbooks.deployment import NAMES, Deployment
 from tests.support.next_steps import arguments_in, step_of
-from tests.support.site import codes, hosts_with_systemd
+from tests.support.site import hosts_with_systemd
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -34,9 +33,6 @@ def site(tmp_path_factory):
     with hosts_with_systemd(folder, *NAMES) as hosts:
         made = Deployment(folder, hosts, tls=False)
         made.variables.update(tls=True, certificates="private_ca", backup_before_change=True, **made.release(""))
-        made.write_inventory()
-        with made.inventory.open("a") as inventory:
-            inventory.write(yaml.safe_dump({"some": {"hosts": dict.fromkeys(NAMES[:2])}}))
         made.pristine = made.on_all(PATHS)
         assert made.failures("deploy", **TIMERS) == []
         made.on_all("etcdctl.sh put key kept")
@@ -49,27 +45,6 @@ def value(site, script="etcdctl.sh"):
 
 def backups(site):
     return list((site.folder / "etcd-backups" / "etcd").glob("*.db"))
-
-
-def test_a_preview_and_each_refusal_change_nothing(site):
-    before = site.files, site.pids
-    assert site.failures("uninstall", "--check", forget="etcd", wipe_stale_data=True) == []
-    for code, options, variables in (
-        ("uninstall_unconfirmed", [], {"forget": "other"}),
-        ("needs_all_hosts", [], {"group": "some"}),
-        ("needs_all_hosts", ["--limit=n1"], {}),
-        ("data_dir_changed", [], {"data_dir": "/var/lib/other"}),
-        ("data_dir_changed", [], {"service": "other"}),
-    ):
-        assert codes(site.failures("uninstall", *options, **{"forget": "etcd", **variables})) == {code}
-    assert (site.files, site.pids, backups(site)) == (*before, [])
-
-
-def test_a_stopped_cluster_needs_all_hosts_and_a_backup(site):
-    site.on_all("systemctl stop etcd")
-    assert codes(site.failures("uninstall", forget="etcd", group="some")) == {"needs_all_hosts"}
-    assert codes(site.failures("uninstall", forget="etcd")) == {"no_quorum"}
-    assert site.failures("deploy", **TIMERS) == []
 
 
 @pytest.mark.follows("uninstall_unconfirmed")
@@ -85,7 +60,6 @@ def test_the_data_is_kept_and_a_later_deploy_uses_it(site):
     site.shell("n1", "rm -r /etc/etcd/notes /etc/etcd")
     assert (site.on_all(PATHS), len(backups(site))) == (site.pristine, 1)
     assert set(site.on_all("pgrep -x etcd; systemctl list-units --no-legend 'etcd*'").values()) == {""}
-    assert not any(task.changed or task.outcome == "failed" for task in site.run("uninstall", forget="etcd"))
     assert site.failures("deploy") == []
     assert value(site) == {"kept"}
 

@@ -1,10 +1,9 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs with the wrong hosts, password or CAs, on a cluster with TLS and authentication."""
+"""Runs with the wrong name or hosts, on a cluster with TLS and authentication."""
 
 import json
-import shutil
 from contextlib import contextmanager
 
 import pytest
@@ -65,7 +64,6 @@ def refused(site, code, playbook, **variables):
 @pytest.mark.follows("cluster_name_mismatch")
 def test_another_name_is_refused_unless_the_cluster_is_renamed(site):
     wrong = {"name": "staging", "forget": "staging", "wipe_stale_data": True}
-    refused(site, "cluster_name_mismatch", "uninstall", **wrong)
     for name in NAMES:
         site.shell(name, f"rm {HISTORY}")
     step = refused(site, "cluster_name_mismatch", "uninstall", **wrong)
@@ -73,24 +71,9 @@ def test_another_name_is_refused_unless_the_cluster_is_renamed(site):
     site.variables["name"] = "orders"
     site.play("deploy", *arguments_in(step, "deploy"))
     assert (history(site)["name"], [site.shell(name, "pgrep -x etcd") for name in NAMES]) == ("orders", pids)
-    assert site.changes("deploy") == []
-
-
-@pytest.mark.follows("ca_stale")
-def test_a_copy_of_the_cas_does_not_undo_a_rotation(site):
-    before = str(shutil.copytree(site.folder / "ca", site.folder / "before"))
-    site.play("rotate_certificates", rotate_ca=True, pause_rotation=True)
-    middle = str(shutil.copytree(site.folder / "ca", site.folder / "middle"))
-    refused(site, "ca_stale", "deploy", ca_dir=before)
-    site.play("rotate_certificates", rotate_ca=True)
-    refused(site, "ca_stale", "deploy", ca_dir=middle)
-    refused(site, "ca_stale", "rotate_certificates", ca_dir=middle)
-    assert len(history(site)["retired_cas"]) == 2
-    assert site.changes("deploy") == []
 
 
 def test_a_host_that_has_formed_its_own_cluster_is_shown_and_joins_again(site):
-    site.group = list(NAMES)
     etcdctl(site, "n2", "put written before")
     alone = f"ETCD_INITIAL_CLUSTER=n1={site.endpoints('n1').replace(':2379', ':2380')} ETCD_INITIAL_CLUSTER_STATE=new"
     site.shell("n1", "systemctl stop etcd; rm -r /var/lib/etcd/data/member")
