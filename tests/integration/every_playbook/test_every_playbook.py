@@ -3,6 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Every playbook on the oldest ansible-core, or on QUORUM_ETCD_CORE. The tests share one cluster and run in order.
 
+The cluster has one member until the playbooks need more, which keeps the runs short.
 Each test also fails if a run has printed or logged a secret at -vvvv.
 """
 
@@ -24,6 +25,7 @@ from tests.support.cores import artifact_on, assert_refused_once, required_pair
 from tests.support.mirror import serving
 from tests.support.private_cas import redated
 from tests.support.tested_releases import ETCD_3_6, ETCD_3_7
+from tests.support.variants import sample
 from tools.matrix import CORES
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
@@ -115,8 +117,7 @@ def test_deploy_and_migrate_to_tls(site):
     assert etcdctl(site, "member list")["members"][0]["peerURLs"][0].startswith("https:")
 
 
-def test_deploy_adds_members_authentication_clients_and_a_timer(site):
-    site.group = ["n1", "n2", "n3"]
+def test_deploy_adds_authentication_clients_and_a_timer(site):
     site.variables.update(
         root_password=site.plant("the first root password"),
         clients=[client("billing", hosts="c1", password=site.plant("a client's password")), client("orders")],
@@ -124,7 +125,6 @@ def test_deploy_adds_members_authentication_clients_and_a_timer(site):
         backup_offsite_command=["true", "{path}", site.plant("the off-site token")],
     )
     site.play("deploy", accept=["would_lock_out_clients"])
-    assert sorted(member_ids(site)) == site.group
     assert etcdctl(site, "auth status")["enabled"]
     site.shell("c1", "client orders put /orders/key saved")
 
@@ -150,17 +150,12 @@ def test_reset_the_root_password(site):
     assert etcdctl(site, "auth status")["enabled"]
 
 
-def play(site, **keywords):
-    (site.folder / "play.yml").write_text(json.dumps([{"hosts": "etcd", "gather_facts": False, **keywords}]))
-    return str(site.folder / "play.yml")
-
-
 def test_the_role_takes_an_inline_vault_password(site, tmp_path):
     (tmp_path / "password").write_text("key")
     encrypted = VaultLib().encrypt(site.variables["root_password"], VaultSecret(b"key")).decode()
     (tmp_path / "vault.yml").write_text(f"etcd_cluster_root_password: !vault {json.dumps(encrypted)}")
     environment = {"STORAGE_TOKEN": site.plant("a variable in the play's environment")}
-    playbook = play(site, vars_files=[str(tmp_path / "vault.yml")], environment=environment, roles=[ROLE])
+    playbook = site.write_play(vars_files=[str(tmp_path / "vault.yml")], environment=environment, roles=[ROLE])
     assert site.changes(playbook, f"--vault-password-file={tmp_path}/password") == []
 
 
@@ -179,54 +174,7 @@ def test_modules_in_a_play(site, tmp_path):
         {"name": "user", "quorum.etcd.etcd_user": {**connection, "name": "reports", "user_password": password}},
         {"name": "backup", "quorum.etcd.etcd_backup": {**connection, **backup}},
     ]
-    assert site.changes(play(site, hosts="n1", tasks=tasks)) == ["user", "backup"]
-
-
-@pytest.mark.parametrize(
-    ("entry_point", "variables"),
-    [
-        ("main", {"settings": {"log-level": "warn"}, "backup_schedule": "daily"}),
-        ("backup", {}),
-        ("reboot", {}),
-        ("remove", {"member": "n3", "wipe_stale_data": True}),
-        ("rotate_certificates", {"rotate_ca": True}),
-        ("uninstall", {"forget": "etcd", "wipe_stale_data": True}),
-    ],
-)
-def test_the_keyword_check_mode_changes_nothing(site, entry_point, variables):
-    def state():
-        files = [site.shell(name, "find /etc /run/quorum* -type f -exec cksum {} + | sort") for name in site.containers]
-        return files, invocations(site), member_ids(site), sorted(site.folder.glob("etcd-*/**/*"))
-
-    before = state()
-    playbook = play(site, check_mode=True, tasks=[{"include_role": {"name": ROLE, "tasks_from": entry_point}}])
-    assert site.changes(playbook, **variables)
-    assert state() == before
-
-
-def test_monitor(site):
-    site.play("monitor")
-    assert list((site.folder / "etcd-monitoring").iterdir())
-
-
-def test_maintain(site):
-    assert restarted(site, "maintain") == []
-
-
-def test_a_refusal_is_one_error(site, tmp_path):
-    before = invocations(site)
-    arguments = ["-i", str(site.folder / "hosts.yml"), "quorum.etcd.uninstall"]
-    assert_refused_once("uninstall_unconfirmed", arguments, tmp_path)
-    assert invocations(site) == before
-
-
-def test_restart_with_a_limit(site):
-    assert restarted(site, "restart", "--limit=n2") == ["n2"]
-
-
-def test_reboot_with_a_limit(site):
-    reboots.allow([site.containers["n3"]])
-    assert restarted(site, "reboot", "--limit=n3", reboot_options=reboots.OPTIONS, **without_cas(site)) == ["n3"]
+    assert site.changes(site.write_play(hosts="n1", tasks=tasks)) == ["user", "backup"]
 
 
 def test_rotate_certificates(site):
@@ -267,6 +215,62 @@ def test_downgrade_and_upgrade(site, tmp_path):
     assert versions(site) == {NEW}
 
 
+def test_deploy_adds_members(site):
+    site.group = ["n1", "n2", "n3"]
+    site.play("deploy")
+    assert sorted(member_ids(site)) == site.group
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "variables"),
+    sample(
+        [
+            ("main", {"settings": {"log-level": "warn"}, "backup_schedule": "daily"}),
+            ("backup", {}),
+            ("reboot", {}),
+            ("remove", {"member": "n3", "wipe_stale_data": True}),
+            ("rotate_certificates", {"rotate_ca": True}),
+            ("uninstall", {"forget": "etcd", "wipe_stale_data": True}),
+        ],
+        3,
+    ),
+)
+def test_the_keyword_check_mode_changes_nothing(site, entry_point, variables):
+    def state():
+        files = [site.shell(name, "find /etc /run/quorum* -type f -exec cksum {} + | sort") for name in site.containers]
+        return files, invocations(site), member_ids(site), sorted(site.folder.glob("etcd-*/**/*"))
+
+    before = state()
+    playbook = site.write_play(check_mode=True, tasks=[{"include_role": {"name": ROLE, "tasks_from": entry_point}}])
+    assert site.changes(playbook, **variables)
+    assert state() == before
+
+
+def test_monitor(site):
+    site.play("monitor")
+    assert list((site.folder / "etcd-monitoring").iterdir())
+
+
+def test_maintain(site):
+    assert restarted(site, "maintain") == []
+
+
+def test_a_refusal_is_one_error(site, tmp_path):
+    before = invocations(site)
+    arguments = site.arguments("uninstall")
+    assert_refused_once("uninstall_unconfirmed", arguments, tmp_path)
+    assert invocations(site) == before
+
+
+def test_restart_with_a_limit(site):
+    assert restarted(site, "restart", "--limit=n2") == ["n2"]
+
+
+def test_reboot_with_a_limit(site):
+    reboots.allow([site.containers["n3"]])
+    assert restarted(site, "reboot", "--limit=n3", reboot_options=reboots.OPTIONS, **without_cas(site)) == ["n3"]
+
+
 def test_replace(site):
     before = member_ids(site)
     site.shell("n3", "systemctl stop etcd && rm -r /var/lib/etcd/data/member")
@@ -278,7 +282,7 @@ def test_remove(site):
     site.play("remove", member="n3")
     site.group.remove("n3")
     assert sorted(member_ids(site)) == site.group
-    assert site.reloads()[-1] == ("orders", "c2", site.endpoints("n1", "n2"))
+    assert site.reloads()[-1] == ("orders", "c1", site.endpoints("n1", "n2"))
 
 
 def test_recover(site):

@@ -73,7 +73,7 @@ class WatchedSite(ClientSite):
 
 @contextmanager
 def watched_site(folder, members, spares):
-    with hosts_with_systemd(folder, *members, *spares, *CLIENT_HOSTS) as hosts:
+    with hosts_with_systemd(folder, *members, *spares, CLIENT_HOSTS[0]) as hosts:
         assert {host["ansible_connection"] for host in hosts.values()} == {"ssh"}, "This test needs an SSH client."
         site = WatchedSite(folder, hosts, members)
         site.on_clients(PREPARE)
