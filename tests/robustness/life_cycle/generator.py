@@ -9,8 +9,9 @@ import itertools
 from collections.abc import Collection
 from random import Random
 
+from .kinds import KINDS, Kind
 from .life import Life
-from .steps import KINDS, Kind, Step
+from .steps import Step
 
 UNTRIED_WEIGHT = 4
 MODE_WEIGHTS = {"": 8, "kill": 4, "copy": 3, "check": 2, "limit": 2}

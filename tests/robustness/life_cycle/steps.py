@@ -5,19 +5,21 @@
 
 from __future__ import annotations
 
-import shutil
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from . import faults, oracle
+from . import (
+    fault_steps,  # noqa: F401 - registers its steps
+    faults,
+    oracle,
+)
+from .kinds import FAULT, INVENTORY, KINDS, OTHER, PLAYBOOK, Kind, only_if, reachable, serving, step
 from .life import Life
 from .operator import Operator, restore_variables
-from .site import CLIENT, FIRST_MEMBERS, NEIGHBORS, SCHEDULE, VERSIONS, Command, Outcome
+from .site import FIRST_MEMBERS, NEIGHBORS, SCHEDULE, VERSIONS, Command, Outcome
 from .state import JOBS
 
-PLAYBOOK, INVENTORY, FAULT, OTHER = "playbook", "inventory", "fault", "other"
 NEEDS_THREE = "would_lose_quorum", "would_stop_writes"
-SHARED, OWN = "/usr/local/bin/etcd", "/opt/events/etcd"
 
 
 @dataclass(frozen=True)
@@ -34,36 +36,6 @@ class Step:
         if name not in KINDS:
             raise ValueError(f"unknown step {name}; use one of {', '.join(KINDS)}")
         return cls(name, dict(option.split("=", 1) for option in options))
-
-
-@dataclass(frozen=True)
-class Kind:
-    """`choices` returns the possible values of each option. If one has none, the step is not possible."""
-
-    act: Callable[..., object]
-    category: str
-    weight: float
-    choices: Callable[[Life], Mapping[str, Iterable]]
-    changes: int = 0
-    """About how many results of the playbook report a change. It is killed after one of them."""
-    modes: tuple[str, ...] = ()
-    codes: tuple[str, ...] = ()
-    """`check` must name the fault with one of these, if it is the only one."""
-
-
-KINDS: dict[str, Kind] = {}
-
-
-def step(category: str, weight: float = 1, choices=lambda life: {}, **options):
-    def register(act):
-        KINDS[act.__name__] = Kind(act, category, weight, choices, **options)
-        return act
-
-    return register
-
-
-def only_if(condition: object) -> dict[str, list]:
-    return {} if condition else {"impossible": []}
 
 
 def take(life: Life, one: Step) -> None:
@@ -102,16 +74,6 @@ def signing(life: Life) -> tuple[str, ...]:
 def members(life: Life) -> list[str]:
     cluster = life.state.cluster(life.ledger.cluster_id)
     return sorted(map(life.site.host_at, cluster["members"])) if cluster else life.site.group
-
-
-def reachable(life: Life) -> list[str]:
-    return [host for host in life.site.group if host not in life.site.lost]
-
-
-def with_data(life: Life) -> list[str]:
-    return [
-        host for host in reachable(life) if life.state.hosts[host]["data"] and not life.state.hosts[host]["is_full"]
-    ]
 
 
 def neighboring_version(life: Life, offset: int) -> list[str]:
@@ -266,127 +228,12 @@ def lose_password(life: Life) -> None:
     life.site.variables.pop("previous_root_password", None)
 
 
-def serving(life: Life) -> list[str]:
-    return [host for host, one in life.state.serving(life.ledger.cluster_id).items() if one["password"]]
-
-
 @step(INVENTORY, 0.4, lambda life: {"host": serving(life)})
 def set_password_by_hand(life: Life, host: str) -> None:
     life.site.variables["root_password"] = password = life.site.new_password()
     faults.as_root(
         life.site, host, life.password, f"echo {password} | {{etcdctl}} user passwd root --interactive=false"
     )
-
-
-@step(FAULT, 0.4, lambda life: {"host": serving(life)}, codes=("authentication_disabled",))
-def disable_authentication(life: Life, host: str) -> None:
-    faults.as_root(life.site, host, life.password, "{etcdctl} auth disable")
-
-
-@step(
-    FAULT, 1.2, lambda life: {"host": with_data(life), **only_if(len(reachable(life)) > 1)}, codes=("host_unreachable",)
-)
-def lose_host(life: Life, host: str) -> None:
-    faults.lose_host(life.site, host)
-
-
-@step(
-    FAULT,
-    1.2,
-    lambda life: {"survivor": with_data(life), **only_if(with_data(life) == life.site.group)},
-    codes=("host_unreachable",),
-)
-def lose_majority(life: Life, survivor: str) -> None:
-    for host in (host for host in life.site.group if host != survivor):
-        faults.lose_host(life.site, host)
-
-
-@step(FAULT, 3, lambda life: {"rejoin": ["true", "false"], **only_if(life.site.lost)})
-def return_hosts(life: Life, rejoin: str) -> None:
-    for host in sorted(life.site.lost):
-        faults.return_host(life.site, host)
-        life.crashed.discard(host)
-        if rejoin == "true" and host not in life.site.group:
-            add_host(life, host)
-            life.is_edited = True
-
-
-@step(FAULT, 0.7, lambda life: {"host": with_data(life)}, codes=("member_stopped",))
-def stop_member(life: Life, host: str) -> None:
-    life.site.shell(host, "systemctl stop etcd; true")
-    life.crashed.discard(host)
-
-
-@step(
-    FAULT,
-    0.4,
-    lambda life: {"host": serving(life), **only_if(life.is_calm and len(life.site.group) > 2)},
-    codes=("member_crashing",),
-)
-def crash_member(life: Life, host: str) -> None:
-    faults.crash(life.site, host)
-    life.crashed.add(host)
-
-
-@step(FAULT, 1.5, lambda life: {"host": with_data(life), "part": faults.DAMAGE}, codes=("data_damaged", "data_lost"))
-def damage_disk(life: Life, host: str, part: str) -> None:
-    faults.damage(life.site, host, part)
-    life.ledger.held[host].clear()
-    life.crashed.discard(host)
-
-
-@step(
-    FAULT,
-    1.2,
-    lambda life: {
-        "host": serving(life),
-        "restart": ["", *serving(life)],
-        **only_if(life.is_calm and len(life.site.group) > 2),
-    },
-    codes=("data_differs",),
-)
-def change_value(life: Life, host: str, restart: str = "") -> None:
-    """With the initial corruption check, the member on `restart` then cannot start, even if its data is right."""
-    faults.write_right_value(life.site, host, life.password)
-    faults.change_value(life.site, host)
-    if restart:
-        life.site.shell(restart, "timeout 10 systemctl restart etcd; true")
-
-
-@step(FAULT, 1, lambda life: {"host": with_data(life)}, codes=("disk_full",))
-def fill_disk(life: Life, host: str) -> None:
-    faults.fill_disk(life.site, host)
-    life.crashed.discard(host)
-
-
-@step(
-    FAULT,
-    1,
-    lambda life: {"host": [one for one in with_data(life) if one not in life.state.where("is_blocked")]},
-    codes=("peer_unreachable",),
-)
-def block_port(life: Life, host: str) -> None:
-    faults.block_port(life.site, host)
-
-
-@step(FAULT, 1, lambda life: {"host": [*with_data(life)[:1], "all"]}, codes=("certificate_expired",))
-def expire_certificates(life: Life, host: str) -> None:
-    for one in [*reachable(life), CLIENT] if host == "all" else [host]:
-        faults.expire_certificates(life.site, one, life.state.hosts[one]["pem"])
-
-
-@step(FAULT, 0.5, lambda life: only_if(life.site.has_ca))
-def lose_ca(life: Life) -> None:
-    shutil.rmtree(life.site.directory() / "etcd-ca")
-
-
-@step(FAULT, 0.4, lambda life: only_if(life.is_calm and life.site.variables["version"] == VERSIONS[-1]))
-def toggle_shared_binary(life: Life) -> None:
-    """The second cluster on n1 changes between its own binary and that of the role."""
-    swap = f"s#={OWN} #={SHARED} #; t; s#={SHARED} #={OWN} #"
-    if "n1" in life.site.group:
-        life.site.shell("n1", f"sed -i '{swap}' /etc/systemd/system/events.service; systemctl daemon-reload")
-        life.site.shell("n1", "systemctl restart events")
 
 
 @step(OTHER, 1.2)

@@ -1,0 +1,126 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The steps that cause a fault. Importing this module registers them."""
+
+from __future__ import annotations
+
+import shutil
+
+from . import faults
+from .kinds import FAULT, only_if, reachable, serving, step, with_data
+from .life import Life
+from .site import CLIENT, VERSIONS
+
+SHARED, OWN = "/usr/local/bin/etcd", "/opt/events/etcd"
+
+
+@step(FAULT, 0.4, lambda life: {"host": serving(life)}, codes=("authentication_disabled",))
+def disable_authentication(life: Life, host: str) -> None:
+    faults.as_root(life.site, host, life.password, "{etcdctl} auth disable")
+
+
+@step(
+    FAULT, 1.2, lambda life: {"host": with_data(life), **only_if(len(reachable(life)) > 1)}, codes=("host_unreachable",)
+)
+def lose_host(life: Life, host: str) -> None:
+    faults.lose_host(life.site, host)
+
+
+@step(
+    FAULT,
+    1.2,
+    lambda life: {"survivor": with_data(life), **only_if(with_data(life) == life.site.group)},
+    codes=("host_unreachable",),
+)
+def lose_majority(life: Life, survivor: str) -> None:
+    for host in (host for host in life.site.group if host != survivor):
+        faults.lose_host(life.site, host)
+
+
+@step(FAULT, 3, lambda life: {"rejoin": ["true", "false"], **only_if(life.site.lost)})
+def return_hosts(life: Life, rejoin: str) -> None:
+    for host in sorted(life.site.lost):
+        faults.return_host(life.site, host)
+        life.crashed.discard(host)
+        if rejoin == "true" and host not in life.site.group:
+            life.site.group = sorted([*life.site.group, host])
+            life.is_edited = True
+
+
+@step(FAULT, 0.7, lambda life: {"host": with_data(life)}, codes=("member_stopped",))
+def stop_member(life: Life, host: str) -> None:
+    life.site.shell(host, "systemctl stop etcd; true")
+    life.crashed.discard(host)
+
+
+@step(
+    FAULT,
+    0.4,
+    lambda life: {"host": serving(life), **only_if(life.is_calm and len(life.site.group) > 2)},
+    codes=("member_crashing",),
+)
+def crash_member(life: Life, host: str) -> None:
+    faults.crash(life.site, host)
+    life.crashed.add(host)
+
+
+@step(FAULT, 1.5, lambda life: {"host": with_data(life), "part": faults.DAMAGE}, codes=("data_damaged", "data_lost"))
+def damage_disk(life: Life, host: str, part: str) -> None:
+    faults.damage(life.site, host, part)
+    life.ledger.held[host].clear()
+    life.crashed.discard(host)
+
+
+@step(
+    FAULT,
+    1.2,
+    lambda life: {
+        "host": serving(life),
+        "restart": ["", *serving(life)],
+        **only_if(life.is_calm and len(life.site.group) > 2),
+    },
+    codes=("data_differs",),
+)
+def change_value(life: Life, host: str, restart: str = "") -> None:
+    """With the initial corruption check, the member on `restart` then cannot start, even if its data is right."""
+    faults.write_right_value(life.site, host, life.password)
+    faults.change_value(life.site, host)
+    if restart:
+        life.site.shell(restart, "timeout 10 systemctl restart etcd; true")
+
+
+@step(FAULT, 1, lambda life: {"host": with_data(life)}, codes=("disk_full",))
+def fill_disk(life: Life, host: str) -> None:
+    faults.fill_disk(life.site, host)
+    life.crashed.discard(host)
+
+
+@step(
+    FAULT,
+    1,
+    lambda life: {"host": [one for one in with_data(life) if one not in life.state.where("is_blocked")]},
+    codes=("peer_unreachable",),
+)
+def block_port(life: Life, host: str) -> None:
+    faults.block_port(life.site, host)
+
+
+@step(FAULT, 1, lambda life: {"host": [*with_data(life)[:1], "all"]}, codes=("certificate_expired",))
+def expire_certificates(life: Life, host: str) -> None:
+    for one in [*reachable(life), CLIENT] if host == "all" else [host]:
+        faults.expire_certificates(life.site, one, life.state.hosts[one]["pem"])
+
+
+@step(FAULT, 0.5, lambda life: only_if(life.site.has_ca))
+def lose_ca(life: Life) -> None:
+    shutil.rmtree(life.site.directory() / "etcd-ca")
+
+
+@step(FAULT, 0.4, lambda life: only_if(life.is_calm and life.site.variables["version"] == VERSIONS[-1]))
+def toggle_shared_binary(life: Life) -> None:
+    """The second cluster on n1 changes between its own binary and that of the role."""
+    swap = f"s#={OWN} #={SHARED} #; t; s#={SHARED} #={OWN} #"
+    if "n1" in life.site.group:
+        life.site.shell("n1", f"sed -i '{swap}' /etc/systemd/system/events.service; systemctl daemon-reload")
+        life.site.shell("n1", "systemctl restart events")
