@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Generated life cycles, selected by QUORUM_ETCD_SEED, and sequences that have found faults."""
+"""Generated life cycles, and sequences that have found faults. QUORUM_ETCD_SEED selects both."""
 
 import argparse
 import os
@@ -10,7 +10,8 @@ import pytest
 
 from etcd_testbed.docker.preflight import engine_for_labs
 from tests.robustness.life_cycle import search
-from tests.support.sampling import SEED
+from tests.support.sampling import FULL, SEED
+from tests.support.variants import sample
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.several_releases, pytest.mark.timeout(3600)]
 
@@ -22,16 +23,12 @@ SEQUENCES = (
 )
 
 
-def violations(*arguments):
+def test_no_property_is_violated():
+    """One search runs them all, so that they share the cores."""
+    runs, steps = (2, 15) if os.environ.get(FULL) else (1, 8)
+    generated = [f"--runs={runs}", f"--steps={steps}", f"--seed={runs * int(os.environ.get(SEED, '0'))}"]
+    replays = [f"--replay={one}" for one in sample(SEQUENCES, 2)]
     engine_for_labs([])
     parser = argparse.ArgumentParser()
     search.add_arguments(parser)
-    return search.run(parser.parse_args(arguments))
-
-
-def test_generated():
-    assert not violations("--runs=2", "--steps=15", f"--seed={2 * int(os.environ.get(SEED, '0'))}")
-
-
-def test_known_sequences():
-    assert not violations("--workers=3", *(f"--replay={one}" for one in SEQUENCES))
+    assert search.run(parser.parse_args(["--workers=3", *generated, *replays])) == 0

@@ -141,7 +141,8 @@ def run(asked: argparse.Namespace) -> int:
             time.monotonic() + 60 * asked.minutes,
         )
         lives = {f"replay-{number}": lambda life, steps=steps: steps for number, steps in enumerate(asked.replay, 1)}
-        for seed in () if lives else range(asked.seed, asked.seed + asked.runs):
+        runs = (0 if lives else 2) if asked.runs is None else asked.runs
+        for seed in range(asked.seed, asked.seed + runs):
             lives[f"seed-{seed}"] = lambda life, seed=seed: search.generated(life, seed, asked.steps)
         with ThreadPoolExecutor(asked.workers) as pool:
             try:
@@ -156,7 +157,7 @@ def run(asked: argparse.Namespace) -> int:
 def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.epilog = "Properties: " + "; ".join(f"{name}: {text}" for name, text in PROPERTIES.items())
     parser.add_argument("--seed", type=int, default=SystemRandom().randrange(10**6), help="of the first life cycle")
-    parser.add_argument("--runs", type=int, default=2, help="the number of life cycles")
+    parser.add_argument("--runs", type=int, help="the number of generated life cycles; default: 2, or 0 with --replay")
     parser.add_argument("--steps", type=int, default=20, help="for each life cycle")
     parser.add_argument("--minutes", type=float, default=float("inf"), help="then only the final repairs follow")
     parser.add_argument("--workers", type=int, default=2)
