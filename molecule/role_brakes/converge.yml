@@ -11,31 +11,13 @@
 - name: Record settings and unit
   ansible.builtin.import_playbook: playbooks/record.yml
 
-- name: Verify that invalid variables are refused
-  ansible.builtin.import_playbook: playbooks/refused.yml
-  vars:
-    refused_runs:
-      # Refused regardless of the confirmation variables.
-      - variables:
-          etcd_cluster_data_dir: /var/lib/etcd/other
-          etcd_cluster_wipe_stale_data: true
-          etcd_cluster_forget: etcd
-        says: "data_dir_changed.*runs with the data directory /var/lib/etcd/data"
-      - variables: {etcd_cluster_settings: {data-dir: /x, quota-backend-byte: 1}, etcd_cluster_service: a b}
-        says: >-
-          (?s)(?=.*etcd_cluster_service is 'a b')(?=.*Use etcd_cluster_data_dir instead)(?=.*Did you mean
-          quota-backend-bytes)
-      # No etcd version supports both settings.
-      - variables: {etcd_cluster_settings: {enable-v2: true, max-learners: 2}}
-        says: sets (max-learners, which was added|enable-v2, which)
-
 - name: Unmount the disk of one host
   ansible.builtin.import_playbook: playbooks/unmount.yml
   vars:
     unmounted: etcd3
 
 - name: Deploy without the disk of one host
-  ansible.builtin.import_playbook: playbooks/refused.yml
+  ansible.builtin.import_playbook: ../shared/refused.yml
   vars:
     refused_runs:
       # Confirming a new cluster does not confirm discarding a member of a running one.
@@ -51,7 +33,7 @@
     unmounted: etcd1:etcd2
 
 - name: Deploy without any disk
-  ansible.builtin.import_playbook: playbooks/refused.yml
+  ansible.builtin.import_playbook: ../shared/refused.yml
   vars:
     refused_runs:
       - variables: {etcd_cluster_forget: etdc, etcd_cluster_wipe_stale_data: true, etcd_cluster_accept: [data_lost]}

@@ -1,5 +1,5 @@
 ---
-# Operator mistakes under load (a changed data directory, unmounted disks) are refused and change nothing.
+# A deployment without the disk of one member, or of all members, is refused and changes nothing.
 platforms:
   - name: etcd1
     groups: [etcd]

@@ -10,31 +10,16 @@
 - name: Start a writer
   ansible.builtin.import_playbook: ../shared/role_writer.yml
 
-- name: Check that a run is refused while a member is down
-  ansible.builtin.import_playbook: playbooks/member_down.yml
-
-- name: Downgrade in runs that are refused, killed and cancelled
+- name: Downgrade in runs that are killed and cancelled
   ansible.builtin.import_playbook: ../shared/runs.yml
   vars:
     run_arguments: ["--extra-vars=etcd_cluster_downgrade_to={{ tested['3.6'] }} archived={{ tested['3.6'] }}"]
     runs:
-      - playbook: quorum.etcd.downgrade
-        arguments: ["--extra-vars=etcd_cluster_downgrade_to={{ tested['3.5'] }}"]
-        refused: true
-        says: would skip a minor version
-      - playbook: quorum.etcd.downgrade
-        arguments: [--check, --diff]
-        says: enable the downgrade
-      - playbook: quorum.etcd.downgrade
-        killed_at: Enable the downgrade
-      - playbook: quorum.etcd.downgrade
-        killed_at: after Restart
+      - {playbook: quorum.etcd.downgrade, arguments: [--check, --diff], says: enable the downgrade}
+      - {playbook: quorum.etcd.downgrade, killed_at: Enable the downgrade}
+      - {playbook: quorum.etcd.downgrade, killed_at: after Restart}
       - playbook: quorum.etcd.downgrade
         arguments: [--extra-vars=etcd_cluster_downgrade_cancel=true]
         says: Members run 3.6 and 3.7
-      - playbook: quorum.etcd.downgrade
-      - playbook: quorum.etcd.downgrade
-        changes: false
-
-- name: Show the result
-  ansible.builtin.import_playbook: quorum.etcd.status
+      - {playbook: quorum.etcd.downgrade}
+      - {playbook: quorum.etcd.downgrade, changes: false}

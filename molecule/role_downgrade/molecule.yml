@@ -1,6 +1,6 @@
 ---
-# Downgrades three members from etcd 3.7 to 3.6 under load. Unsafe runs are refused. The downgrade is killed twice,
-# cancelled halfway, completed, and repeated without changes.
+# Downgrades three members from etcd 3.7 to 3.6 under load. The downgrade is killed twice, cancelled halfway,
+# completed, and repeated without changes.
 platforms:
   - name: etcd1
     groups: [etcd]

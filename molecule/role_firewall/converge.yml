@@ -1,6 +1,6 @@
 ---
 - name: Deploy through closed firewalls
-  ansible.builtin.import_playbook: playbooks/refused.yml
+  ansible.builtin.import_playbook: ../shared/refused.yml
   vars:
     refused_runs:
       - variables: {}
@@ -10,7 +10,7 @@
   ansible.builtin.import_playbook: playbooks/open_client_ports.yml
 
 - name: Deploy with the peer ports blocked
-  ansible.builtin.import_playbook: playbooks/refused.yml
+  ansible.builtin.import_playbook: ../shared/refused.yml
   vars:
     refused_runs:
       - variables: {}
@@ -26,8 +26,7 @@
   vars:
     runs:
       - {playbook: quorum.etcd.deploy, arguments: [--extra-vars=etcd_cluster_manage_firewall=true], changes: false}
-      - {playbook: quorum.etcd.plan, arguments: [--extra-vars=etcd_cluster_manage_firewall=true], changes: false}
-      - playbook: quorum.etcd.plan
-        arguments: &metrics [-e, etcd_cluster_manage_firewall=true, -e, "etcd_cluster_metrics_urls=http://0.0.0.0:2381"]
-        says: &closed 2381/tcp in the firewall
-      - {playbook: quorum.etcd.check, arguments: *metrics, changes: false, says: *closed}
+      - playbook: quorum.etcd.check
+        arguments: [-e, etcd_cluster_manage_firewall=true, -e, "etcd_cluster_metrics_urls=http://0.0.0.0:2381"]
+        changes: false
+        says: 2381/tcp in the firewall

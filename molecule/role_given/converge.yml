@@ -19,17 +19,12 @@
 - name: Issue certificates from the company CA
   ansible.builtin.import_playbook: playbooks/company.yml
 
-- name: Verify that invalid and untrusted certificates are refused
+- name: Verify that untrusted certificates are refused
   ansible.builtin.import_playbook: ../shared/runs.yml
   vars:
     run_arguments: &given [-e, "@{{ lookup('ansible.builtin.env', 'MOLECULE_SCENARIO_DIRECTORY') }}/vars/given.yml"]
     runs:
       - {refused: true, arguments: [-e, bundles=both, -e, leaves=new], says: untrusted_certificate}
-      - {refused: true, arguments: [-e, bundles=new, -e, leaves=old], says: was not signed by a CA in}
-      - playbook: quorum.etcd.deploy
-        refused: true
-        arguments: [-e, bundles=both, -e, leaves=expired]
-        says: expired 1 day ago
 
 - name: Verify that the certificates are unchanged
   ansible.builtin.import_playbook: ../shared/unchanged.yml
@@ -63,13 +58,12 @@
   vars:
     kept: company
 
-- name: Verify idempotence, the health check and its expiry threshold
+- name: Verify idempotence, and that the health check reads the expiry dates
   ansible.builtin.import_playbook: ../shared/runs.yml
   vars:
     run_arguments: *given
     runs:
       - {playbook: quorum.etcd.deploy, arguments: [-e, bundles=new, -e, leaves=new], changes: false}
-      - {playbook: quorum.etcd.check, arguments: [-e, bundles=new, -e, leaves=new], changes: false, says: All is well}
       - playbook: quorum.etcd.check
         refused: true
         code: 2

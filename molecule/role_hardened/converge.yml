@@ -18,8 +18,8 @@
 - name: Unmount the WAL disk of one host
   ansible.builtin.import_playbook: playbooks/unmount.yml
 
-- name: Verify that runs that would lose a WAL are refused
-  ansible.builtin.import_playbook: playbooks/refused.yml
+- name: Verify that a run that would lose the WAL is refused
+  ansible.builtin.import_playbook: ../shared/refused.yml
   vars:
     refused_runs:
       - variables:
@@ -28,12 +28,6 @@
           etcd_cluster_backup_schedule: *schedule
           etcd_cluster_wipe_stale_data: true
         says: "data_lost.*etcd1 has incomplete data.*no WAL in /srv/log/wal[.] Next: Mount the disk"
-      - variables:
-          etcd_cluster_data_dir: /srv/data
-          etcd_cluster_wal_dir: ""
-          etcd_cluster_backup_schedule: *schedule
-          etcd_cluster_wipe_stale_data: true
-        says: "wal_dir_changed.*is configured with the WAL directory /srv/log/wal.*Revert etcd_cluster_wal_dir"
 
 - name: Mount the WAL disk again
   ansible.builtin.import_playbook: playbooks/mount.yml

@@ -1,6 +1,6 @@
 ---
 # Tests the unit's full sandbox, which a default container lacks the privileges for, with separate data and WAL disks.
-# WALs move to another disk under load, and runs that would lose them are refused.
+# WALs move to another disk under load, and a run that would lose one is refused.
 platforms:
   - name: etcd1
     groups: [etcd]

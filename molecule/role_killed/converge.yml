@@ -21,8 +21,3 @@
       loop_control:
         loop_var: hop
         label: "{{ hop | join('-') }}"
-
-- name: Show the result
-  ansible.builtin.import_playbook: quorum.etcd.status
-  vars:
-    archived: "{{ hops | last }}"

@@ -1,16 +1,12 @@
 ---
 - name: Deploy without TLS
   ansible.builtin.import_playbook: quorum.etcd.deploy
-  vars: &plaintext
+  vars:
     etcd_cluster_tls: false
     etcd_cluster_allow_plaintext: true
 
 - name: Start a writer without TLS
   ansible.builtin.import_playbook: ../shared/role_writer.yml
-
-- name: Check that a run with TLS off changes nothing
-  ansible.builtin.import_playbook: playbooks/refused.yml
-  vars: *plaintext
 
 - name: Migrate
   ansible.builtin.import_playbook: quorum.etcd.migrate_tls

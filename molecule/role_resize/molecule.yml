@@ -1,14 +1,14 @@
 ---
-# One member grows to three and to five, and shrinks again to three and to one, under load.
+# Under load, one member grows to five and shrinks to three. Then the cluster moves to a single other host.
 platforms:
   - name: etcd1
-    groups: [one, three, five, etcd]
+    groups: [one, three, five]
   - name: etcd2
     groups: [three, five]
   - name: etcd3
     groups: [three, five]
   - name: etcd4
-    groups: [five]
+    groups: [five, etcd]
   - name: etcd5
     groups: [five]
 driver:

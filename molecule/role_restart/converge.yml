@@ -12,11 +12,6 @@
       unsafe-no-fsync: true
       quota-backend-bytes: 4294967296
 
-- name: Deploy the same settings again
-  ansible.builtin.import_playbook: quorum.etcd.deploy
-  vars:
-    etcd_cluster_settings: *settings
-
 - name: Restart two members, and attempt concurrent runs
   ansible.builtin.import_playbook: playbooks/two_runs.yml
   vars:
@@ -25,6 +20,3 @@
       etcd_cluster_members: [etcd1, etcd3]
       # For `remove`, which must be refused.
       etcd_cluster_member: etcd2
-
-- name: Show the result
-  ansible.builtin.import_playbook: quorum.etcd.status

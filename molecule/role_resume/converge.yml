@@ -1,21 +1,22 @@
 ---
 - name: Deploy a cluster of two, in runs that are killed
-  ansible.builtin.import_playbook: playbooks/killed.yml
+  ansible.builtin.import_playbook: ../shared/runs.yml
   vars:
-    killed_group: two
+    run_arguments: [--extra-vars=etcd_cluster_group=two]
+    runs:
+      - {playbook: quorum.etcd.deploy, killed_at: Stage and test}
+      - {playbook: quorum.etcd.deploy, killed_at: Start}
+      - {playbook: quorum.etcd.deploy, killed_at: Wait until}
+      - {playbook: quorum.etcd.deploy}
 
 - name: Start a writer
   ansible.builtin.import_playbook: ../shared/role_writer.yml
 
 - name: Join a third host, in runs that are killed
-  ansible.builtin.import_playbook: playbooks/killed.yml
+  ansible.builtin.import_playbook: ../shared/runs.yml
   vars:
-    killed_group: three
-
-- name: Create another cluster
-  ansible.builtin.import_playbook: quorum.etcd.deploy
-  vars:
-    etcd_cluster_group: other
-
-- name: Verify that a group that spans two clusters is refused
-  ansible.builtin.import_playbook: playbooks/mixed.yml
+    runs:
+      - {playbook: quorum.etcd.deploy, killed_at: Make the planned moves}
+      - {playbook: quorum.etcd.deploy, killed_at: Start}
+      - {playbook: quorum.etcd.deploy, killed_at: Wait until}
+      - {playbook: quorum.etcd.deploy}

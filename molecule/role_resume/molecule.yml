@@ -1,14 +1,12 @@
 ---
-# Resumes runs that were killed during a bootstrap and a join. Refuses to merge hosts from different clusters.
+# Resumes runs that were killed during a bootstrap and a join.
 platforms:
   - name: etcd1
-    groups: [two, three, mixed, etcd]
+    groups: [two, etcd]
   - name: etcd2
-    groups: [two, three, etcd]
+    groups: [two, etcd]
   - name: etcd3
-    groups: [three, etcd]
-  - name: etcd4
-    groups: [other, mixed]
+    groups: [etcd]
 driver:
   name: docker
   options:

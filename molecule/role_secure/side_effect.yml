@@ -15,8 +15,7 @@
   ansible.builtin.import_playbook: ../shared/runs.yml
   vars:
     runs:
-      - {playbook: quorum.etcd.plan, says: &first The cluster cannot be queried}
-      - {playbook: quorum.etcd.deploy, arguments: [--check], says: *first}
+      - {playbook: quorum.etcd.deploy, arguments: [--check], says: The cluster cannot be queried}
 
 - name: Deploy
   ansible.builtin.import_playbook: quorum.etcd.deploy

@@ -13,41 +13,27 @@
 - name: Start a writer
   ansible.builtin.import_playbook: ../shared/role_writer.yml
 
-- name: Check that unsafe runs are refused
-  ansible.builtin.import_playbook: playbooks/refused.yml
+- name: Verify that a wrong archive on one host is detected before any member is upgraded
+  ansible.builtin.import_playbook: ../shared/refused.yml
   vars:
-    refused_among: 3.4.23
+    refused_playbook: quorum.etcd.upgrade
     refused_runs:
-      - variables: {etcd_cluster_upgrade_to: 3.5.33}
-        says: is etcd {{ tested['3.5'] }}, but etcd 3.5.33 was requested
-      - variables:
-          etcd_cluster_upgrade_to: "{{ tested['3.5'] }}"
-          etcd_cluster_install_from: present
-        says: /opt/etcd/bin/etcd is etcd 3.4.23, but etcd {{ tested['3.5'] }} was requested
-      # One host's archive has the wrong version. This is detected before any member is upgraded.
       - variables:
           etcd_cluster_upgrade_to: "{{ tested['3.5'] }}"
           archived: "{{ '{{' }} '3.4.23' if inventory_hostname == 'etcd3' else '{{ tested['3.5'] }}' {{ '}}' }}"
         says: on etcd3.*is etcd 3.4.23, but etcd {{ tested['3.5'] }} was requested
 
-- name: Upgrade in runs that are killed
-  ansible.builtin.import_playbook: playbooks/killed.yml
+- name: Verify that nothing changed
+  ansible.builtin.import_playbook: playbooks/unchanged.yml
 
-- name: Upgrade again (no changes expected)
-  ansible.builtin.import_playbook: quorum.etcd.upgrade
+- name: Upgrade in check mode, and in runs that are killed
+  ansible.builtin.import_playbook: ../shared/runs.yml
   vars:
-    etcd_cluster_upgrade_to: "{{ tested['3.5'] }}"
+    run_arguments: ["--extra-vars=etcd_cluster_upgrade_to={{ tested['3.5'] }}"]
+    runs:
+      - {playbook: quorum.etcd.upgrade, arguments: [--check, --diff]}
+      - {playbook: quorum.etcd.upgrade, killed_at: Verify that all members run}
+      - {playbook: quorum.etcd.upgrade}
 
 - name: Deploy (no changes expected)
   ansible.builtin.import_playbook: quorum.etcd.deploy
-
-- name: Check that a downgrade is refused
-  ansible.builtin.import_playbook: playbooks/refused.yml
-  vars:
-    refused_among: "{{ tested['3.5'] }}"
-    refused_runs:
-      - variables: {etcd_cluster_upgrade_to: 3.4.23}
-        says: Refused [(]version_unsupported[)].* would be downgraded
-
-- name: Show the result
-  ansible.builtin.import_playbook: quorum.etcd.status

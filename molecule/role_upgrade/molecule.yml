@@ -1,6 +1,6 @@
 ---
-# Upgrades three members from etcd 3.4 to 3.5 under load. Unsafe runs are refused. The upgrade is killed, completed, and
-# repeated without changes.
+# Upgrades three members from etcd 3.4 to 3.5 under load. A wrong archive is refused. The upgrade is killed and
+# completed.
 platforms:
   - name: etcd1
     groups: [etcd]

@@ -16,7 +16,7 @@ from etcd_testbed.catalogue import numbers
 from etcd_testbed.docker import backend_class
 
 from .. import ansible_startup
-from .catalogue import ON_REQUEST, ROOT, Scenario, chains_of, load
+from .catalogue import ON_REQUEST, ROOT, Scenario, chains_of, load, resolve
 from .report import Report
 from .side_by_side import run_in_parallel
 
@@ -27,7 +27,7 @@ IF_AVAILABLE = "--if-available"
 
 
 def main(arguments: Sequence[str]) -> int:
-    wanted = [name for name in arguments if name != IF_AVAILABLE]
+    wanted = resolve(name for name in arguments if name != IF_AVAILABLE)
     known = load()
     names = [scenario.name for scenario in known]
     unknown = sorted(set(wanted) - set(names))

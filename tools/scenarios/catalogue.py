@@ -16,8 +16,7 @@ SCENARIOS = ROOT / "molecule"
 
 CHAINS = (
     ("role_upgrade", "role_upgrade_minors", "role_downgrade"),
-    ("role_migrate_tls", "role_rotate_ca"),
-    ("role_secure", "role_rotate", "role_given"),
+    ("role_secure", "role_given"),
 )
 """Each scenario in a chain reuses the hosts and the cluster of the previous one.
 
@@ -30,7 +29,7 @@ ON_REQUEST = ("role_killed", "role_recover_killed")
 
 SECONDS = {"systemd": 70.0, "node": 20.0}
 """Approximate durations by host kind. Only used to start the longest scenarios first."""
-SLOW_SCENARIOS = {"moves": 130.0, "role_rotate_ca": 160.0, "role_upgrade": 160.0}
+SLOW_SCENARIOS = {"moves": 130.0, "role_operations": 400.0, "role_upgrade": 160.0}
 """Overrides for unusually slow scenarios."""
 
 
@@ -58,7 +57,13 @@ Chain = tuple[Scenario, ...]
 
 
 def load(directory: Path = SCENARIOS) -> list[Scenario]:
-    return [_read(file) for file in sorted(directory.glob("*/molecule.yml"))]
+    return [_read(file) for file in sorted(directory.glob("*/molecule.yml")) if not file.parent.is_symlink()]
+
+
+def resolve(names: Iterable[str], directory: Path = SCENARIOS) -> list[str]:
+    """Replaces the name of each link in `molecule/` with that of the scenario to which it points."""
+    aliases = {link.name: link.readlink().name for link in directory.iterdir() if link.is_symlink()}
+    return [aliases.get(name, name) for name in names]
 
 
 def _read(file: Path) -> Scenario:

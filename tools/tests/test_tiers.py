@@ -12,7 +12,7 @@ import yaml
 
 from tools import run_all
 from tools.benchmarks import suite
-from tools.scenarios.catalogue import ON_REQUEST
+from tools.scenarios.catalogue import ON_REQUEST, load, resolve
 from tools.tiers import TIERS
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -31,6 +31,12 @@ def test_every_integration_test_is_in_exactly_one_part():
 
 def test_the_scenarios_that_run_only_on_request_are_requested():
     assert set(ON_REQUEST) <= set(values_of("SCENARIO"))
+
+
+def test_a_scenario_with_several_names_runs_once():
+    aliases = ["role_recover", "role_replace", "role_restore", "role_rotate", "role_rotate_ca"]
+    assert set(resolve([*aliases, "default"])) == {"role_operations", "default"}
+    assert {scenario.name for scenario in load()} & {*aliases, "role_operations"} == {"role_operations"}
 
 
 def test_the_scheduled_workflow_runs_every_part():

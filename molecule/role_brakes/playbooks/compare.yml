@@ -8,8 +8,7 @@
       changed_when: false
 
     - name: Verify that no data or marker file was created
-      ansible.builtin.command: >-
-        find /var/lib/etcd/data /var/lib/etcd/other /etc/etcd/first_start.env /etc/etcd/unfinished
+      ansible.builtin.command: find /var/lib/etcd/data /etc/etcd/first_start.env /etc/etcd/unfinished
       register: found
       changed_when: false
       failed_when: found.stdout_lines != ['/var/lib/etcd/data']

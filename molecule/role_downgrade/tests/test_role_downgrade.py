@@ -17,8 +17,6 @@ from etcd_testbed.verification.writes import (
 __all__ = ["test_no_acknowledged_write_is_lost", "test_write_gaps_are_reported"]
 
 RELEASE = catalogue.exact("3.6")
-STARTS = {"etcd3": 2}
-"""One start for the downgrade, and one more on the host where etcd was stopped."""
 
 
 def test_server_cluster_and_storage_versions_are_downgraded(node):
@@ -35,7 +33,7 @@ def test_binaries_have_the_target_version(host):
 
 def test_member_restarts_once_across_all_runs(node):
     first = 0 if ran_before(node) else 1
-    assert starts(node) == first + STARTS.get(node.name, 1)
+    assert starts(node) == first + 1
 
 
 def test_downgrade_is_complete(node):

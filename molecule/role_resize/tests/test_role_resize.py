@@ -14,7 +14,7 @@ __all__ = ["test_no_acknowledged_write_is_lost", "test_write_gaps_are_reported"]
 
 
 def test_removed_members_exit_and_stay_stopped(inventory_nodes):
-    former = [node for node in inventory_nodes("ansible://five") if node.name != "etcd1"]
+    former = [node for node in inventory_nodes("ansible://five") if node.name != "etcd4"]
     assert len(former) == 4
     for node in former:
         assert node.ends()

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The killed runs were resumed, and the refused runs changed nothing."""
+"""The killed runs were resumed, and no write was lost."""
 
 from __future__ import annotations
 
@@ -11,11 +11,6 @@ from etcd_testbed.verification.writes import (
 )
 
 __all__ = ["test_no_acknowledged_write_is_lost", "test_write_gaps_are_reported"]
-
-
-def test_the_other_cluster_still_has_its_data(inventory_nodes):
-    (other,) = inventory_nodes("ansible://other")
-    assert other.host.file("/var/lib/etcd/data/member/wal").exists
 
 
 def test_interrupted_bootstrap_creates_one_cluster(nodes):

@@ -7,14 +7,14 @@ from __future__ import annotations
 
 
 def test_acknowledged_writes_are_restored(node, writer):
-    assert 0 < writer["acknowledged"] == len(node.data("writer-"))
+    # A write that timed out may also have been applied.
+    assert 0 < writer["acknowledged"] <= len(node.data("writer-")) <= writer["acknowledged"] + writer["failed"]
 
 
 def test_revision_is_bumped_to_invalidate_watches(node):
     assert node.status()["header"]["revision"] > 1_000_000_000
 
 
-def test_only_the_previous_data_directory_is_kept(host):
-    found = host.run("ls /var/lib/etcd/data").stdout.split()
-    assert [name.partition("-")[0] for name in found] == ["member", "member"]
-    assert not host.file("/etc/etcd/unfinished").exists
+def test_nothing_of_the_killed_runs_remains(node):
+    assert node.host.file(node.variables.get("etcd_cluster_data_dir", "/var/lib/etcd/data")).listdir() == ["member"]
+    assert not node.host.file("/etc/etcd/unfinished").exists

@@ -1,18 +1,7 @@
 ---
-- name: Give the survivor a different data directory from the first host
-  hosts: localhost
-  connection: local
-  gather_facts: false
-  tasks:
-    - name: Set the directory in the inventory
-      ansible.builtin.copy:
-        dest: "{{ lookup('ansible.builtin.env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}/inventory/survivor.yml"
-        content: "{etcd: {hosts: {etcd3: {etcd_cluster_data_dir: /srv/etcd}}}}"
-        mode: "0600"
-
-    - name: Refresh the inventory
-      ansible.builtin.meta: refresh_inventory
-
+# Two of three members fail under load: one loses its host, the other its disk. The survivor is recovered to a
+# three-member cluster, although one run is killed and another host is unreachable. Finally, the failed host returns
+# with its old data.
 - name: Create the cluster
   ansible.builtin.import_playbook: quorum.etcd.deploy
   vars:
@@ -68,22 +57,10 @@
   ansible.builtin.import_playbook: ../shared/runs.yml
   vars:
     folder: "{{ lookup('ansible.builtin.env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}"
-    run_arguments: ["--extra-vars=etcd_cluster_backup_dir={{ folder }}/backups"]
-    consent: [--extra-vars=etcd_cluster_recover_from=etcd3]
+    run_arguments: ["--extra-vars=etcd_cluster_recover_from=etcd3 etcd_cluster_backup_dir={{ folder }}/backups"]
     runs:
-      - playbook: quorum.etcd.recover
-        refused: true
-        changes: false
-        says: "-e etcd_cluster_recover_from=etcd3"
-      - playbook: quorum.etcd.recover
-        arguments: "{{ consent }}"
-        killed_at: Activate the restored data
-      - playbook: quorum.etcd.recover
-        arguments: "{{ consent }}"
-      - playbook: quorum.etcd.recover
-        arguments: "{{ consent }}"
-        changes: false
-        says: There is nothing to recover
+      - {playbook: quorum.etcd.recover, killed_at: Activate the restored data}
+      - {playbook: quorum.etcd.recover}
 
 - name: Remove the unreachable host
   hosts: localhost

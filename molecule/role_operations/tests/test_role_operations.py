@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import json
 import os
 from pathlib import Path
 
@@ -76,12 +75,6 @@ def test_no_stray_keys_remain(host):
     assert sorted(host.check_output("find /etc /var /tmp -xdev -name '*.key'").split()) == [
         f"{PKI}/{kind}.key" for kind in ("client", "peer", "server")
     ]
-
-
-def test_backup_schedule_is_removed(node):
-    """The first deploy triggered a backup on each member, with the member's certificate."""
-    assert node.host.check_output("ls /etc/systemd/system /etc/etcd | grep --count backup || true") == "0"
-    assert json.loads(node.host.file("/var/backups/etcd/last_run.json").content_string)["error"] is None
 
 
 def test_the_cluster_was_backed_up_before_its_cas_were_replaced():

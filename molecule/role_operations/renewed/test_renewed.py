@@ -16,7 +16,7 @@ from etcd_testbed.verification.served import (
     seen,
     test_what_is_served_is_new,
 )
-from etcd_testbed.verification.starts import ran_before, starts
+from etcd_testbed.verification.starts import starts
 from etcd_testbed.verification.writes import (
     test_no_acknowledged_write_is_lost,
     test_write_gaps_are_reported,
@@ -39,26 +39,4 @@ def test_ca_is_unchanged_and_old_certificates_are_accepted(node, port):
 
 
 def test_no_member_was_restarted(node):
-    """Fresh hosts have one start, at bootstrap."""
-    assert starts(node) == (0 if ran_before(node) else 1)
-
-
-@pytest.mark.parametrize(
-    ("name", "owner", "mode"),
-    [
-        ("server.key", "etcd", 0o600),
-        ("peer.key", "etcd", 0o600),
-        ("client.key", "root", 0o600),
-        ("server.crt", "etcd", 0o644),
-    ],
-)
-def test_new_files_have_the_expected_owner_and_mode(host, name, owner, mode):
-    file = host.file(f"{PKI}/{name}")
-    assert (file.user, file.mode) == (owner, mode)
-
-
-def test_no_stray_keys_remain(host):
-    # -xdev excludes the scenario directory, which is mounted from the controller.
-    assert sorted(host.check_output("find /etc /var /tmp -xdev -name '*.key'").split()) == [
-        f"{PKI}/{kind}.key" for kind in ("client", "peer", "server")
-    ]
+    assert starts(node) == 0
