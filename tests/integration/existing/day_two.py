@@ -10,7 +10,6 @@ import re
 from contextlib import contextmanager
 
 from tests.support import reboots
-from tests.support.ansible_playbook import TaskEnded
 from tests.support.site import codes, failed
 
 BACK_UP = "Back up the cluster to the controller"
@@ -39,6 +38,10 @@ def changes(tasks):
     return [task.name for task in tasks if task.changed and "lease" not in task.name]
 
 
+def login(cluster):
+    return {"root_password": cluster.layout.password} if cluster.layout.password else {}
+
+
 def state(cluster):
     return cluster.cluster_id(), cluster.members(), cluster.configuration()
 
@@ -52,12 +55,16 @@ def undisturbed(cluster):
     assert (state(cluster), cluster.starts()) == before
 
 
-def observe_and_maintain(cluster, **variables):
+def status(cluster):
+    shown = result_of(succeeds(cluster, "status"), "Show the members")
+    assert {member["name"] for member in shown["members"] if member["healthy"]} == set(cluster.members())
+
+
+def observe_and_maintain(cluster):
     with undisturbed(cluster):
-        status = result_of(succeeds(cluster, "status", **variables), "Show the members")
-        assert {member["name"] for member in status["members"] if member["healthy"]} == set(cluster.members())
-        succeeds(cluster, "check", **variables)
-        succeeds(cluster, "maintain", **variables)
+        status(cluster)
+        succeeds(cluster, "check")
+        succeeds(cluster, "maintain")
 
 
 def monitor(cluster):
@@ -203,9 +210,3 @@ def join_spare(cluster, **variables):
         succeeds(cluster, "deploy", **variables)
     assert members.items() < cluster.members().items()
     assert cluster.starts() == starts
-
-
-def kill_after(cluster, playbook, task, **variables):
-    events = iter(cluster.launch(playbook, **variables))
-    assert any(isinstance(one, TaskEnded) and f": {task}" in one.name and one.changed for one in events)
-    events.close()

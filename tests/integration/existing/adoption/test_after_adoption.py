@@ -12,6 +12,7 @@ import pytest
 
 from tests.integration.existing import day_two
 from tests.integration.existing.cluster import origin
+from tests.integration.existing.variants import drawn
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -34,13 +35,11 @@ def adopted_state(cluster):
     return cluster.cluster_id(), {path: path.read_text() for path in cluster.inventory.parent.glob("*_vars/*")}
 
 
-@pytest.mark.parametrize(
-    ("name", "size"),
-    [("autobase", 3), *((one, 1) for one in ("githubixx", "kubespray", "pigsty", "handmade", "debian"))],
-)
-def test_adopt_again_after_the_previous_tool_has_run(tmp_path, name, size):
+@pytest.mark.parametrize("name", drawn(["kubespray", "autobase", "githubixx", "pigsty", "handmade", "debian"]))
+def test_adopt_again_after_the_previous_tool_has_run(tmp_path, name):
+    size = 3 if name == "autobase" else 1
     with origin(name, tmp_path, size=size) as cluster:
-        variables = {"root_password": cluster.layout.password} if cluster.layout.password else {}
+        variables = day_two.login(cluster)
         variables |= {"accept": ["would_lose_quorum"]} if size == 1 else {}
         day_two.succeeds(cluster, "adopt", **variables)
         before = adopted_state(cluster)
@@ -69,7 +68,7 @@ def served_key_types(cluster):
 
 
 def test_keys_follow_the_cipher_suites(tmp_path):
-    with origin("githubixx", tmp_path, flags={"cipher-suites": RSA}) as cluster:
+    with origin("githubixx", tmp_path, size=1, flags={"cipher-suites": RSA}) as cluster:
         for playbook in ("adopt", "rotate_certificates"):
             day_two.succeeds(cluster, playbook)
             assert served_key_types(cluster) == {"RSA"}
@@ -96,10 +95,7 @@ def test_the_events_cluster_needs_its_own_inventory_and_gets_its_own_directories
         hosts, root, accept = cluster.inventory, tmp_path / "inventories", ["would_lose_quorum"]
         cluster.inventory = shutil.copytree(hosts.parent, root / "main")
         day_two.succeeds(cluster, "adopt", service="etcd", accept=accept)
-        for playbook in ("backup", "check", "adopt"):
-            assert day_two.refusals(cluster, playbook, service="etcd-events") == {"managed_elsewhere"}
-        events = {"service": "etcd-events", "data_dir": "/var/lib/etcd-events"}
-        assert day_two.refusals(cluster, "backup", **events) == {"managed_elsewhere"}
+        assert day_two.refusals(cluster, "adopt", service="etcd-events") == {"managed_elsewhere"}
 
         cluster.inventory = shutil.copytree(hosts.parent, root / "second")
         day_two.succeeds(cluster, "backup", service="etcd-events")

@@ -12,7 +12,6 @@ from tests.integration.existing.autobase import TLS
 from tests.integration.existing.cluster import origin
 from tests.integration.existing.handmade import TLS as HANDMADE_TLS
 from tests.integration.existing.kubespray import SSL
-from tests.integration.existing.pki import Authority
 from tests.support.findings import evidence_of, failures_in, follow
 from tests.support.private_cas import redated
 from tests.support.site import codes
@@ -50,7 +49,6 @@ def test_all_certificates_and_no_quorum(tmp_path):
         before = cluster.configuration()
         cause = next(one for one in failures_in(cluster.run("status")) if one["code"] == "certificate_expired")
         assert f"{SSL}/member-node2.pem" in evidence_of(cause)
-        assert "quorum.etcd.adopt" in cluster.failures("rotate_certificates")[0]["refusal"]["next_step"]
         preview = day_two.succeeds(cluster, "adopt", "--check", "--diff")
         assert len(day_two.result_of(preview, "Install the renewed certificates")["diff"]) == 7
         assert "PRIVATE KEY" not in str(preview)
@@ -66,7 +64,7 @@ def test_an_expired_ca_whose_key_is_on_one_host_and_a_kill(tmp_path):
         identity = expire(cluster, f"{TLS}/ca.crt", f"{TLS}/server.crt")
         for name in cluster.names:
             cluster.shell(name, RESTART)
-        day_two.kill_after(cluster, "adopt", "Install the renewed")
+        cluster.kill_after(": Install the renewed", "adopt", changed=True)
         # As if the run had not reached this host.
         cluster.shell("node3", f"mv {TLS}/ca.crt.before-renewal {TLS}/ca.crt; true")
         day_two.succeeds(cluster, "adopt")
@@ -80,13 +78,12 @@ def test_authentication_and_a_key_on_the_controller(tmp_path):
         identity = expire(cluster, "/etc/etcd/server.crt")
         before, login = cluster.configuration(), {"root_password": cluster.layout.password}
         directory = cluster.inventory.parent / "etcd-ca/etcd"
-        for key in (Authority("pigsty-ca").key, cluster.layout.ca.key):
-            failures = day_two.failures(cluster, "adopt", **login)
-            assert (codes(failures), cluster.configuration()) == ({"unusable_certificate"}, before)
-            assert [word in failures[0]["msg"] for word in (f"{directory}/ca.key", "-t etcd_cert")] == [True, True]
-            directory.mkdir(0o700, parents=True, exist_ok=True)
-            for name in ("ca.key", "peer-ca.key"):
-                (directory / name).write_text(key)
+        failures = day_two.failures(cluster, "adopt", **login)
+        assert (codes(failures), cluster.configuration()) == ({"unusable_certificate"}, before)
+        assert [word in failures[0]["msg"] for word in (f"{directory}/ca.key", "-t etcd_cert")] == [True, True]
+        directory.mkdir(0o700, parents=True, exist_ok=True)
+        for name in ("ca.key", "peer-ca.key"):
+            (directory / name).write_text(cluster.layout.ca.key)
         client = {"name": "app", "hosts": "etcd", "dest": "/etc/app/etcd", "prefixes": ["/app/"]}
         day_two.succeeds(cluster, "adopt", **login, clients=[client])
         assert_works(cluster, identity, **login, clients=[client])

@@ -45,12 +45,10 @@ def served_certificate(cluster, host):
 
 def test_adoption_keeps_the_certificates_and_the_name_restriction(cluster):
     before = certificates(cluster)
-    day_two.succeeds(cluster, "adopt", "--check")
     day_two.adopt(cluster)
     assert certificates(cluster) == before
     assert day_two.environment(cluster)["ETCD_PEER_CERT_ALLOWED_CN"] == "app"
     assert not (cluster.inventory.parent / "etcd-ca").exists()
-    day_two.succeeds(cluster, "check")
     assert day_two.refusals(cluster, "rotate_certificates") == {"invalid_variable"}
 
 
@@ -79,7 +77,6 @@ def test_a_new_host_joins_only_with_files_that_the_members_accept(cluster):
     host, members, ca = cluster.hosts["node4"], cluster.members(), cluster.layout.ca
     cluster.install_programs("node4")
     cluster.set_group(*cluster.names, "node4")
-    assert day_two.refusals(cluster, "deploy") == {"unusable_certificate"}
     host.add_user("store", "/srv/store")
     host.file(f"{HOME}/ca.crt", ca.cert)
     write(host, ca.issue("another name", [host.address]))

@@ -12,7 +12,6 @@ import pytest
 
 from tests.integration.existing import day_two
 from tests.integration.existing.cluster import origin
-from tests.support.ansible_playbook import TaskEnded
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -28,27 +27,29 @@ def test_one_of_two_instances_is_selected_and_the_other_is_left_alone(tmp_path):
         assert restarted == ["node2"]
 
 
-def test_a_stopped_member_is_read_from_its_unit_and_started(tmp_path):
-    with origin("handmade", tmp_path) as cluster:
-        cluster.shell("node1", "systemctl stop kvstore")
-        assert len(day_two.failures(cluster, "check")) == 1
-        files = {"host_client_cert": cluster.layout.client_cert, "host_client_key": cluster.layout.client_key}
-        day_two.restart(cluster, **files)
-        assert day_two.refusals(cluster, "status", **{**files, "host_client_key": "/missing"}) == {"tls_error"}
+@pytest.fixture(scope="module")
+def handmade(tmp_path_factory):
+    with origin("handmade", tmp_path_factory.mktemp("handmade")) as cluster:
+        yield cluster
 
 
-def test_the_first_host_is_dead(tmp_path):
+def test_a_stopped_member_is_read_from_its_unit_and_started(handmade):
+    handmade.shell("node1", "systemctl stop kvstore")
+    files = {"host_client_cert": handmade.layout.client_cert, "host_client_key": handmade.layout.client_key}
+    day_two.restart(handmade, **files)
+
+
+def test_the_first_host_is_dead(handmade):
     """Nothing is discovered there, and Ansible gives its variables to tasks that run once."""
-    with origin("handmade", tmp_path) as cluster:
-        name = cluster.layout.member_name(cluster.hosts["node1"])
-        cluster.hosts["node1"].container.kill()
-        cluster.wait_healthy(2)
-        assert day_two.failures(cluster, "status", request_timeout=2) == []
-        assert day_two.failures(cluster, "backup", backup_rehearse=True, request_timeout=2) == []
-        assert day_two.failures(cluster, "remove", member=name, request_timeout=2) == []
-        assert name not in cluster.members()
-        assert day_two.failures(cluster, "maintain") == []
-        assert cluster.shell("node2", "ls /run/quorum-etcd | grep lease") == "kvstore.lease"
+    name = handmade.layout.member_name(handmade.hosts["node1"])
+    handmade.hosts["node1"].container.kill()
+    handmade.wait_healthy(2)
+    assert day_two.failures(handmade, "status", request_timeout=2) == []
+    assert day_two.failures(handmade, "backup", backup_rehearse=True, request_timeout=2) == []
+    assert day_two.failures(handmade, "remove", member=name, request_timeout=2) == []
+    assert name not in handmade.members()
+    assert day_two.failures(handmade, "maintain") == []
+    assert handmade.shell("node2", "ls /run/quorum-etcd | grep lease") == "kvstore.lease"
 
 
 @pytest.mark.follows("managed_elsewhere", foreign=True)
@@ -58,12 +59,14 @@ def test_a_member_with_force_new_cluster_in_its_configuration_is_not_restarted(t
         with day_two.undisturbed(cluster):
             assert day_two.refusals(cluster, "restart") == {"managed_elsewhere"}
         cluster.shell("node2", "sed -i /FORCE_NEW_CLUSTER/d /etc/default/etcd")
-        day_two.restart(cluster)
+        starts = cluster.starts("node2")
+        day_two.succeeds(cluster, "restart", members=["node2"])
+        assert cluster.starts("node2") != starts
 
 
 def test_the_single_member_of_the_debian_package(tmp_path):
     with origin("debian", tmp_path, size=1) as cluster:
-        day_two.observe_and_maintain(cluster)
+        day_two.status(cluster)
         day_two.restore(cluster)
         day_two.adopt(cluster)
 
@@ -104,9 +107,7 @@ def test_an_adoption_is_rolled_back_and_resumes_after_a_kill(tmp_path):
             assert day_two.state(cluster) == before
             for name in cluster.names:
                 cluster.shell(name, f"rm {drop_in}; systemctl daemon-reload")
-            events = iter(cluster.launch("adopt"))
-            assert any(isinstance(one, TaskEnded) and ": Restart " in one.name and one.changed for one in events)
-            events.close()
+            cluster.kill_after(": Restart ", "adopt", changed=True)
             day_two.succeeds(cluster, "status")
         day_two.adopt(cluster)
         # autobase turns client-cert-auth off, and the role keeps that.

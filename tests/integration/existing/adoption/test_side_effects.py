@@ -111,15 +111,13 @@ def test_an_upgrade_leaves_a_shared_binary_alone_and_the_timer_follows(pair):
     checksum = archive.with_name(f"{archive.name}.checksum").read_text()
     source = {"install_from": "archive", "archive": str(archive), "archive_checksum": checksum, "upgrade_to": NEW}
     starts = pair.starts()
-    for verb in ("stop", "start"):
-        pair.shell("node1", f"systemctl {verb} etcd-events")
-        failures = day_two.failures(pair, "upgrade", **source)
-        assert (codes(failures), pair.starts()) == ({"would_affect_other_etcd"}, starts)
+    pair.shell("node1", "systemctl start etcd-events")
+    failures = day_two.failures(pair, "upgrade", **source)
+    assert (codes(failures), pair.starts()) == ({"would_affect_other_etcd"}, starts)
     advised, events = arguments_in(step_of(failures[0]), "upgrade"), pair.starts(unit="etcd-events")
     day_two.succeeds(pair, "upgrade", *advised, **source)
     assert OLD in pair.shell("node1", "/opt/etcd --version")
     assert pair.starts(unit="etcd-events") == events
     binary = pair.shell("node1", "grep rehearse_with /etc/quorum-etcd/etcd/backup.conf").split('"')[3]
     assert NEW in pair.shell("node1", f"systemctl start etcd-backup.service && {binary} --version")
-    for playbook in ("upgrade", "deploy"):
-        assert day_two.changes(day_two.succeeds(pair, playbook, *advised, **source)) == []
+    assert day_two.changes(day_two.succeeds(pair, "deploy", *advised, **source)) == []

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import itertools
 import os
 import re
 
@@ -14,16 +15,17 @@ from tests.integration.existing import day_two
 from tests.integration.existing.cluster import origin
 from tests.integration.existing.effective import effective, files_and_process, lost
 from tests.integration.existing.generated import STYLES, random_description
+from tests.integration.existing.variants import drawn
 from tests.support.site import codes
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
 
 FIRST_SEED = int(os.environ.get("QUORUM_ETCD_SEED", "0"))
 SAMPLE = ((3, "stopped"), (5, "running"))
+OTHERS = [case for case in itertools.product(range(len(STYLES)), ("running", "stopped")) if case not in SAMPLE]
 CASES = [
     pytest.param(FIRST_SEED + offset, state, marks=() if (offset, state) in SAMPLE else pytest.mark.expensive)
-    for offset in range(len(STYLES))
-    for state in ("running", "stopped")
+    for offset, state in (*SAMPLE, *drawn(OTHERS))
 ]
 
 
@@ -52,7 +54,6 @@ def attempt(cluster, state, playbook, **variables):
     return codes(failures)
 
 
-@pytest.mark.sampled("state")
 @pytest.mark.parametrize(("seed", "state"), CASES)
 def test_a_run_keeps_lists_or_refuses(seed, state, tmp_path):
     described = random_description(seed)

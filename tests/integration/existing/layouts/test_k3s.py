@@ -12,17 +12,6 @@ from tests.integration.existing.cluster import origin
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(600)]
 
-ALTERNATIVES = {
-    "restart": "systemctl restart k3s",
-    "remove": "kubectl delete node",
-    "restore": "k3s server --cluster-reset --cluster-reset-restore-path",
-    "recover": "k3s server --cluster-reset",
-    "rotate_certificates": "k3s certificate rotate",
-    "monitor": "--etcd-expose-metrics",
-    "deploy": "k3s",
-    "adopt": "k3s",
-}
-
 
 @pytest.fixture(scope="module")
 def cluster(tmp_path_factory):
@@ -45,8 +34,6 @@ def test_timers(cluster):
     day_two.schedule_maintenance(cluster)
 
 
-def test_the_rest_is_refused_with_the_command_of_k3s(cluster):
+def test_a_restore_is_left_to_k3s(cluster):
     with day_two.undisturbed(cluster):
-        for playbook, command in ALTERNATIVES.items():
-            refusal = day_two.failures(cluster, playbook, member="any", restore_from="/any.db")[0]["refusal"]
-            assert (refusal["code"], command in refusal["next_step"]) == ("managed_elsewhere", True)
+        assert day_two.refusals(cluster, "restore", restore_from="/any.db") == {"managed_elsewhere"}

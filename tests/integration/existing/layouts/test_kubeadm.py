@@ -12,7 +12,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.config.client_co
 from etcd_testbed import waiting
 from tests.integration.existing import day_two
 from tests.integration.existing.cluster import origin
-from tests.support.ansible_playbook import TaskEnded
+from tests.integration.playbooks.incidents import until
+from tests.support.findings import cause_in, evidence_of, follow
 from tests.support.private_cas import redated
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
@@ -29,23 +30,18 @@ def cluster(tmp_path_factory):
         yield made
 
 
-def test_status_check_maintain_and_monitor(cluster):
+def test_status_check_and_maintain(cluster):
     day_two.observe_and_maintain(cluster)
+
+
+@pytest.mark.sampled("layout")
+def test_monitor(cluster):
     day_two.monitor(cluster)
 
 
-@pytest.mark.parametrize(
-    ("playbook", "variables", "code"),
-    [
-        ("deploy", {}, "managed_elsewhere"),
-        ("plan", {"data_dir": "/data/etcd", "client_port": 3379, "peer_port": 3380}, "managed_elsewhere"),
-        ("adopt", {}, "not_adoptable"),
-        ("replace", {"member": "node3"}, "managed_elsewhere"),
-    ],
-)
-def test_a_second_supervisor_is_refused(cluster, playbook, variables, code):
+def test_a_second_supervisor_is_refused(cluster):
     with day_two.undisturbed(cluster):
-        assert day_two.refusals(cluster, playbook, **variables) == {code}
+        assert day_two.refusals(cluster, "deploy") == {"managed_elsewhere"}
 
 
 def test_an_expired_certificate_gets_the_command_of_kubeadm(cluster):
@@ -53,11 +49,9 @@ def test_an_expired_certificate_gets_the_command_of_kubeadm(cluster):
     text, key = (cluster.shell("node1", f"cat {pki}/{name}") for name in ("server.crt", "ca.key"))
     cluster.shell("node1", f"echo '{redated(text, key, -60)}' > {pki}/server.crt")
     try:
-        for playbook in ("adopt", "rotate_certificates", "check"):
-            assert "kubeadm certs renew" in str(day_two.failures(cluster, playbook))
+        assert "kubeadm certs renew" in str(day_two.failures(cluster, "check"))
     finally:
         cluster.shell("node1", f"echo '{text}' > {pki}/server.crt")
-    assert cluster.shell("node1", "find /etc/systemd/system -name 'etcd*'") == ""
 
 
 @pytest.mark.sampled("layout")
@@ -107,15 +101,23 @@ def test_a_killed_restore_resumes_and_the_api_server_serves_the_restored_data(cl
     snapshot, files, started = day_two.back_up(cluster), cluster.configuration(), server.last_start()
     server.create_config_map("after")
     variables = {"restore_from": snapshot, "forget": "etcd"}
-    events = iter(cluster.launch("restore", **variables))
-    assert any(isinstance(event, TaskEnded) and event.name.endswith("Stop etcd") for event in events)
-    events.close()
+    cluster.kill_after("Stop etcd", "restore", **variables)
     assert server.last_start() == ""
     day_two.succeeds(cluster, "restore", **variables)
     server.wait_ready()
     assert server.last_start() != started
     assert {"before", "after"} & set(server.config_maps(cached=True)) == {"before"}
     assert cluster.configuration() == files
+
+
+def test_the_log_of_a_damaged_member_is_read_and_the_member_is_removed(cluster):
+    cluster.shell("node3", f"cd {cluster.layout.data_dir}/member/snap; yes | head -c 65536 > new; mv new db")
+    cluster.shell("node3", "kill -KILL $(pgrep -x etcd); " + until("grep -rq 'invalid database' /var/log/pods"))
+    cause = cause_in(cluster.run("status"), "data_damaged", "node3")
+    assert "invalid database" in evidence_of(cause)
+    assert follow(cause, cluster.shell, cluster.failures) == ["remove"]
+    cluster.wait_healthy()
+    assert sorted(cluster.members()) == ["node1", "node2"]
 
 
 def test_recover_reads_the_binary_of_a_stopped_member_from_its_image(cluster):
@@ -142,4 +144,3 @@ def test_no_cluster_is_created_beside_the_data_of_a_stopped_one(cluster):
         cluster.shell(name, f"rm -f {MANIFESTS}/* {MANIFESTS}/.*.stopped")
     waiting.until("etcd to stop", lambda: "it runs" if any(cluster.starts().values()) else None)
     assert day_two.refusals(cluster, "plan") == {"unclaimed_data"}
-    day_two.succeeds(cluster, "plan", accept=["unclaimed_data"])

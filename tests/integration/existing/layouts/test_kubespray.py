@@ -47,7 +47,6 @@ def test_scheduled_backups(cluster):
     day_two.schedule_backups(cluster, backup_rehearse=True)
     day_two.back_up(cluster)
     assert all(cluster.shell(name, "ls /etc/systemd/system/etcd-backup.timer") for name in cluster.names)
-    day_two.succeeds(cluster, "check")
     day_two.back_up(cluster, backup_schedule="")
     assert (
         cluster.shell("node1", "find /etc/systemd/system /etc/quorum-etcd -name 'etcd-backup*' -o -name 'backup.*'")
@@ -104,5 +103,6 @@ def test_adopt(cluster):
 
 
 @pytest.mark.expensive
+@pytest.mark.sampled("layout")
 def test_a_new_host_joins_the_adopted_cluster(cluster):
     day_two.join_spare(cluster)

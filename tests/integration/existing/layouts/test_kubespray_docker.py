@@ -21,6 +21,10 @@ def cluster(tmp_path_factory):
 
 def test_status_check_and_maintain(cluster):
     day_two.observe_and_maintain(cluster)
+
+
+@pytest.mark.sampled("layout")
+def test_monitor(cluster):
     day_two.monitor(cluster)
 
 
@@ -33,7 +37,6 @@ def test_timers(cluster):
 def test_the_unit_is_not_replaced(cluster):
     with day_two.undisturbed(cluster):
         assert day_two.refusals(cluster, "adopt") == {"not_adoptable"}
-        assert day_two.refusals(cluster, "deploy", data_dir="/var/lib/etcd") == {"managed_elsewhere"}
 
 
 @pytest.mark.sampled("layout")

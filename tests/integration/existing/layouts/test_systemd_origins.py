@@ -31,8 +31,13 @@ def cluster(layout, tmp_path_factory):
         yield made
 
 
-def test_status_check_maintain_and_monitor(cluster):
+@pytest.mark.sampled("layout")
+def test_status_check_and_maintain(cluster):
     day_two.observe_and_maintain(cluster)
+
+
+@pytest.mark.sampled("layout")
+def test_monitor(cluster):
     day_two.monitor(cluster)
 
 
@@ -63,8 +68,7 @@ def test_recover(cluster):
 
 
 @pytest.mark.follows("not_adoptable", foreign=True)
-def test_adopt_and_join(cluster, layout):
-    password = {"root_password": cluster.layout.password} if cluster.layout.password else {}
+def test_adopt(cluster, layout):
     # No host of these has the key of the CA. The handmade cluster gets it, and Pigsty keeps its certificates.
     if layout == "handmade":
         with day_two.undisturbed(cluster):
@@ -74,10 +78,15 @@ def test_adopt_and_join(cluster, layout):
         directory.mkdir(0o700, parents=True)
         for key in ("ca.key", "peer-ca.key"):
             (directory / key).write_text(cluster.layout.ca.key)
-    day_two.adopt(cluster, **password)
+    day_two.adopt(cluster, **day_two.login(cluster))
     assert SETTINGS[layout].items() <= day_two.environment(cluster).items()
     if layout == "pigsty":
         assert day_two.environment(cluster)["ETCD_CERT_FILE"] == "/etc/etcd/server.crt"
+
+
+@pytest.mark.sampled("layout")
+def test_a_new_host_joins_the_adopted_cluster(cluster, layout):
+    if layout == "pigsty":
         cluster.layout.install_certificates(cluster.hosts["node4"])
-    day_two.join_spare(cluster, **password)
+    day_two.join_spare(cluster, **day_two.login(cluster))
     assert SETTINGS[layout].items() <= day_two.environment(cluster, "node4").items()

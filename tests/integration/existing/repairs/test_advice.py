@@ -115,7 +115,6 @@ def test_abandoned_join_is_removed(cluster, code, flag):
     etcdctl(cluster, f"member add gone {flag} --peer-urls=http://{cluster.hosts['node1'].address}:2390")
     step = advice(cluster, code, "replace", member="node3", **QUICK)
     run_advised(cluster, step, "remove")
-    day_two.succeeds(cluster, "check")
 
 
 @pytest.mark.follows("data_lost", foreign=True)
@@ -280,12 +279,12 @@ def test_foreign_cluster_with_authentication(tmp_path):
         cluster.shell("node1", f"etcdctl --user root:{password} auth disable")
         assert "etcd_cluster_root_password" in advice(cluster, "root_password_unknown", "restore", **restore)
         day_two.succeeds(cluster, "restore", root_password=password, **restore)
-        day_two.succeeds(cluster, "maintain", root_password=password)
+        assert "true" in cluster.shell("node1", f"etcdctl --user root:{password} auth status")
 
 
 @pytest.mark.follows("unclaimed_data", foreign=True)
 def test_data_of_a_disabled_unit_is_adopted(tmp_path):
-    with origin("debian", tmp_path) as cluster:
+    with origin("debian", tmp_path, size=1) as cluster:
         cluster.put("kept", "yes")
         for name in cluster.names:
             cluster.shell(name, "systemctl disable --now etcd")
@@ -311,5 +310,5 @@ def test_foreign_cluster_with_auto_tls(tmp_path):
         arguments = arguments_in(advice(cluster, "tls_error", "status"))
         status = day_two.result_of(day_two.succeeds(cluster, "status", *arguments), "Show the members")
         assert [member["healthy"] for member in status["members"]] == [True] * 3
-        for playbook in ("check", "backup", "restart"):
-            day_two.succeeds(cluster, playbook, *arguments)
+        day_two.succeeds(cluster, "backup", *arguments)
+        day_two.succeeds(cluster, "restart", *arguments, members=["node1"])

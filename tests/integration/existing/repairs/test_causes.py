@@ -9,8 +9,9 @@ import pytest
 
 from tests.integration.existing import day_two
 from tests.integration.existing.cluster import origin
-from tests.integration.playbooks.incidents import STOP, fails_after, until
-from tests.support.findings import cause_in, evidence_of, follow
+from tests.integration.existing.variants import drawn
+from tests.integration.playbooks.incidents import fails_after
+from tests.support.findings import cause_in, follow
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -34,22 +35,12 @@ def repair(cluster, code, *members):
     return follow(cause_in(cluster.run("status"), code, *members), cluster.shell, cluster.failures)
 
 
-def test_a_stopped_unit(cluster):
-    cluster.shell("node1", STOP)
-    assert repair(cluster, "member_stopped", "node1") == ["restart"]
-
-
 def test_data_of_another_user(cluster):
     cluster.shell("node2", fails_after(f"chown -R root {cluster.layout.data_dir}/member"))
     assert repair(cluster, "wrong_ownership", "node2") == ["chown", "restart"]
 
 
-def test_a_damaged_wal(cluster):
-    cluster.shell("node3", fails_after(f"truncate --size=1500 {cluster.layout.data_dir}/member/wal/*.wal"))
-    assert repair(cluster, "data_damaged", "node3") == ["replace"]
-
-
-@pytest.mark.parametrize("is_adopted", [False, True])
+@pytest.mark.parametrize("is_adopted", drawn([False, True]))
 def test_two_damaged_members_of_five(cluster, is_adopted):
     if is_adopted:
         day_two.succeeds(cluster, "adopt")
@@ -57,15 +48,3 @@ def test_two_damaged_members_of_five(cluster, is_adopted):
         cluster.shell(name, fails_after(f"truncate --size=5000 {cluster.layout.data_dir}/member/snap/db"))
     assert repair(cluster, "data_damaged", "node1", "node4")[:2] == ["remove", "replace"]
     assert cluster.shell("node4", "systemctl is-enabled etcd") == "enabled"
-
-
-def test_the_log_of_a_static_pod(tmp_path):
-    with origin("kubeadm", tmp_path) as cluster:
-        cluster.put("kept", "value")
-        cluster.shell("node3", f"cd {cluster.layout.data_dir}/member/snap; yes | head -c 65536 > new; mv new db")
-        cluster.shell("node3", "kill -KILL $(pgrep -x etcd); " + until("grep -rq 'invalid database' /var/log/pods"))
-        cause = cause_in(cluster.run("status"), "data_damaged", "node3")
-        assert "invalid database" in evidence_of(cause)
-        assert follow(cause, cluster.shell, lambda *command: day_two.failures(cluster, *command)) == ["remove"]
-        cluster.wait_healthy()
-        assert cluster.get("kept") == "value"

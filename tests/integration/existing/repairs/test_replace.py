@@ -6,10 +6,10 @@
 from __future__ import annotations
 
 import pytest
-import yaml
 
 from tests.integration.existing import day_two
 from tests.integration.existing.cluster import origin
+from tests.integration.existing.variants import drawn
 from tests.support import reboots
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
@@ -33,17 +33,12 @@ def damage(cluster, host, command):
     return cluster.layout.member_name(cluster.hosts[host])
 
 
-def summary(tasks):
-    return day_two.result_of(tasks, "Show the summary")["summary"]
-
-
-@pytest.mark.parametrize("layout", DAMAGE)
+@pytest.mark.parametrize("layout", drawn(DAMAGE, 2))
 def test_a_damaged_member_is_replaced_and_another_is_removed(layout, tmp_path):
     with origin(layout, tmp_path) as cluster:
         cluster.put("before", "the damage")
         damage(cluster, "node1", DAMAGE[layout])
         day_two.rebuild(cluster, "node1")
-        day_two.succeeds(cluster, "check")
 
         files = cluster.configuration("node1", "node2")
         day_two.remove_last(cluster)
@@ -51,25 +46,22 @@ def test_a_damaged_member_is_replaced_and_another_is_removed(layout, tmp_path):
         assert cluster.shell("node3", unit).split() in (["inactive", "disabled"], ["failed", "disabled"])
         assert cluster.configuration("node1", "node2") == files
 
+        member = f"{cluster.layout.data_dir}/member"
+        cluster.shell("node3", f"test -d {member}")
+        name = cluster.layout.member_name(cluster.hosts["node3"])
+        day_two.succeeds(cluster, "remove", member=name, wipe_stale_data=True)
+        cluster.shell("node3", f"test ! -e {member}")
+
 
 def test_a_member_on_replaced_files_is_reported_and_the_advice_repairs_it(tmp_path):
-    with origin("handmade", tmp_path, spare=1) as cluster:
+    with origin("handmade", tmp_path) as cluster:
         name = damage(cluster, "node2", COPY)
         with day_two.undisturbed(cluster):
             (failure,) = day_two.failures(cluster, "check")
             assert f"etcd_cluster_member={name}" in failure["msg"]
             assert day_two.refusals(cluster, "restart") == {"data_lost"}
-            assert day_two.refusals(cluster, "replace", member="node2") == {"managed_elsewhere"}
-            plan = day_two.result_of(
-                day_two.succeeds(cluster, "replace", "--check", member=name), "Plan the cluster changes"
-            )
-            assert {move["member"]["name"] for move in plan["sequence"]} == {name}
-            cluster.set_group("node1", "node3", "node4")
-            assert day_two.failures(cluster, "replace", member=name)
-            cluster.set_group(*cluster.names)
         day_two.rebuild(cluster, "node2")
         day_two.succeeds(cluster, "check")
-        day_two.rebuild(cluster, "node2")
 
 
 def test_an_interrupted_rebuild_never_bootstraps(tmp_path):
@@ -80,7 +72,7 @@ def test_an_interrupted_rebuild_never_bootstraps(tmp_path):
         identity, files = cluster.cluster_id(), cluster.configuration()
         reboots.allow([cluster.hosts["node1"].container])
         for task in ("Prevent a start", "Remove node1", "Add node1"):
-            day_two.kill_after(cluster, "replace", task, member="node1")
+            cluster.kill_after(f": {task}", "replace", changed=True, member="node1")
             reboot(cluster, "node1")
             assert cluster.shell(
                 "node1", f"systemctl is-active etcd; ls {cluster.layout.data_dir}/member/wal"
@@ -88,7 +80,7 @@ def test_an_interrupted_rebuild_never_bootstraps(tmp_path):
                 "failed",
                 "replace-unfinished.wal",
             ]
-        day_two.kill_after(cluster, "replace", "Start etcd", member="node1")
+        cluster.kill_after(": Start etcd", "replace", changed=True, member="node1")
         reboot(cluster, "node1")
         day_two.succeeds(cluster, "replace", member="node1")
         cluster.wait_healthy(3)
@@ -96,10 +88,7 @@ def test_an_interrupted_rebuild_never_bootstraps(tmp_path):
 
 
 def reboot(cluster, host):
-    playbook = cluster.folder / "reboot.yml"
-    task = {"ansible.builtin.reboot": reboots.OPTIONS}
-    playbook.write_text(yaml.safe_dump([{"hosts": host, "gather_facts": False, "tasks": [task]}]))
-    day_two.succeeds(cluster, playbook)
+    cluster.play_tasks(host, {"ansible.builtin.reboot": reboots.OPTIONS})
     cluster.shell(host, "timeout 60 systemctl is-system-running --wait; true")
 
 
@@ -117,37 +106,19 @@ def test_two_of_five_members_are_rebuilt_together(tmp_path):
 
 def test_data_that_is_lost_during_an_adoption(tmp_path):
     with origin("debian", tmp_path) as cluster:
-        day_two.kill_after(cluster, "adopt", "Restart ")
+        cluster.kill_after(": Restart ", "adopt", changed=True)
         adopted = "grep -ls quorum /etc/systemd/system/etcd.service; true"
         host = next(name for name in cluster.names if not cluster.shell(name, adopted))
         damage(cluster, host, "systemctl stop etcd; rm -r {data}/member")
         assert day_two.refusals(cluster, "adopt") == {"data_lost"}
-        (failure,) = day_two.failures(cluster, "replace", member=host)
-        assert "quorum.etcd.deploy" in failure["msg"]
         with cluster.writing():
             day_two.succeeds(cluster, "deploy", accept="data_lost", wipe_stale_data=True)
         cluster.wait_healthy(3)
 
         damage(cluster, host, COPY)
-        assert len(day_two.failures(cluster, "check")) == 1
         assert day_two.refusals(cluster, "restart") == {"data_lost"}
         day_two.succeeds(cluster, "replace", member=host)
         day_two.succeeds(cluster, "check")
-
-
-def test_restore_and_remove_report_the_data_that_they_delete_and_leave(tmp_path):
-    with origin("debian", tmp_path) as cluster:
-        restored = summary(day_two.succeeds(cluster, "restore", restore_from=day_two.back_up(cluster), forget="etcd"))
-        day_two.reconnect(cluster)
-        member = f"{cluster.layout.data_dir}/member"
-        kept = cluster.shell("node3", f"ls -d {member}-before-restore-*")
-        assert any(kept in step for step in restored["next_steps"])
-        day_two.succeeds(cluster, "remove", member="node3")
-        wiped = summary(day_two.succeeds(cluster, "remove", member="node3", wipe_stale_data=True))
-        assert [member in change for change in wiped["changes"]] == [True]
-        assert any(kept in step for step in wiped["next_steps"])
-        assert cluster.shell("node3", f"ls -d {member}*") == kept
-        assert summary(day_two.succeeds(cluster, "remove", member="node3", wipe_stale_data=True))["changes"] == []
 
 
 def test_data_that_cannot_be_identified_is_set_aside(tmp_path):

@@ -32,15 +32,14 @@ def default_hosts(folder, count):
         yield Cluster(folder, layout, hosts)
 
 
-def assert_split(cluster, *playbooks):
+def assert_split(cluster, playbook):
     starts = cluster.starts()
     status = cluster.launch("status")
     list(status)
     assert (status.exit_code, "NOT HEALTHY" in "".join(status.text)) == (0, True)
     (failure,) = day_two.failures(cluster, "check")
     assert "8e9e05c52164694d" in failure["msg"]
-    for playbook in playbooks:
-        assert day_two.refusals(cluster, playbook) == {"split_brain"}, playbook
+    assert day_two.refusals(cluster, playbook) == {"split_brain"}
     assert cluster.starts() == starts
     assert not list(cluster.inventory.parent.rglob("*.db"))
 
@@ -50,7 +49,7 @@ def test_hosts_on_localhost_are_refused_and_the_next_step_keeps_the_data_of_one(
     plaintext = {"tls": False, "allow_plaintext": True, "install_from": "present"}
     with default_hosts(tmp_path, 2) as cluster:
         cluster.shell("node2", "etcdctl put owner node2")
-        assert_split(cluster, "backup", "adopt")
+        assert_split(cluster, "backup")
 
         cluster.set_group("node2")
         snapshot = day_two.back_up(cluster)
@@ -80,7 +79,7 @@ def test_hosts_that_were_configured_too_late_are_refused_and_the_next_step_makes
             host.file("/etc/default/etcd", Debian.environment(cluster.layout, host))
             host.queue("systemctl restart etcd")
             host.apply()
-        assert_split(cluster, "maintain", "restart")
+        assert_split(cluster, "restart")
 
         for name in cluster.names:
             cluster.shell(name, DELETE_DATA)

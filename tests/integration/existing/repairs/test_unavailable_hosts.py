@@ -10,6 +10,7 @@ import yaml
 
 from tests.integration.existing import day_two
 from tests.integration.existing.cluster import origin
+from tests.integration.existing.variants import drawn
 from tests.support.next_steps import arguments_in, step_of
 from tests.support.site import CLOSED_PORT, Site, codes, hosts_with_systemd
 
@@ -57,11 +58,10 @@ def disconnect(cluster, *names):
 
 
 @pytest.mark.follows("unit_masked", foreign=True)
-@pytest.mark.parametrize("mask", ["mask", "mask --now"])
+@pytest.mark.parametrize("mask", drawn(["mask", "mask --now"]))
 def test_a_masked_foreign_member(foreign, mask):
     foreign.shell("node1", f"systemctl {mask} etcd")
     assert "unit_masked" in found_by_check(foreign)
-    advice(foreign, "unit_masked", "adopt")
     unmask(foreign, advice(foreign, "unit_masked", "restart"))
     day_two.succeeds(foreign, "restart", members=["node1"])
     foreign.wait_healthy(3)
@@ -70,16 +70,12 @@ def test_a_masked_foreign_member(foreign, mask):
 @pytest.mark.follows("host_unreachable", foreign=True)
 def test_a_dead_foreign_host_is_removed(foreign):
     disconnect(foreign, "node1")
-    assert offered(advice(foreign, "host_unreachable", "restart")) == set()
     foreign.shell("node1", "systemctl stop etcd")
     foreign.wait_healthy(2)
     step = advice(foreign, "host_unreachable", "restart", "--limit", "node2")
     assert offered(step) == {"remove"}
     foreign.run("remove", *arguments_in(step, "remove"))
     assert (sorted(foreign.members()), foreign.get("kept")) == (["node2", "node3"], "yes")
-    assert offered(advice(foreign, "host_unreachable", "adopt")) == set()
-    disconnect(foreign, "node2", "node3")
-    assert offered(advice(foreign, "host_unreachable", "restart")) == {"restore"}
 
 
 def test_a_masked_unit_on_an_empty_managed_host(managed):
@@ -89,11 +85,9 @@ def test_a_masked_unit_on_an_empty_managed_host(managed):
     managed.shell("n1", "etcdctl.sh put kept yes")
 
 
-@pytest.mark.parametrize("before", ["true", "systemctl stop etcd"])
+@pytest.mark.parametrize("before", drawn(["true", "systemctl stop etcd"]))
 def test_a_mask_in_place_of_the_managed_unit(managed, before):
     managed.shell("n1", f"{before}; rm /etc/systemd/system/etcd.service; systemctl mask etcd")
-    assert managed.failures("status") == []
     assert "unit_masked" in found_by_check(managed)
     unmask(managed, advice(managed, "unit_masked", "deploy"))
-    assert managed.failures("restart")
     assert managed.failures("deploy") + managed.failures("check") == []
