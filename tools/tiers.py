@@ -108,7 +108,7 @@ TIERS = {
             _integration(part, ONE_RELEASE, "ARGS=-n 3 --dist loadfile", optional=True)
             for part in ("origins", "adoption", "repairs")
         ),
-        _integration("clients", "ARGS=-n 2 --dist loadfile", optional=True),
+        _integration("clients", "ARGS=-n 0", optional=True),
         _integration("robustness"),
         _integration("life-cycles", "ARGS=-n 0", optional=True),
         _integration("ecosystem", "ARGS=-n 3"),
