@@ -1,8 +1,8 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The oldest and the newest ansible-core change clusters on hosts with the oldest and the newest Python, and deploy one
-with the role, from the artifact that users install.
+"""The oldest and the newest ansible-core change clusters on hosts with the oldest and the newest Python. The newest
+also deploys one with the role, from the artifact that users install.
 """
 
 from __future__ import annotations
@@ -29,7 +29,9 @@ def test_hosts_change_a_cluster(core: Pair):
     assert FAILED not in ends.values()
 
 
+@pytest.mark.parametrize("core", [-1], ids=["newest"], indirect=True)
 def test_the_role_of_the_artifact_deploys_restarts_and_refuses(core: Pair, tmp_path: Path):
+    """The tests in every_playbook run the artifact on the oldest ansible-core."""
     with artifact_on(core, tmp_path), hosts_with_systemd(tmp_path, "n1") as hosts:
         site = Site(tmp_path, hosts)
         assert any(task.changed for task in site.play("deploy"))

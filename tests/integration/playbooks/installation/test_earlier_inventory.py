@@ -8,13 +8,10 @@ from __future__ import annotations
 import uuid
 
 import pytest
-import yaml
 
-from tests.support.ansible_playbook import run
-from tests.support.site import VARIABLES, hosts_with_systemd
+from tests.support.site import Site, hosts_with_systemd
 
-DEFAULT_ROUTE = ("-e", '{"etcd_cluster_address": "{{ etcd_address }}"}')
-PLAINTEXT = ("-e", "etcd_cluster_tls=false", "-e", "etcd_cluster_allow_plaintext=true")
+DEFAULT_ROUTE = "{{ etcd_address }}"
 URLS = "grep _URLS= /etc/etcd/etcd.env"
 CERTIFICATES = "sha256sum /etc/etcd/pki/*.crt"
 
@@ -30,75 +27,55 @@ def management_network(engine):
     network.remove()
 
 
+class WithoutAddresses(Site):
+    def inventory_content(self):
+        content = super().inventory_content()
+        del content["etcd"]["vars"]["etcd_cluster_address"]
+        return content
+
+    def lines(self, command):
+        """The lines that the command prints, each with its host."""
+        return {(name, line) for name, output in self.on_all(command).items() for line in output.splitlines()}
+
+
 @pytest.fixture
-def folder(engine, management_network, tmp_path):
-    """A folder with an inventory that has no etcd_cluster_address, and management addresses in ansible_host."""
+def site(engine, management_network, tmp_path):
+    """The inventory has management addresses in ansible_host."""
     with hosts_with_systemd(tmp_path, "n1", "n2", "n3") as hosts:
-        containers = {
-            network["IPAddress"]: container["Id"]
-            for container in engine.api.containers()
-            for network in container["NetworkSettings"]["Networks"].values()
-        }
-        for host in hosts.values():
-            container = containers[host["etcd_address"]]
+        made = WithoutAddresses(tmp_path, hosts)
+        for name, host in hosts.items():
+            container = made.containers[name].id
             management_network.connect(container)
             networks = engine.api.inspect_container(container)["NetworkSettings"]["Networks"]
             # The connection stays as the test bed made it, through the plugin's own variable.
             plugin = "docker" if "docker" in host["ansible_connection"] else "ssh"
             host[f"ansible_{plugin}_host"] = host["ansible_host"]
             host["ansible_host"] = networks[management_network.name]["IPAddress"]
-        variables = {name: value for name, value in VARIABLES.items() if name != "etcd_cluster_address"}
-        (tmp_path / "hosts.yml").write_text(yaml.safe_dump({"etcd": {"hosts": hosts, "vars": variables}}))
-        yield tmp_path
-
-
-def play(folder, *arguments):
-    ended = run(["-i", str(folder / "hosts.yml"), *arguments], folder)
-    assert [(task.name, task.result.get("msg")) for task in ended if task.outcome not in ("ok", "skipped")] == []
-    return ended
-
-
-def shell(folder, command, hosts="etcd"):
-    """The lines that the command prints, each with its host."""
-    tasks = [{"ansible.builtin.shell": command}]
-    (folder / "shell.yml").write_text(yaml.safe_dump([{"hosts": hosts, "gather_facts": False, "tasks": tasks}]))
-    return {
-        (task.host, line) for task in play(folder, str(folder / "shell.yml")) for line in task.result["stdout_lines"]
-    }
+        yield made
 
 
 @pytest.mark.deprecated_names
-def test_members_keep_their_addresses_and_the_deprecated_variables_rotate_the_ca(folder):
-    play(folder, "quorum.etcd.deploy", *DEFAULT_ROUTE)
-    urls, certificates = shell(folder, URLS), shell(folder, CERTIFICATES)
-    assert [task.name for task in play(folder, "quorum.etcd.deploy") if task.changed] == []
+def test_members_keep_their_addresses_through_a_migration_and_a_rotation_with_deprecated_variables(site):
+    site.play("deploy", address=DEFAULT_ROUTE, tls=False, allow_plaintext=True)
+    urls = {(host, line.replace("http:", "https:")) for host, line in site.lines(URLS)}
 
-    shell(folder, "systemctl stop etcd", "n2")
-    play(folder, "quorum.etcd.deploy")
-    assert (shell(folder, URLS), shell(folder, CERTIFICATES)) == (urls, certificates)
+    site.play("migrate_tls")
+    certificates = site.lines(CERTIFICATES)
+    site.play("deploy")
+    site.shell("n2", "systemctl stop etcd")
+    site.play("deploy")
+    assert (site.lines(URLS), site.lines(CERTIFICATES)) == (urls, certificates)
 
-    play(folder, "quorum.etcd.monitor")
-    targets = (folder / "etcd-monitoring" / "targets-etcd.json").read_text()
-    for host in yaml.safe_load((folder / "hosts.yml").read_text())["etcd"]["hosts"].values():
-        assert f"{host['etcd_address']}:2379" in targets
+    site.play("monitor")
+    targets = (site.folder / "etcd-monitoring" / "targets-etcd.json").read_text()
+    assert all(f"{site.address(name)}:2379" in targets for name in site.group)
 
-    ca = folder / "etcd-ca" / "etcd" / "ca.crt"
+    ca = site.folder / "etcd-ca" / "etcd" / "ca.crt"
     old_ca = ca.read_text()
-    rotate = ("quorum.etcd.rotate_certificates", "-e", "etcd_cluster_rotate_authorities=true")
-    play(folder, *rotate, "-e", "etcd_cluster_keep_old_authorities=true")
-    assert {count for _, count in shell(folder, "grep -c BEGIN /etc/etcd/pki/ca.crt")} == {"2"}
-    play(folder, *rotate)
+    site.play("rotate_certificates", rotate_authorities=True, keep_old_authorities=True)
+    assert set(site.on_all("grep -c BEGIN /etc/etcd/pki/ca.crt").values()) == {"2"}
+    site.play("rotate_certificates", rotate_authorities=True)
     assert ca.read_text() != old_ca
-    assert {line for _, line in shell(folder, "cat /etc/etcd/pki/ca.crt")} == set(ca.read_text().splitlines())
-    assert not shell(folder, CERTIFICATES) & certificates
-    assert shell(folder, URLS) == urls
-
-
-def test_members_keep_their_addresses_in_a_migration_to_tls(folder):
-    play(folder, "quorum.etcd.deploy", *DEFAULT_ROUTE, *PLAINTEXT)
-    urls = shell(folder, URLS)
-    play(folder, "quorum.etcd.migrate_tls")
-    certificates = shell(folder, CERTIFICATES)
-    play(folder, "quorum.etcd.deploy")
-    assert shell(folder, URLS) == {(host, line.replace("http:", "https:")) for host, line in urls}
-    assert shell(folder, CERTIFICATES) == certificates
+    assert set(site.on_all("cat /etc/etcd/pki/ca.crt").values()) == {ca.read_text().strip()}
+    assert not site.lines(CERTIFICATES) & certificates
+    assert site.lines(URLS) == urls

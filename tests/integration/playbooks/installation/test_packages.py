@@ -168,14 +168,9 @@ def deployed(host: AptHost) -> AptHost:
 
 @pytest.mark.slow
 @pytest.mark.timeout(1800)
-def test_a_release_that_cannot_be_staged_stops_before_any_restart(deployed):
+def test_packages_go_up_and_down_unless_they_cannot_be_staged(deployed):
     refuses_packages(deployed)
     refuses_an_archive_without_room(deployed)
-
-
-@pytest.mark.slow
-@pytest.mark.timeout(1800)
-def test_packages_go_up_and_down(deployed):
     goes_up_and_down(deployed)
     restarts_a_program_that_was_replaced_by_hand(deployed)
 
