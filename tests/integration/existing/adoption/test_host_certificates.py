@@ -77,6 +77,7 @@ def test_a_new_host_joins_only_with_files_that_the_members_accept(cluster):
     host, members, ca = cluster.hosts["node4"], cluster.members(), cluster.layout.ca
     cluster.install_programs("node4")
     cluster.set_group(*cluster.names, "node4")
+    assert day_two.refusals(cluster, "deploy") == {"unusable_certificate"}
     host.add_user("store", "/srv/store")
     host.file(f"{HOME}/ca.crt", ca.cert)
     write(host, ca.issue("another name", [host.address]))
