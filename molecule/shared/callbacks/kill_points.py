@@ -64,7 +64,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]
         self._takes_lease = task.args.get("name") in LEASE_STEPS
 
     def v2_runner_on_ok(self, result: Any) -> None:
-        self._has_changed |= self._takes_lease or result.is_changed()
+        self._has_changed |= (self._takes_lease and "skip_reason" not in result._result) or result.is_changed()
         for one in (result._result, *result._result.get("results", ())):
             self._interrupted_at = one.get("interrupted_at", self._interrupted_at)
 

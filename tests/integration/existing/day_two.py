@@ -30,7 +30,8 @@ def refusals(cluster, playbook, *options, **variables):
 
 
 def result_of(tasks, name):
-    return next(task.result for task in tasks if task.name.endswith(f": {name}") and task.outcome == "ok")
+    done = (task for task in tasks if task.outcome == "ok" and not task.was_skipped)
+    return next(task.result for task in done if task.name.endswith(f": {name}"))
 
 
 def changes(tasks):
