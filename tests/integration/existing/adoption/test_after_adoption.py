@@ -12,7 +12,7 @@ import pytest
 
 from tests.integration.existing import day_two
 from tests.integration.existing.cluster import origin
-from tests.integration.existing.variants import drawn
+from tests.support.variants import sample
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -35,7 +35,7 @@ def adopted_state(cluster):
     return cluster.cluster_id(), {path: path.read_text() for path in cluster.inventory.parent.glob("*_vars/*")}
 
 
-@pytest.mark.parametrize("name", drawn(["kubespray", "autobase", "githubixx", "pigsty", "handmade", "debian"]))
+@pytest.mark.parametrize("name", sample(["kubespray", "autobase", "githubixx", "pigsty", "handmade", "debian"]))
 def test_adopt_again_after_the_previous_tool_has_run(tmp_path, name):
     size = 3 if name == "autobase" else 1
     with origin(name, tmp_path, size=size) as cluster:

@@ -15,8 +15,8 @@ from tests.integration.existing import day_two
 from tests.integration.existing.cluster import origin
 from tests.integration.existing.effective import effective, files_and_process, lost
 from tests.integration.existing.generated import STYLES, random_description
-from tests.integration.existing.variants import drawn
 from tests.support.site import codes
+from tests.support.variants import sample
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
 
@@ -25,7 +25,7 @@ SAMPLE = ((3, "stopped"), (5, "running"))
 OTHERS = [case for case in itertools.product(range(len(STYLES)), ("running", "stopped")) if case not in SAMPLE]
 CASES = [
     pytest.param(FIRST_SEED + offset, state, marks=() if (offset, state) in SAMPLE else pytest.mark.expensive)
-    for offset, state in (*SAMPLE, *drawn(OTHERS))
+    for offset, state in (*SAMPLE, *sample(OTHERS))
 ]
 
 

@@ -9,9 +9,9 @@ import pytest
 
 from tests.integration.existing import day_two
 from tests.integration.existing.cluster import origin
-from tests.integration.existing.variants import drawn
 from tests.integration.playbooks.incidents import fails_after
 from tests.support.findings import cause_in, follow
+from tests.support.variants import sample
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -40,7 +40,7 @@ def test_data_of_another_user(cluster):
     assert repair(cluster, "wrong_ownership", "node2") == ["chown", "restart"]
 
 
-@pytest.mark.parametrize("is_adopted", drawn([False, True]))
+@pytest.mark.parametrize("is_adopted", sample([False, True]))
 def test_two_damaged_members_of_five(cluster, is_adopted):
     if is_adopted:
         day_two.succeeds(cluster, "adopt")

@@ -9,8 +9,8 @@ import pytest
 
 from tests.integration.existing import day_two
 from tests.integration.existing.cluster import origin
-from tests.integration.existing.variants import drawn
 from tests.support import reboots
+from tests.support.variants import sample
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
 
@@ -33,7 +33,7 @@ def damage(cluster, host, command):
     return cluster.layout.member_name(cluster.hosts[host])
 
 
-@pytest.mark.parametrize("layout", drawn(DAMAGE, 2))
+@pytest.mark.parametrize("layout", sample(DAMAGE, 2))
 def test_a_damaged_member_is_replaced_and_another_is_removed(layout, tmp_path):
     with origin(layout, tmp_path) as cluster:
         cluster.put("before", "the damage")

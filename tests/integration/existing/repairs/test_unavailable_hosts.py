@@ -10,9 +10,9 @@ import yaml
 
 from tests.integration.existing import day_two
 from tests.integration.existing.cluster import origin
-from tests.integration.existing.variants import drawn
 from tests.support.next_steps import arguments_in, step_of
 from tests.support.site import CLOSED_PORT, Site, codes, hosts_with_systemd
+from tests.support.variants import sample
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -58,7 +58,7 @@ def disconnect(cluster, *names):
 
 
 @pytest.mark.follows("unit_masked", foreign=True)
-@pytest.mark.parametrize("mask", drawn(["mask", "mask --now"]))
+@pytest.mark.parametrize("mask", sample(["mask", "mask --now"]))
 def test_a_masked_foreign_member(foreign, mask):
     foreign.shell("node1", f"systemctl {mask} etcd")
     assert "unit_masked" in found_by_check(foreign)
@@ -85,7 +85,7 @@ def test_a_masked_unit_on_an_empty_managed_host(managed):
     managed.shell("n1", "etcdctl.sh put kept yes")
 
 
-@pytest.mark.parametrize("before", drawn(["true", "systemctl stop etcd"]))
+@pytest.mark.parametrize("before", sample(["true", "systemctl stop etcd"]))
 def test_a_mask_in_place_of_the_managed_unit(managed, before):
     managed.shell("n1", f"{before}; rm /etc/systemd/system/etcd.service; systemctl mask etcd")
     assert "unit_masked" in found_by_check(managed)

@@ -11,10 +11,10 @@ import pytest
 
 from etcd_testbed.docker.engine import connect
 from etcd_testbed.images.build import build
-from tests.integration.existing.variants import drawn
 from tests.support.mirror import ARCHITECTURE, serving
 from tests.support.site import Site, failed, hosts_with_systemd
 from tests.support.tested_releases import ETCD_3_5, ETCD_3_6, ETCD_3_7
+from tests.support.variants import sample
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
 
@@ -162,7 +162,7 @@ def test_the_package_of_debian_13_is_installed_and_held(hosts_of):
         assert hosts.outputs("apt-mark showhold | xargs") == {"etcd-client etcd-server"}
 
 
-@pytest.mark.parametrize(("release", "service"), drawn([(13, "etcd"), (12, "etcd"), (13, "kv")]))
+@pytest.mark.parametrize(("release", "service"), sample([(13, "etcd"), (12, "etcd"), (13, "kv")]))
 def test_the_packages_are_uninstalled_without_the_data(hosts_of, release, service):
     script = "etcdctl.sh" if service == "etcd" else f"etcdctl-{service}.sh"
     with hosts_of(release, "n1") as hosts:
