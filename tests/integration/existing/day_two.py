@@ -143,10 +143,13 @@ def restore(cluster, **variables):
     assert cluster.starts() == starts
 
 
-def recover(cluster, stop):
-    """`stop` is the command that stops a member for good. All but the first lose their data."""
+def recover(cluster, stop, files=None):
+    """`stop` is the command that stops a member for good. All but the first lose their data.
+
+    `files` is the expected configuration afterwards; by default, the current one.
+    """
     cluster.put("recovered", "yes")
-    files, survivor = cluster.configuration(), cluster.layout.member_name(cluster.hosts["node1"])
+    files, survivor = files or cluster.configuration(), cluster.layout.member_name(cluster.hosts["node1"])
     paths = f"{cluster.layout.data_dir}/member {getattr(cluster.layout, 'wal_dir', '/nonexistent')}/wal"
     for name in cluster.names[1:]:
         cluster.shell(name, f"{stop}; rm -rf {paths}")

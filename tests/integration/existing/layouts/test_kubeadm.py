@@ -110,7 +110,8 @@ def test_a_killed_restore_resumes_and_the_api_server_serves_the_restored_data(cl
     assert cluster.configuration() == files
 
 
-def test_the_log_of_a_damaged_member_is_read_and_the_member_is_removed(cluster):
+def remove_a_damaged_member(cluster):
+    """The cause is in the log of its pod."""
     cluster.shell("node3", f"cd {cluster.layout.data_dir}/member/snap; yes | head -c 65536 > new; mv new db")
     cluster.shell("node3", "kill -KILL $(pgrep -x etcd); " + until("grep -rq 'invalid database' /var/log/pods"))
     cause = cause_in(cluster.run("status"), "data_damaged", "node3")
@@ -120,10 +121,12 @@ def test_the_log_of_a_damaged_member_is_read_and_the_member_is_removed(cluster):
     assert sorted(cluster.members()) == ["node1", "node2"]
 
 
-def test_recover_reads_the_binary_of_a_stopped_member_from_its_image(cluster):
+def test_a_damaged_member_is_removed_and_recover_reads_a_binary_from_its_image(cluster):
+    files = cluster.configuration()
+    remove_a_damaged_member(cluster)
     for name in cluster.names:
         cluster.shell(name, "rm -r /var/lib/quorum-etcd")
-    day_two.recover(cluster, f"mv {MANIFESTS}/etcd.yaml {MANIFESTS}/.etcd.yaml.stopped; {WAIT_FOR_EXIT}")
+    day_two.recover(cluster, f"mv {MANIFESTS}/etcd.yaml {MANIFESTS}/.etcd.yaml.stopped; {WAIT_FOR_EXIT}", files)
     cluster.layout.api_servers[0].wait_ready()
     assert "quorum-etcd" not in cluster.shell("node2", "cat /proc/mounts")
 

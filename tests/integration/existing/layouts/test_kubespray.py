@@ -43,7 +43,8 @@ def test_replace(cluster):
 
 
 @pytest.mark.expensive
-def test_scheduled_backups(cluster):
+@pytest.mark.sampled("layout")
+def test_timers(cluster):
     day_two.schedule_backups(cluster, backup_rehearse=True)
     day_two.back_up(cluster)
     assert all(cluster.shell(name, "ls /etc/systemd/system/etcd-backup.timer") for name in cluster.names)
@@ -52,11 +53,6 @@ def test_scheduled_backups(cluster):
         cluster.shell("node1", "find /etc/systemd/system /etc/quorum-etcd -name 'etcd-backup*' -o -name 'backup.*'")
         == ""
     )
-
-
-@pytest.mark.expensive
-@pytest.mark.sampled("layout")
-def test_timers(cluster):
     day_two.schedule_maintenance(cluster)
 
 

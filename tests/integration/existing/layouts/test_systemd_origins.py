@@ -68,7 +68,8 @@ def test_recover(cluster):
 
 
 @pytest.mark.follows("not_adoptable", foreign=True)
-def test_adopt(cluster, layout):
+@pytest.mark.sampled("layout")
+def test_a_new_host_joins_the_adopted_cluster(cluster, layout):
     # No host of these has the key of the CA. The handmade cluster gets it, and Pigsty keeps its certificates.
     if layout == "handmade":
         with day_two.undisturbed(cluster):
@@ -82,11 +83,6 @@ def test_adopt(cluster, layout):
     assert SETTINGS[layout].items() <= day_two.environment(cluster).items()
     if layout == "pigsty":
         assert day_two.environment(cluster)["ETCD_CERT_FILE"] == "/etc/etcd/server.crt"
-
-
-@pytest.mark.sampled("layout")
-def test_a_new_host_joins_the_adopted_cluster(cluster, layout):
-    if layout == "pigsty":
         cluster.layout.install_certificates(cluster.hosts["node4"])
     day_two.join_spare(cluster, **day_two.login(cluster))
     assert SETTINGS[layout].items() <= day_two.environment(cluster, "node4").items()
