@@ -14,7 +14,6 @@ from tests.integration.playbooks.deployment import NAMES, prepared
 from tests.support.next_steps import arguments_in, step_of
 from tests.support.site import codes
 from tests.support.tested_releases import ETCD_3_5
-from tests.support.variants import sample
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.several_releases, pytest.mark.timeout(900)]
 
@@ -89,7 +88,7 @@ def test_an_older_snapshot_raises_the_revision_also_after_kills(site):
     assert compaction_seen_after(site, seen) == 2_000_000_002
 
 
-@pytest.mark.parametrize("fault", sample(FAULTS))
+@pytest.mark.parametrize("fault", FAULTS)
 def test_a_cluster_that_cannot_be_backed_up_is_kept_and_reported(site, fault):
     seen, before = put(site, fault * 200), backups(site)
     site.on_all(FAULTS[fault])
@@ -99,7 +98,7 @@ def test_a_cluster_that_cannot_be_backed_up_is_kept_and_reported(site, fault):
     assert any("not backed up" in line and DATA in line for line in summary["changes"])
 
 
-@pytest.mark.parametrize("lost", sample(["hosts", "controller"]))
+@pytest.mark.parametrize("lost", ["hosts", "controller"])
 def test_the_revision_rises_if_the_replaced_data_is_gone(site, lost):
     seen = put(site, lost)
     site.on_all(f"systemctl stop etcd && rm -r {DATA}/* {'/var/lib/quorum-etcd' * (lost == 'hosts')}")
