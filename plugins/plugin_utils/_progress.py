@@ -19,7 +19,7 @@ INTERVAL_SECONDS = 10.0
 _NESTED: list[t.Callable[[], str]] = []
 
 
-@functools.cache
+@functools.lru_cache
 def task_start() -> float:
     """The time of the first call. Ansible forks a process for each task and host."""
     return time.monotonic()

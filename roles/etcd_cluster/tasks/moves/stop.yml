@@ -1,3 +1,3 @@
 ---
-- name: Stop {{ etcd_cluster__move.name }} before its removal
+- name: Stop etcd before the removal of {{ etcd_cluster__move.name }}
   quorum.etcd.role_step: {name: members.stop}

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The counter of a long task."""
+"""Progress messages during a long task."""
 
 import threading
 from types import SimpleNamespace
@@ -32,3 +32,14 @@ def test_the_counter_runs_across_the_module_calls_of_a_task(monkeypatch):
         with _progress.progress(name.upper):
             pass
     assert shown == ["B (10 s)", "D (20 s)"]
+
+
+def test_a_step_is_described_at_intervals_and_a_short_one_not_at_all(monkeypatch):
+    seen, twice = [], threading.Event()
+    monkeypatch.setattr(_progress, "report", lambda text: (seen.append(text), len(seen) > 1 and twice.set()))
+    with _progress.progress(lambda: "short"):
+        pass
+    monkeypatch.setattr(_progress, "INTERVAL_SECONDS", 0.001)
+    with _progress.progress(lambda: f"step {len(seen)}"):
+        assert twice.wait(60)
+    assert seen[:2] == ["step 0", "step 1"]

@@ -1,28 +1,15 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Progress messages during long steps."""
+"""Progress messages while a learner catches up."""
 
 from __future__ import annotations
 
-import threading
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.plugin_utils import _progress
 from ansible_collections.quorum.etcd.plugins.plugin_utils._step import Call
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import members
-
-
-def test_a_step_is_described_at_intervals_and_a_short_one_not_at_all(monkeypatch):
-    seen, twice = [], threading.Event()
-    monkeypatch.setattr(_progress, "report", lambda text, _seconds: (seen.append(text), len(seen) > 1 and twice.set()))
-    with _progress.progress(lambda: "short"):
-        pass
-    monkeypatch.setattr(_progress, "INTERVAL_SECONDS", 0.001)
-    with _progress.progress(lambda: f"step {len(seen)}"):
-        assert twice.wait(60)
-    assert seen[:2] == ["step 0", "step 1"]
 
 
 def behind(index):
@@ -48,7 +35,7 @@ def test_a_catch_up_is_reported_and_takes_no_longer_than_the_task_allows(monkeyp
         return results[len(waited) - 1]
 
     monkeypatch.setattr(members, "time", SimpleNamespace(monotonic=lambda: sum(waited)))
-    monkeypatch.setattr(members, "report", lambda text, _seconds: reports.append(text))
+    monkeypatch.setattr(members, "report", lambda text: reports.append(text))
     options = {"wait_timeout": 60, "stall_timeout": 30, "accept": []}
     run = SimpleNamespace(options=options, move={"name": "n4", "peer_urls": []})
     step = SimpleNamespace(run=run, call=call, etcd=lambda module, **args: Call(module, args))
