@@ -35,7 +35,7 @@ def test_a_catch_up_is_reported_and_takes_no_longer_than_the_task_allows(monkeyp
         return results[len(waited) - 1]
 
     monkeypatch.setattr(members, "time", SimpleNamespace(monotonic=lambda: sum(waited)))
-    monkeypatch.setattr(members, "report", lambda text: reports.append(text))
+    monkeypatch.setattr(members, "report", reports.append)
     options = {"wait_timeout": 60, "stall_timeout": 30, "accept": []}
     run = SimpleNamespace(options=options, move={"name": "n4", "peer_urls": []})
     step = SimpleNamespace(run=run, call=call, etcd=lambda module, **args: Call(module, args))
