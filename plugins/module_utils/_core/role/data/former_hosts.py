@@ -50,6 +50,25 @@ def leaving_host(run: Run) -> str:
     return next((host for host in candidates if names & {host, host.partition(".")[0]}), "")
 
 
+def hosts_in_group(run: Run) -> list[str]:
+    """The hosts that `remove` leaves in the group without a member, including unreachable ones."""
+    if run.options["member"] in run.host_of:
+        return [run.host_of[run.options["member"]]]
+    member = leaving(run)
+    others = [one for one in _before(run).get("members", ()) if one["id"] != member["id"]]
+
+    def is_host_of(host: str, one: MemberIdentity) -> bool:
+        member_id = run.reachable[host]["host"]["data_dir"]["member_id"] if host in run.reachable else None
+        if member_id:
+            return member_id == one["id"]
+        options = run.options_of[host]
+        return options.get("member_name") == one["name"] or options.get("peer_urls") == one["peer_urls"] != []
+
+    return [
+        host for host in run.options_of if is_host_of(host, member) and not any(is_host_of(host, one) for one in others)
+    ]
+
+
 def own_instance(run: Run, found: Discovery) -> InstanceData:
     """The role's unit named etcd_cluster_service. Empty if the host has none."""
     units = (one for one in (*found["instances"], *found["unknown"]) if is_unit(one, run.options["service"]))

@@ -14,7 +14,7 @@ from ...tls.ca_state import SIGNING, TRUSTED
 from ...tls.expiry import expiring_on, expiry_lines
 from ..clients.client_checks import client_notes
 from ..clients.clients import has_clients
-from ..data import disposal, restoration
+from ..data import disposal, former_hosts, restoration
 from ..data.rebuild import data_location, rebuilds_foreign
 from ..install.etcdctl import script_path
 from ..install.installation import version_difference
@@ -181,7 +181,6 @@ def _restored_access(run: Run) -> Notes:
 
 def _remove(run: Run) -> Notes:
     name, is_removed = run.options["member"], run.removal["changed"]
-    desired = run.of_member(name).desired if name in run.host_of else None
     meant = run.of(name).member_name if name in run.options_of else name
     if meant != name and not is_removed:
         yield _next(f"Nothing was removed: {name} is an inventory hostname. Did you mean the member {meant}?")
@@ -189,21 +188,27 @@ def _remove(run: Run) -> Notes:
         yield _change(f"Removed {name}.")
         yield _new_endpoints(run)
     yield from _removed_data(run, name) if name in run.host_of else ()
-    if run.check_mode:
-        return
-    yield from _secrets(run, [name] if is_removed else [])
-    if desired and desired["is_foreign"]:
-        pod = f" Its manifest is now {parked_path(desired['manifest'])}." if desired["manifest"] else ""
-        yield _next(
-            f"{name} is no longer a member.{pod} Remove {run.host_of[name]} from the inventory, from the tool that "
-            "manages the cluster, and from the endpoints of its clients."
+    if not run.check_mode:
+        yield from _secrets(run, [name] if is_removed else [])
+    yield from (_leave_group(run, name, host) for host in former_hosts.hosts_in_group(run))
+
+
+def _leave_group(run: Run, name: str, host: str) -> tuple[str, str]:
+    start = "After a real run, remove" if run.check_mode else f"{name} is no longer a member. Remove"
+    is_reachable = host in run.reachable
+    desired = run.of(host).desired if is_reachable else run.desired
+    if desired["is_foreign"]:
+        is_parked = desired["manifest"] and name in run.host_of and not run.check_mode
+        pod = f" Its manifest is now {parked_path(desired['manifest'])}." if is_parked else ""
+        return _next(
+            f"{start} {host} from the inventory, from the tool that manages the cluster, and from the endpoints of "
+            f"its clients.{pod}"
         )
-    elif name in run.host_of:
-        outcome = "adds it again" if run.options["wipe_stale_data"] else "is refused because of its stale data"
-        yield _next(
-            f"{name} is no longer a member. Remove its host from the group {run.options['group']}, or the next "
-            f"deploy {outcome}."
-        )
+    outcome = "adds it again" if run.options["wipe_stale_data"] else "is refused because of its stale data"
+    return _next(
+        f"{start} the host {host} from the group {run.options['group']}, or the next deploy "
+        f"{outcome if is_reachable else 'fails while it is unreachable'}."
+    )
 
 
 def _rotate_certificates(run: Run) -> Notes:

@@ -159,6 +159,27 @@ def test_remove_names_a_listed_member_or_the_likely_one(name, changed, named):
     assert ("n2" in steps, "endpoints" in steps) == (named, changed)
 
 
+@pytest.mark.parametrize("check_mode", [False, True])
+@pytest.mark.parametrize("is_reachable", [False, True])
+@pytest.mark.parametrize(("name", "numbers"), [("n2", (1, 2, 3)), ("0xA2", (1, 2, 3)), ("n2", (1, 3))])
+def test_remove_names_the_host_to_take_out_of_the_group(name, numbers, is_reachable, check_mode):
+    run = Run("remove", check_mode, member=name)
+    if not is_reachable:
+        del run.of["h2"]["observed"]
+    status, removal = {"members": list(map(member, numbers))}, {"members": [], "changed": 2 in numbers}
+    step = summarized(run.context(status=status, removal=removal))["next_steps"][-1]
+    assert ([host for host in HOSTS if host in step], "group etcd" in step) == (["h2"], True)
+
+
+@pytest.mark.parametrize("is_reachable", [False, True])
+def test_remove_keeps_the_host_of_another_member_with_the_same_name(is_reachable):
+    run = Run("remove", member="0xa4")
+    if not is_reachable:
+        del run.of["h2"]["observed"]
+    status = {"members": [*map(member, (1, 2, 3)), member(4, name="n2")]}
+    assert "h2" not in str(summarized(run.context(status=status, removal={"members": [], "changed": True})))
+
+
 def test_rotation():
     run = Run("rotate_certificates", rotate_ca=True)
     assert summarized(run.context())["next_steps"]
