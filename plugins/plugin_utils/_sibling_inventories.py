@@ -16,6 +16,8 @@ import re
 import typing as t
 from pathlib import Path
 
+from ..module_utils._core.state.cluster_name import composed
+
 _SUFFIXES = ("", ".yml", ".yaml", ".json", ".ini", ".toml")
 _NAME = re.compile(r"""(?m)^[^#;\n]*\betcd_cluster_name"?\s*[:=]\s*["']?([^"',#}\n]+)""")
 _MAX_CHARACTERS = 2**20
@@ -63,8 +65,8 @@ def _has_cluster(file: Path, inventory: Inventory) -> bool:
     if not (lists_group or file.name == inventory.file.name):
         return False
     variables = [one for pattern in ("group_vars/*", "group_vars/*/*") for one in matches(file.parent, pattern)]
-    names = {name.strip() for one in (text, *map(text_of, variables)) for name in _NAME.findall(one)}
-    return (names or {DEFAULT_NAME}) == {inventory.name}
+    names = {composed(name.strip()) for one in (text, *map(text_of, variables)) for name in _NAME.findall(one)}
+    return (names or {DEFAULT_NAME}) == {composed(inventory.name)}
 
 
 def _has_our_host(file: Path, inventory: Inventory) -> bool:

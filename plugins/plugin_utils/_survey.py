@@ -20,6 +20,7 @@ from ..module_utils._core.records.options import Options
 from ..module_utils._core.role.existing.selection import describe
 from ..module_utils._core.role.identity.directories import Candidates, Place, Survey, member_labels
 from ..module_utils._core.role.run.operations import operation_of
+from ..module_utils._core.state.cluster_name import spellings
 from ..module_utils._core.tls.ca_state import CA_PATHS
 from ..module_utils._formats.pki.x509 import InvalidCertificate, read_certificates
 from ..module_utils._operations.backup.snapshot_records import read_record
@@ -49,8 +50,9 @@ def survey(options: Options, variables: t.Mapping[str, t.Any], paths: t.Mapping[
     suffix = f"-{options['service']}" if neighbors else ""
 
     def candidates(kind: str, default: str, read: t.Callable[[Path], Place]) -> Candidates:
-        own = base / kind / f"{inventory.name}@{_label(inventory, base)}{suffix}"
-        usual = base / kind / inventory.name
+        default = _as_stored(default, inventory.name)
+        own = Path(_as_stored(f"{base / kind / inventory.name}@{_label(inventory, base)}{suffix}", inventory.name))
+        usual = _as_stored(str(base / kind / inventory.name), inventory.name)
         is_moved = base != Path(paths["files"]).resolve()
         # The directory at the target of a link may be another cluster's.
         new = own if rivals or (is_moved and os.path.exists(usual)) else usual if is_moved else default
@@ -58,9 +60,10 @@ def survey(options: Options, variables: t.Mapping[str, t.Any], paths: t.Mapping[
         return {"default": default, "own": str(own), "new": str(new), "places": places}
 
     ca = candidates(_CAS, paths["ca"], _ca_place)
-    backups = candidates(_BACKUPS, f"{paths['files']}/{_BACKUPS}/{inventory.name}", _backup_place)
+    backup_dir = f"{paths['files']}/{_BACKUPS}/{inventory.name}"
+    backups = candidates(_BACKUPS, backup_dir, _backup_place)
     # An unreachable host takes the result from the others.
-    if options["system"] and not is_second and _has_only_default(ca) and _has_only_default(backups):
+    if options["system"] and not is_second and _has_only(ca, paths["ca"]) and _has_only(backups, backup_dir):
         return {}
     names = default_directories(options)
     return dict(Survey(variables=names, ca=ca, backups=backups, rivals=rivals, trusted=_trusted(options)))
@@ -74,8 +77,14 @@ def default_directories(options: Options) -> list[str]:
     return [name for name in names if is_parsed and options.get(name) and name not in options["explicit"]]
 
 
-def _has_only_default(found: Candidates) -> bool:
-    return {found["new"], *(one["path"] for one in found["places"])} == {found["default"]}
+def _has_only(found: Candidates, path: str) -> bool:
+    return {found["new"], *(one["path"] for one in found["places"])} == {path}
+
+
+def _as_stored(path: str, name: str) -> str:
+    """The directory of that name keeps the Unicode normalization form in which it was created."""
+    parent, _slash, last = path.rpartition("/")
+    return next(filter(os.path.isdir, (f"{parent}/{last.replace(name, one, 1)}" for one in spellings(name))), path)
 
 
 def _real_base(inventory: Inventory, paths: t.Mapping[str, str]) -> Path:
@@ -96,8 +105,8 @@ def _existing(inventory: Inventory, kind: str, preferred: t.Sequence[Path]) -> l
     """The directories of any spelling of the inventory. Outside `preferred`, those of a stranger do not count."""
     starts = (inventory.file, inventory.file.resolve(), inventory.file.parent.resolve() / kind, Path.cwd() / kind)
     bases = dict.fromkeys(parent for one in (*starts, *inventory.sources) for parent in one.parents)
-    name = glob.escape(inventory.name)
-    others = [one for base in bases for pattern in (name, f"{name}@*") for one in matches(base / kind, pattern)]
+    patterns = [glob.escape(name) + suffix for name in spellings(inventory.name) for suffix in ("", "@*")]
+    others = [one for base in bases for pattern in patterns for one in matches(base / kind, pattern)]
     found: dict[Path, Path] = {}
     for path in filter(os.path.isdir, (*preferred, *others)):
         if path in preferred or _is_trustworthy(path):

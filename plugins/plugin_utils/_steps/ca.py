@@ -18,6 +18,7 @@ from ...module_utils._core.role.identity.directories import check_ca_directory
 from ...module_utils._core.role.run import pending
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.role.tls import certificates, signing
+from ...module_utils._core.state.cluster_name import composed
 from ...module_utils._core.tls.ca_state import CAS
 from .._action import Result
 from .._scope import CA_HOST, CA_KEY_HOST, reads, writes
@@ -91,9 +92,8 @@ def create(step: Step) -> Result:
 def _create(step: Step, directory: str) -> None:
     options = step.run.options
     paths = [f"{directory}/{name}" for name in CAS]
-    _write_cas(
-        step, **_directory(step.run, directory), create=paths, organization=options["name"], days=options["ca_days"]
-    )
+    name = composed(options["name"])
+    _write_cas(step, **_directory(step.run, directory), create=paths, organization=name, days=options["ca_days"])
 
 
 def _write_cas(step: Step, **args: t.Any) -> None:
@@ -143,7 +143,7 @@ def sign(step: Step, requests: t.Sequence[Result], **validity: t.Any) -> Result:
     run = step.run
     args = {
         "certificates": requests,
-        "organization": run.options["name"],
+        "organization": composed(run.options["name"]),
         "days": run.options["certificate_days"],
         "passphrase": run.ca_passphrase or None,
         "ca_keys": {path: _vaulted(step, path) for path in certificates.vaulted_keys(run, requests)},

@@ -121,7 +121,7 @@ def _check_overwrite(
     cluster: Cluster | None, others: t.Sequence[Host], source: Source, overrides: Overrides
 ) -> Refusal | None:
     """Refuses to replace an existing cluster's data unless the user confirms the cluster name."""
-    if overrides.forget and overrides.forget == overrides.cluster_name:
+    if overrides.confirms_loss:
         return None
     stopped = [host for host in others if host.data_dir.state == DATA and not host.is_running]
     start = f"Starting {host_names(stopped)} loses no data, so try that first. " if stopped else ""

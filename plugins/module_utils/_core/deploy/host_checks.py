@@ -157,7 +157,7 @@ def check_data_present(cluster: Cluster | None, hosts: t.Sequence[Host], overrid
     """
     lost = [host for host in hosts if host.has_lost_data and host.name != overrides.rebuild]
     is_bootstrap = cluster is None and all(host.data_dir.is_vacant for host in hosts)
-    if is_bootstrap and overrides.forget and overrides.forget == overrides.cluster_name:
+    if is_bootstrap and overrides.confirms_loss:
         return None
     if not lost:
         return _check_existing_cas(hosts, overrides) if is_bootstrap else None

@@ -15,7 +15,9 @@ from ..config.environment import is_one_line
 from ..config.spelling import nearest
 from ..refusals.refusal import ACCEPTABLE, CODES
 from ..state import peer_urls
+from ..state.cluster_name import composed
 from ..state.versions import EXAMPLE_VERSION
+from . import cron
 
 Check = t.Callable[[t.Any], str]
 """Returns an error message, or "" if the value is valid."""
@@ -180,7 +182,15 @@ def calendar(value: str) -> str:
     """The syntax is checked on the host, by systemd-analyze."""
     if value.isdigit():
         return "It must be a systemd calendar expression. Quote a time: YAML reads 12:30 as the number 750."
+    if cron.is_cron(value):
+        converted = cron.as_calendar(value)
+        remedy = f"Use '{converted}'." if converted else "For example, '0 3 * * *' is '*-*-* 03:00:00'."
+        return f"It must be a systemd calendar expression, not a cron expression. {remedy}"
     return "" if fits_unit_line(value) else "It must be a systemd calendar expression on one line."
+
+
+def cluster_name(value: str) -> str:
+    return _composed_name(composed(value))
 
 
 def reboot_options(value: t.Mapping[t.Any, t.Any]) -> str:
@@ -200,7 +210,7 @@ days = between(1, MAX_DAYS, f"It must be a whole number of days, from 1 to {MAX_
 size = between(1, 10**15, "It must be a size of 1 byte or more, such as 32GiB.")
 version = matching(_VERSION, f"a full version, such as {EXAMPLE_VERSION}")
 target_version = matching(_VERSION, f"a full version, such as {EXAMPLE_VERSION}. Its default is etcd_cluster_version")
-cluster_name = matching(
+_composed_name = matching(
     rf"(?=.{{1,{_MAX_NAME_LENGTH}}}$)\w([\w .+@-]*\w)?",
     f"a name of letters, digits, spaces and . _ + @ -, with at most {_MAX_NAME_LENGTH} characters",
 )

@@ -10,6 +10,8 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, field
 
+from .cluster_name import is_same_name
+
 # Data directory states.
 ABSENT = "absent"
 EMPTY = "empty"
@@ -166,6 +168,10 @@ class Overrides:
     forget: str = ""
     cluster_name: str = ""
     ca_dir: str = ""
+
+    @property
+    def confirms_loss(self) -> bool:
+        return bool(self.forget) and is_same_name(self.forget, self.cluster_name)
 
     def may_wipe(self, host: Host) -> bool:
         return self.wipe_stale_data or host.name == self.rebuild

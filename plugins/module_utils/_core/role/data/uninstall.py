@@ -17,6 +17,7 @@ from ...refusals import terms
 from ...refusals.advice import advise
 from ...refusals.refusal import Refusal
 from ...service.jobs import STATE_DIR
+from ...state.cluster_name import is_same_name
 from ..existing.neighbors import must_keep
 from ..identity.host_history import history_file
 from ..install.etcdctl import script_path
@@ -53,7 +54,7 @@ def has_unsaved_data(run: Run) -> bool:
 
 def check_request(run: Run) -> t.Iterator[Refusal]:
     name, given = run.options["name"], run.options["forget"]
-    if given != name:
+    if not is_same_name(given, name):
         yield Refusal(
             codes.UNINSTALL_UNCONFIRMED,
             f"this would stop the cluster {name} and remove it from {', '.join(run.reachable)}",

@@ -14,6 +14,7 @@ from ...identity.clusters import Evidence, Identification, identify
 from ...options.sources import Sources, next_inputs, unloaded
 from ...records.hosts import HistoryRecord, Inputs
 from ...service.jobs import STATE_DIR
+from ...state.cluster_name import composed, is_same_name
 from ...state.hosts import ABSENT, EMPTY
 from ...tls.ca_state import Reader
 from ..data.rebuild import joining_members
@@ -44,7 +45,9 @@ def _is_free(run: Run) -> bool:
 def _valid_record(run: Run) -> HistoryRecord:
     """A record that has outlived its cluster's unit says nothing about other data."""
     record, cluster_id = _record(run), run.observed["host"]["data_dir"]["cluster_id"]
-    is_valid = record["name"] == run.observed["history"]["unit_name"] or cluster_id in (None, record["cluster_id"])
+    unit_name = run.observed["history"]["unit_name"]
+    has_unit = unit_name is not None and is_same_name(record["name"], unit_name)
+    is_valid = has_unit or cluster_id in (None, record["cluster_id"])
     return record if is_valid and not _is_free(run) else NO_RECORD
 
 
@@ -58,7 +61,7 @@ def evidence_of(run: Run) -> Evidence:
         cluster_id=cluster_id,
         is_running=host["running"],
         revision=history["revision"],
-        name="" if _is_free(run) else record["name"] or history["unit_name"] or "",
+        name="" if _is_free(run) else composed(record["name"] or history["unit_name"] or ""),
         recorded_id=record["cluster_id"],
         replaced_ids=frozenset(record["replaced_ids"] if is_recorded else history["set_aside_ids"]) - {cluster_id},
         is_unfinished=host["past"]["unfinished"],
@@ -80,8 +83,8 @@ def _own_hosts(run: Run) -> list[Run]:
     strangers = {one.host for cluster in unrelated for one in cluster.hosts}
     hosts = [run.of(host) for host in run.reachable if host not in strangers]
     # A restore marks the hosts that have lost their data as new, and may have been interrupted since.
-    resumed = run.options["name"] if run.operation.restores else None
-    return [one for one in hosts if not _is_free(one) or _record(one)["name"] == resumed]
+    resumed = composed(run.options["name"]) if run.operation.restores else None
+    return [one for one in hosts if not _is_free(one) or composed(_record(one)["name"]) == resumed]
 
 
 def _own_record(run: Run) -> HistoryRecord:

@@ -19,6 +19,7 @@ from ...refusals import terms
 from ...refusals.advice import Text, advise
 from ...refusals.duplicates import check_hosts_distinct
 from ...refusals.refusal import Refusal
+from ...state.cluster_name import composed
 from ...state.hosts import STAGED
 from ...state.model import LOGIN_ERRORS, REJECTIONS
 from ...tls.ca_state import Reader
@@ -128,7 +129,7 @@ def _recovers_predecessor(run: Run, found: Identification) -> bool:
 
 def _other_names(run: Run) -> t.Iterator[Problem]:
     """Together with this, a confirmation that matches the inventory also matches the hosts."""
-    found, name = identification(run), run.options.get("name", "")
+    found, name = identification(run), composed(run.options.get("name", ""))
     # The data of stopped clusters is wiped with consent or left alone, unless this run would act on it.
     is_spared = found.runs_only_current and not (run.operation.restores or run.operation.removes_member)
     spared = found.other_hosts if is_spared else set()

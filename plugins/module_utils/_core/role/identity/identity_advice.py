@@ -12,6 +12,7 @@ import typing as t
 from ...identity.clusters import HostedCluster, Identification
 from ...refusals import terms
 from ...refusals.advice import Advice, Text, advise
+from ...state.cluster_name import composed
 from ..run.state import Run
 from .host_history import history_file
 
@@ -37,7 +38,8 @@ def neighbor_step(run: Run) -> str:
 def separation(run: Run, found: Identification) -> Text:
     if neighbor_step(run):
         return neighbor_step(run)
-    strangers = [one for one in found.clusters if one.names and run.options.get("name") not in one.names]
+    name = composed(run.options.get("name", ""))
+    strangers = [one for one in found.clusters if one.names and name not in one.names]
     if any(one.is_running for one in strangers) and len(strangers) < len(found.clusters):
         return f"Remove {', '.join(one.labels for one in strangers)} from the group {run.options['group']}."
     current, is_successor = found.current, all(map(found.successor_of, found.others))

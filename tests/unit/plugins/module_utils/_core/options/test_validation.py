@@ -165,6 +165,19 @@ def test_calendar_expression_is_a_valid_schedule(expression):
     assert problems({"etcd_cluster_backup_schedule": expression}) == ()
 
 
+@pytest.mark.parametrize("name", ["etcd_cluster_backup_schedule", "etcd_cluster_maintain_schedule"])
+@pytest.mark.parametrize(("cron", "calendar"), [("30 4 * * 0", "Sun *-*-* 04:30:00"), ("@reboot", "*-*-* 03:00:00")])
+def test_the_error_for_a_cron_expression_has_the_systemd_form(name, cron, calendar):
+    (problem,) = problems({name: cron})
+    assert calendar in problem
+
+
+@pytest.mark.parametrize(("length", "count"), [(1, 0), (56, 0), (57, 1)])
+@pytest.mark.parametrize("letter", ["\u00e9", "e\u0301"], ids=ascii)
+def test_a_decomposed_name_is_checked_like_the_composed_one(letter, length, count):
+    assert len(problems({"etcd_cluster_name": letter * length})) == count
+
+
 @pytest.mark.parametrize(("variables", "expected"), CONFLICTS)
 def test_conflicting_variables_are_reported(variables, expected):
     (problem,) = problems({**VALID, **variables})

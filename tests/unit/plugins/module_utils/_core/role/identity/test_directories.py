@@ -56,8 +56,9 @@ def run_with(source="inventory/prod", trusted="", entry_point="main", **given):
     """The first host is new, so only the others trust a CA."""
     source = Path(source).absolute()
     file = source / "hosts.yml" if source.is_dir() else source
-    paths = inventory_paths(file.parent, [source])
-    defaults = {"ca_dir": paths["ca"], "backup_dir": f"{paths['files']}/etcd-backups/etcd", "neighbors": []}
+    name = given.get("name", "etcd")
+    paths = inventory_paths(file.parent, [source], name)
+    defaults = {"ca_dir": paths["ca"], "backup_dir": f"{paths['files']}/etcd-backups/{name}", "neighbors": []}
     run = Run(entry_point, **{**defaults, **given}, explicit=list(given))
     hostvars = {host: {"inventory_file": str(file), "inventory_hostname": host} for host in HOSTS}
     variables = {**run.variables, "hostvars": hostvars, "ansible_inventory_sources": [str(source), "extra,"]}
@@ -168,3 +169,19 @@ def test_the_newest_backup_on_a_host_must_have_its_member(saved, counts):
         {"host": Run().host(), "backups": {"active": True, "late": False, "error": None, "newest": newest}}
     )
     assert bool(found.taken_at) is counts
+
+
+@pytest.mark.parametrize("suffix", ["", "@prod"])
+@pytest.mark.parametrize("trusted", [OURS, ""], ids=["running", "reinstalled"])
+@pytest.mark.parametrize("given", ["caf\u00e9", "cafe\u0301"], ids=ascii)
+@pytest.mark.parametrize("stored", ["caf\u00e9", "cafe\u0301"], ids=ascii)
+def test_directories_are_found_with_composed_and_decomposed_accents(stored, given, trusted, suffix):
+    place = f"inventory/etcd-{{}}/{stored}{suffix}"
+    store(place, OURS)
+    Path(place.format("backups")).mkdir(parents=True)
+    assert all(map(os.path.samefile, directories(run_with(trusted=trusted, name=given)), both(place)))
+
+
+def test_a_sibling_with_composed_accents_has_the_same_name():
+    write("inventory/staging/hosts.yml", f"{INVENTORY}  vars:\n    etcd_cluster_name: caf\u00e9\n")
+    assert directories(run_with(name="cafe\u0301")) == both("inventory/etcd-{}/cafe\u0301@prod")

@@ -112,3 +112,13 @@ def test_a_run_that_only_writes_the_record_reports_a_change():
 
 def test_another_tools_hosts_get_no_record():
     assert due_record(Run("restore").discover(instance()).context(), "c2", read) is None
+
+
+@pytest.mark.parametrize("has_record", [False, True])
+@pytest.mark.parametrize(("stored", "given"), [("caf\u00e9", "cafe\u0301"), ("cafe\u0301", "caf\u00e9")], ids=ascii)
+def test_composed_and_decomposed_accents_name_the_same_cluster(stored, given, has_record):
+    first = Run(name=stored) if has_record else without_records(Run(name=stored))
+    same, other = Run(name=given), Run(name="cafe")
+    for host in HOSTS:
+        same.observed(host)["history"] = other.observed(host)["history"] = first.observed(host)["history"]
+    assert (refusal(same), refusal(other)) == (None, "cluster_name_mismatch")

@@ -1,0 +1,26 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Compares cluster names, whose accents may be composed or decomposed.
+
+A name is stored as the inventory spells it, because cluster tokens and file names are derived from it.
+"""
+
+from __future__ import annotations
+
+import unicodedata
+
+
+def composed(name: str) -> str:
+    return unicodedata.normalize("NFC", name)
+
+
+def is_same_name(name: str, other: str) -> bool:
+    return composed(name) == composed(other)
+
+
+def spellings(name: str) -> list[str]:
+    """The given one is first."""
+    return list(dict.fromkeys((name, composed(name), unicodedata.normalize("NFD", name))))
