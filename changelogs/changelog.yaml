@@ -2,58 +2,6 @@ ancestor: null
 releases:
   0.1.0:
     changes:
-      breaking_changes:
-      - A cluster is not bootstrapped beside unused data, and a takeover that would
-        drop a setting is refused. Action or override - ``etcd_cluster_accept``.
-      - A concurrent run is refused. Action or override - ``etcd_cluster_wait_for_run``.
-      - A new host whose distribution has no etcd 3.4 or newer is refused. Fedora
-        and SUSE get their own package names and holds. Action or override - ``etcd_cluster_version``,
-        ``etcd_cluster_packages``.
-      - Empty hosts do not bootstrap if they were members, or if private CAs for the
-        cluster name exist. Action or override - ``etcd_cluster_forget``.
-      - Enabling authentication on a cluster in use is refused. Action or override
-        - ``etcd_cluster_accept``.
-      - Fact ``etcd_cluster__backup`` - Has a public alias. Action or override - Use
-        ``etcd_cluster_backup_result``.
-      - For restarts, accepting ``would_lose_quorum`` applies only to two-member clusters.
-      - Module and inventory options - Misspelled booleans, and booleans given for
-        numbers or names, are refused. Action or override - Use an accepted form.
-      - Passwords and the CA passphrase - A value that Ansible would mask in a result
-        is refused (``masked_result``). Action or override - Choose another.
-      - Playbooks fail on an empty group, and the role refuses to plan for part of
-        a group.
-      - Presets - ``wan`` sets ``snapshot-catchup-entries`` instead of ``snapshot-count``.
-        ``small`` no longer sets ``max-snapshots``. Action or override - Expect a
-        rolling restart.
-      - 'Upgrades, downgrades, restores and CA rotations take a backup first. Action
-        or override - ``etcd_cluster_backup_before_change: false``.'
-      - With ``ETCDCTL_CACERT`` or ``ETCDCTL_CERT`` set, the default endpoint uses
-        TLS. Action or override - Set ``endpoints``.
-      - With only ``https`` endpoints, no password is sent to an advertised ``http``
-        URL. Action or override - Add the URL to ``endpoints``.
-      - With the default callback, the playbooks print a failure as text instead of
-        JSON. Action or override - ``-v``.
-      - '``etcd_ca_info`` - Has no ``names`` option. Action or override - Use ``path``
-        or ``files``.'
-      - '``etcd_cluster_ca_dir`` - Must be absolute. Has no default without an inventory
-        file, or with inventories in several directories. Action or override - Set
-        it.'
-      - '``etcd_cluster_data_dir``, ``etcd_cluster_wal_dir`` - Relative paths and
-        system directories are refused. Action or override - Use a dedicated directory.'
-      - '``etcd_cluster_restore_again`` - ``false`` no longer repeats a restore. Action
-        or override - Use a new label.'
-      - '``etcd_cluster_root_password`` - A number is refused. Action or override
-        - Quote it.'
-      - '``etcd_cluster_settings`` - Unknown, duplicate and role-managed flags are
-        refused. Action or override - Follow the message. Move ``listen-metrics-urls``
-        to ``etcd_cluster_metrics_urls``.'
-      - '``etcd_cluster_wal_dir`` - Names the parent of the ``wal`` directory, not
-        the WAL itself. Action or override - Move the WAL, or set the parent.'
-      - '``restore`` and ``recover`` leave the unit of another tool in place, and
-        ``restart`` no longer reads the role''s settings for it. Action or override
-        - Run ``adopt`` first.'
-      - 'apt holds the etcd packages, and needrestart skips etcd. Action or override
-        - ``etcd_cluster_hold_packages: false``.'
       deprecated_features:
       - etcd_certificate_check - ``wanted`` and ``hosts`` will be removed in 10.0.0.
         Use ``certificates`` or ``etcd_certificate_plan``.
@@ -86,9 +34,9 @@ releases:
         CA rotation, migration to TLS, and authentication.
       - Upgrades - rolling restarts, upgrades and downgrades, with checks for known
         etcd bugs and translation of renamed flags.
-      release_summary: The first release.
+      release_summary: The first release. If you used an earlier checkout, read ``docs/reference/upgrade-notes.md``
+        first.
     fragments:
-    - 0.1.0-porting.yml
     - 0.1.0.yml
     modules:
     - description: Safely disarm the alarms of an etcd cluster
@@ -230,48 +178,37 @@ releases:
   0.2.0:
     changes:
       breaking_changes:
-      - A CA rotation stops after its first stage while a managed client's process
-        is older than the new CA. Action or override - Restart the client, or ``etcd_cluster_accept``.
-      - A provided certificate or CA with a negative serial number is refused, because
-        current etcd versions reject it. Action or override - none; reissue it.
-      - A takeover that would drop a unit directive or a variable is refused, also
-        for a unit without data. Action or override - ``etcd_cluster_unit_settings``,
-        ``etcd_cluster_accept``.
-      - 'The role''s tasks use pipelining, which fails with sudo''s ``requiretty``.
-        Action or override - ``ansible_pipelining: false``, or ``pipelining`` in ``ansible.cfg``.'
-      - 'Your own tasks in a play with the role, and reboot hooks, no longer get pipelining
-        from it. Action or override - ``ansible_pipelining: true``.'
-      - '``ETCDCTL_USER`` - With ``ETCDCTL_PASSWORD``, the whole value is the name,
-        as in etcdctl. Action or override - Remove ``:PASSWORD`` from it.'
-      - '``adopt`` does not add the role''s sandbox, and keeps the certificates if
-        it cannot issue them. Action or override - ``etcd_cluster_sandbox``, ``etcd_cluster_certificates``.'
-      - '``ansible_become`` - No longer applies to tasks on the controller. Action
-        or override - If root owns the CA or monitoring directory, ``chown -R`` it
-        to your user.'
-      - '``backup`` and ``maintain`` show differences only on request. Action or override
-        - ``--diff``.'
-      - '``deploy`` refuses a drop-in that sets other ``ETCD_*`` variables than the
-        inventory. Action or override - Move them to ``etcd_cluster_settings``.'
-      - '``etcd_cluster_address`` - A new member uses the network of the existing
-        ones, or is refused. A new cluster prefers ``ansible_host`` to the default
-        route. Existing members keep their address. Action or override - Set it, or
-        ``etcd_cluster_network``, for another network.'
-      - '``etcd_cluster_backup_dir``, ``etcd_cluster_monitoring_dir`` - If the hosts
-        are listed in a subdirectory of ``-i DIRECTORY``, the defaults are beside
-        that directory, not inside it. Action or override - Move the files, and update
-        Prometheus.'
-      - '``etcd_cluster_ca_dir``, with ``-i DIRECTORY`` - New CAs are stored beside
-        the directory. Existing ones inside it stay in use. Action or override - To
-        stop Ansible''s warnings about them, move ``etcd-ca`` beside the directory.'
+      - '**Default directories have moved.** With ``-i DIRECTORY``, new CAs are stored
+        beside it; move an existing ``etcd-ca`` there to stop Ansible''s warnings.
+        If the hosts are listed in a subdirectory, move backups and monitoring files
+        too, and update Prometheus.'
+      - '**Spaces after commas are removed from list flags.** Expect a rolling restart
+        if ``etcd_cluster_settings`` has any.'
+      - A CA rotation stops while a managed client's process is older than the new
+        CA. Restart the client, or accept the refusal.
+      - A drop-in with other ``ETCD_*`` variables than the inventory is refused. Move
+        them to ``etcd_cluster_settings``.
+      - A new member uses the network of the existing ones, and a new cluster prefers
+        ``ansible_host`` to the default route. Override this with ``etcd_cluster_address``
+        or ``etcd_cluster_network``.
+      - A takeover that would drop a unit directive or variable is refused. Add it
+        to ``etcd_cluster_unit_settings``, or accept the loss.
+      - Reissue provided certificates and CAs with a negative serial number, which
+        etcd rejects.
+      - 'The role uses pipelining; with sudo''s ``requiretty``, set ``ansible_pipelining:
+        false``. Your own tasks and reboot hooks no longer inherit it, and need ``true``.'
+      - With ``ETCDCTL_PASSWORD``, remove ``:PASSWORD`` from ``ETCDCTL_USER``.
+      - '``adopt`` adds no sandbox, and keeps certificates that it cannot issue. See
+        ``etcd_cluster_sandbox`` and ``etcd_cluster_certificates``.'
+      - '``ansible_become`` no longer applies on the controller. If root owns the
+        CA or monitoring directory, ``chown -R`` it.'
+      - '``backup`` and ``maintain`` show differences only with ``--diff``.'
       - '``etcd_cluster_info`` does not report a split cluster as ``healthy``.'
-      - '``etcd_cluster_settings`` - Spaces after commas are removed from list flags
-        such as ``cipher-suites``. Action or override - Expect a rolling restart if
-        a value has any.'
-      - '``etcd_cluster_unit_settings`` - ``WatchdogSec``, ``RuntimeMaxSec`` and ``LimitCPU``
-        are refused unless they are off. So is an empty ``Environment``, ``EnvironmentFile``
-        or ``ExecStartPost``. Action or override - Remove them.'
-      - '``etcd_member`` does not update a member by name while its registered host
-        is an endpoint that does not respond. Action or override - ``member_id``.'
+      - '``etcd_cluster_unit_settings`` refuses ``WatchdogSec``, ``RuntimeMaxSec``
+        and ``LimitCPU`` unless they are off, and an empty ``Environment``, ``EnvironmentFile``
+        or ``ExecStartPost``. Remove them.'
+      - '``etcd_member`` needs ``member_id`` to update a member whose registered host
+        is an unresponsive endpoint.'
       bugfixes:
       - all modules and playbooks that change a cluster or store a backup - refuse
         with ``split_brain`` if several processes run with one member ID, such as
@@ -401,7 +338,7 @@ releases:
       - etcd_cluster role - operate members that systemd starts through a script,
         a launcher or ``docker run``.
       - etcd_cluster role - runs fewer tasks, and ``-v`` shows why each one ran or
-        had nothing to do. Some task names have changed.
+        was skipped. Some task names have changed.
       - etcd_cluster role - the new playbook ``uninstall`` removes a cluster from
         its hosts.
       - etcd_cluster role - with ``etcd_cluster_textfile_dir``, the hosts export metrics
@@ -502,117 +439,53 @@ releases:
   0.3.0:
     changes:
       breaking_changes:
-      - A learner is promoted only if the voting members can connect to it, which
-        can take 5 to 10 s to verify. Action or override - Correct its peer URL, or
-        accept ``peer_url_unreachable``.
-      - A maintenance timer defragments only its own member, so every host needs one.
-        Action or override - Run ``maintain``.
-      - A peer port in ``endpoints`` that cannot be used fails with ``not_etcd``,
-        instead of ``transport_unavailable`` or ``tls_error``. Action or override
-        - Use the client port.
-      - A repeated ``restore`` fails with ``auth_failed`` while a change of the root
-        password is pending, if the hosts have timers. Action or override - Run ``deploy``
-        first.
-      - A restore starts above the revision that it replaces, which can add several
-        billion.
-      - A run that has not loaded the variables of the deployment is refused, and
-        ``check`` fails. ``deploy`` reports a change when it records new variables
-        or sources. Action or override - Run the first ``deploy`` with all variables.
-        Move them beside the inventory, or accept ``variables_not_loaded``.
-      - A wipe by ``deploy``, ``replace`` or ``remove`` keeps a replica that differs
-        from the other members, or cannot be compared with them. Action or override
-        - Delete ``member-before-wipe-*`` once you no longer need it.
+      - '**Clusters with the same name get separate directories.** With a sibling
+        inventory, new CAs and backups get a suffix; update jobs that copy them. If
+        two clusters share CAs, copy the directory and set ``etcd_cluster_ca_dir``
+        for each before a CA rotation.'
+      - '**Do not finish an interrupted restore with an earlier release.** ``restore``
+        kills the old members, and starts at a high Raft index and above the replaced
+        revision, which can add several billion.'
+      - '**Manual edits of a job''s units are overwritten.** Move them to drop-ins.'
+      - '**Secrets are deleted on a host that leaves.** ``remove`` and ``replace``
+        delete the role''s keys, certificates and timers there. Give other programs
+        their own keys.'
+      - '**The check_mode keyword applies to the whole role.** ``check_mode: false``
+        makes changes under ``--check``, so remove it.'
+      - A maintenance timer defragments only its own member. Run ``maintain`` to give
+        every host one.
+      - A masked unit is refused. Run ``systemctl unmask``.
       - A wipe keeps data that is not a replica of the running cluster as ``member-before-wipe-TIME``.
-        Action or override - Delete it afterwards.
-      - Another etcd on the hosts of an uninstalled cluster - It is no longer selected
-        by default, unless it has the same unit name. Action or override - Set ``etcd_cluster_service``
-        or ``etcd_cluster_data_dir``.
-      - Earlier versions printed secrets in verbose output. ``-vvv`` no longer shows
-        a step's SSH command or raw output. Action or override - Delete such logs,
-        and rotate the root password, adopted CAs, and off-site or mirror credentials,
-        as the changelog describes.
-      - Every unknown ``etcd_cluster_*`` variable causes a warning. Action or override
-        - Correct or rename it.
-      - If a playbook needs a host that is unreachable, it fails with ``host_unreachable``
-        and exit code 2, not 4.
-      - On etcd 3.6, ``etcd_member`` refuses to update the peer URLs of a learner,
-        which would lose its vote at a restart. Action or override - Remove it and
-        add it again. Also replace a member that was updated as a learner on 3.5 or
-        3.6.
-      - Playbooks refuse a masked unit, and ``deploy`` overwrites manual edits of
-        a job's units. Action or override - ``systemctl unmask``; use drop-ins.
-      - Playbooks refuse hosts of a cluster with another ``etcd_cluster_name``, and
-        CAs that a rotation has retired. Action or override - ``etcd_cluster_accept``,
-        in ``deploy``.
-      - Playbooks refuse to restart a member whose disk is full or read-only. Action
-        or override - ``etcd_cluster_accept``.
-      - Several etcd instances on a host - Ports, endpoints or directories of another
-        instance are refused, also by ``status``, ``check`` and ``backup``. Action
-        or override - Correct them, or give each cluster its own inventory.
+        Delete it afterwards.
+      - An unreachable host causes ``host_unreachable`` and exit code 2, not 4.
+      - If ``cipher-suites`` has only RSA suites, ``deploy`` replaces ECDSA keys without
+        a restart.
+      - Ports, endpoints and directories of another etcd instance are refused. Correct
+        them, or use separate inventories. After ``uninstall``, select an instance
+        with another unit name by ``etcd_cluster_service`` or ``etcd_cluster_data_dir``.
       - Steps on the controller use Ansible's own Python, even with ``-e ansible_python_interpreter``.
       - The ``hash`` of a snapshot with over 150,000 key revisions is ``null``, because
         hashing pauses writes.
-      - 'The keyword ``check_mode`` applies to the whole role, so ``check_mode: false``
-        makes changes under ``--check``. Action or override - Remove the keyword.'
-      - The role's failures that had only a ``msg`` now have a ``refusal`` or an ``error``,
-        and a refusal's ``msg`` starts with ``Refused (CODE)``. Action or override
-        - Match the code instead of the text.
-      - The second run of a change of provided CAs refuses to lock out a managed client.
-        Action or override - ``etcd_cluster_accept``.
-      - Timers no longer start etcd. ``deploy`` corrects installed ones, and so does
-        ``backup`` on another tool's cluster.
-      - Without usable CA keys, ``deploy`` warns about due certificates and installs
-        no CA bundles. A run that must sign refuses with ``ca_lost``. Action or override
-        - Provide the CA directory.
-      - '``adopt`` renews expired certificates in the previous tool''s files. Action
-        or override - none; it keeps ``*.before-renewal``.'
-      - '``check`` fails for a wrong root password, even if etcd responds without
-        a login. Action or override - Correct the password.'
-      - '``check`` fails for more findings, such as a timer or authentication that
-        the inventory asks for and the cluster lacks. Jobs of an earlier release are
-        a ``drift`` warning until their playbook runs. Action or override - Run it
-        with the variables of the deployment.'
-      - '``cipher-suites`` with only RSA suites - ``deploy`` replaces ECDSA server
-        and peer keys, without a restart.'
-      - '``data_differs`` and ``member_corrupt`` name a member only if independent
-        copies show that it is wrong. Otherwise ``member`` is ``null``, and the refusal
-        is ``corruption_undecided``. Action or override - Compare the keys of the
-        sides.'
-      - '``database_only`` permits a loss instead of ignoring the WAL: entries that
-        can be replayed are included.'
-      - '``etcd_alarm`` warns that ``state: listed``, its default, is deprecated.
-        Action or override - Use ``etcd_alarm_info``.'
-      - '``etcd_cluster_ca_dir``, ``etcd_cluster_backup_dir`` - A new cluster gets
-        a suffix if a sibling inventory has the same cluster name. A cluster that
-        shares its backup directory with a sibling continues in its own. Action or
-        override - Update jobs that copy that directory. If two clusters share CAs,
-        copy the directory and set ``etcd_cluster_ca_dir`` for each before a CA rotation.'
-      - '``etcd_cluster_check_hashes`` - By default, ``check`` hashes only a small
-        database. Action or override - Set it to ``true`` to hash at any size, which
-        pauses writes.'
-      - '``etcd_member`` also checks ``release`` for a learner that is already registered.
-        Action or override - Correct the version.'
-      - '``fault_tolerance`` is lower, and ``healthy`` is false, if members cannot
-        reach each other. A removal, restart, leadership transfer or defragmentation
-        that depends on them is refused. Action or override - Run ``status`` or ``etcd_cluster_info``
-        on each cluster that was grown with learners.'
-      - '``reboot`` awaits the other etcd units of a host, and refuses to cost their
-        cluster its quorum. Action or override - ``etcd_cluster_accept``.'
-      - '``remove`` and ``replace`` delete the role''s keys, certificates and timers
-        on the host that leaves. Action or override - none; give other programs their
-        own keys.'
-      - '``restore`` and ``recover`` refuse a wrong password with ``root_password_unknown``,
-        reload the managed clients, and fail if one cannot read. Action or override
-        - ``etcd_cluster_previous_root_password``; ``etcd_cluster_clients: []``.'
-      - '``restore`` kills the old members, and a restored cluster starts at a high
-        Raft index. Do not finish such a restore with an earlier release.'
-      - '``restore`` refuses members that reject the login or the TLS handshake, because
-        it cannot back them up. Action or override - ``etcd_cluster_backup_before_change:
-        false``.'
-      - '``restore``, ``recover`` and ``uninstall`` with a wipe refuse to lose v2
-        keys. Action or override - ``etcd_cluster_accept``.'
-      - '``upgrade`` and ``downgrade`` refuse to replace a binary that another etcd
-        uses. Action or override - Its own directory, or ``etcd_cluster_accept``.'
+      - Timers no longer start etcd. ``deploy`` corrects them, or ``backup`` on another
+        tool's cluster. Until then, they are a ``drift`` warning.
+      - Unless accepted, playbooks refuse another cluster name or retired CAs (accept
+        these in ``deploy``), a restart on a full or read-only disk, the loss of v2
+        keys, a change of provided CAs that locks out a managed client, replacing
+        a shared binary, and a reboot that costs another cluster its quorum.
+      - Without CA keys, ``deploy`` installs no CA bundles, and a run that must sign
+        refuses with ``ca_lost``.
+      - '``adopt`` renews expired certificates in the previous tool''s files, and
+        keeps ``*.before-renewal``.'
+      - '``check`` fails for more findings, such as a missing timer or a wrong root
+        password. Run it with the deployment''s variables. It hashes only a small
+        database, unless ``etcd_cluster_check_hashes`` is ``true``.'
+      - '``database_only`` includes the WAL entries that can be replayed.'
+      - '``restore`` and ``recover`` refuse a wrong root password (set ``etcd_cluster_previous_root_password``),
+        and reload and verify managed clients (skip them with ``etcd_cluster_clients:
+        []``). If a password change is pending, run ``deploy`` before repeating a
+        restore.'
+      - '``restore`` refuses members that reject the login or TLS handshake, unless
+        ``etcd_cluster_backup_before_change`` is ``false``.'
       bugfixes:
       - Modules detect the endpoints of a second cluster also when authentication
         is enabled.
@@ -644,14 +517,10 @@ releases:
       - etcd_cluster role - ``upgrade`` and ``downgrade`` refuse to replace a binary
         that another etcd on the host uses (``would_affect_other_etcd``), and a rollback
         keeps a binary that another process runs.
-      - etcd_cluster role - ``would_replace_data`` advises starting members only if
-        some are stopped.
       - etcd_cluster role - a client's ``systemctl`` reload command no longer starts
         a stopped etcd on its host.
       - etcd_cluster role - a member is not stopped if its disk is full or read-only,
         or its unit is masked.
-      - etcd_cluster role - a module's exception is shown, instead of ``Unexpected
-        _Failure error``.
       - etcd_cluster role - a next step keeps the codes that the run has already accepted.
       - etcd_cluster role - a repeated ``recover`` starts the members on new hosts,
         and sets up the clients and timers.
@@ -659,12 +528,6 @@ releases:
         and the restarts, before its plan.
       - etcd_cluster role - a run that changes only timers or certificates no longer
         says that there is nothing to do.
-      - etcd_cluster role - a run that had not loaded the variables of the deployment,
-        such as ``group_vars`` beside the user's own playbook, removed the scheduled
-        backups and reset etcd's settings. The hosts now record the names of the variables
-        and their sources, and such a run is refused with ``variables_not_loaded``.
-      - etcd_cluster role - a wipe sets a replica aside unless it is unreadable or
-        equal to the other members' data.
       - etcd_cluster role - a wipe sets aside data that may be the only copy, and
         a wipe after an earlier ``uninstall`` takes a backup.
       - etcd_cluster role - accept an inline ``!vault`` password or passphrase with
@@ -698,8 +561,6 @@ releases:
       - etcd_cluster role - programs such as ``ctr`` and the clients' reload commands
         are also found in ``/usr/local/bin``, ``/opt/bin``, ``/snap/bin`` and the
         ``sbin`` directories if ``PATH`` omits them.
-      - etcd_cluster role - progress messages count the time of the task, and no longer
-        restart with each module call.
       - etcd_cluster role - refuse every strategy that is derived from ``free``, such
         as ``mitogen_free``.
       - etcd_cluster role - server and peer certificates get RSA keys if ``cipher-suites``
@@ -712,19 +573,11 @@ releases:
         present binary, and the backup timer follows a version change to another directory.
       - etcd_cluster role - the default CA and backup directories are found whether
         the inventory is given as a file, a directory or a link.
-      - etcd_cluster role - the diagnosis counts the promoted members of a cluster
-        before etcd 3.5.20, and recognizes the limit of open files, names that do
-        not resolve, and etcd 3.7 on the data of 3.5.
-      - etcd_cluster role - the diagnosis no longer advises discarding data or a member
-        because of a changed directory or address in the inventory, ``--limit``, an
-        error of the inspection, or a failure with earlier data.
       - etcd_cluster role - the host of a removed member can rejoin after a CA rotation.
       - etcd_cluster role - the playbooks offer ``remove``, not ``deploy``, for a
         dead member outside the group.
       - etcd_cluster role - the playbooks query the cluster from a host with valid
         certificates, if there is one.
-      - etcd_cluster role - the variables that ``adopt`` saves are flushed to disk,
-        and their file keeps its owner and group.
       - etcd_cluster role - timers keep working after a distribution upgrade removes
         their Python interpreter. The playbook that installed a timer corrects it
         in its next run.
@@ -733,18 +586,8 @@ releases:
         new cluster is known as their successor.
       - etcd_cluster role - without a quorum, ``check`` no longer counts a dead member
         outside the group as available.
-      - etcd_cluster role, etcd_cluster_info, etcd_alarm - an intact member is no
-        longer called damaged because the initial corruption check stops it, or because
-        a wrong member and its copy outvote it. Following that advice could leave
-        the wrong value on every member. The role compares the databases of all members,
-        including stopped ones.
       - etcd_member - ``state=promoted`` no longer creates a Raft entry to test the
         learner in check mode.
-      - etcd_member - the next step for a peer URL depends on what responds there,
-        such as another cluster, a client port, or the same port without TLS.
-      - etcd_member, etcd_cluster role - a learner to which the voting members cannot
-        connect is no longer promoted. Two such members could not reach each other,
-        so the cluster tolerated fewer failures than reported.
       - etcd_member, etcd_gate, etcd_restart, etcd_cluster role - a member that catches
         up by snapshot becomes ready although no client writes. In your own join playbook,
         start etcd with ``no_block``.
@@ -757,10 +600,6 @@ releases:
       - etcd_snapshot, etcd_backup - warn that v2 keys are left out.
       - modules - if members advertise only wildcard or loopback client URLs, refusals
         say to list all endpoints or to correct the URLs.
-      - modules - the error for a peer port in ``endpoints`` says that it is one.
-      - modules, etcd_cluster role - the fault tolerance, removals and restarts take
-        into account members that cannot reach each other. ``etcd_cluster_info``,
-        ``status`` and ``check`` report the finding ``peer_url_unreachable``.
       - release_archive - download in a module process, because a network call can
         crash Ansible's worker on macOS.
       deprecated_features:
@@ -773,13 +612,8 @@ releases:
       - Recovery - replace lost CAs, reset the root password, and replay the WAL after
         a power cut.
       minor_changes:
-      - etcd 3.5.37, 3.6.18 and 3.7.5 are the tested and recommended versions. The
-        list of known issues includes their fixes.
       - etcd_alarm, etcd_defrag - add ``disks``, with which a defragmentation without
         room is refused.
-      - etcd_cluster role - ``-vvv`` no longer shows the SSH command or the raw output
-        of a step. To debug a connection, run ``ansible HOST -i inventory.yml -m ansible.builtin.ping
-        -vvvv``.
       - etcd_cluster role - ``adopt`` renews another tool's expired certificates if
         it has the CA key.
       - etcd_cluster role - ``deploy`` changes the root password with ``etcd_cluster_previous_root_password``,
@@ -791,9 +625,6 @@ releases:
         the inventory is missing, and warns about other differences.
       - etcd_cluster role - ``restore`` compares the snapshot with the data that it
         replaces, can replace its root password, and stops writes for a shorter time.
-      - etcd_cluster role - ``status`` and ``check`` ask the planner of a playbook
-        before they offer it, and have the new findings ``corruption_check_failed``,
-        ``inspection_failed``, ``host_not_inspected`` and ``name_unresolved``.
       - etcd_cluster role - ``status`` and ``check`` show every cluster in the group,
         with its hosts and revision.
       - etcd_cluster role - ``status``, ``check`` and failed starts name the cause,
@@ -803,17 +634,8 @@ releases:
       - etcd_cluster role - a new cluster gets CA and backup directories with a suffix,
         such as ``etcd-ca/etcd@prod``, if a sibling inventory or another etcd on the
         hosts would have the same ones.
-      - etcd_cluster role - a step with nothing to do is ``ok`` instead of ``skipped``,
-        which ansible-core 2.23 deprecates for actions. Adding, promoting, updating
-        and removing a member print one line each.
       - etcd_cluster role - an unreachable host is refused with the possible next
         steps (``host_unreachable``).
-      - etcd_cluster role - calls fewer and smaller modules, mainly in a first deployment.
-      - etcd_cluster role - its refusals and failed verifications all have a code
-        and a next step. The new codes are ``invalid_variable``, ``inventory_differs``,
-        ``binary_unavailable``, ``strategy_unsupported``, ``verification_failed``,
-        ``client_failed`` and ``job_failed``. A refusal lists every problem that its
-        check found.
       - etcd_cluster role - managed hosts record the cluster's name, its ID, the IDs
         that it replaced and its retired CAs.
       - etcd_cluster role - plans name the other etcd instances that a run starts
@@ -821,18 +643,11 @@ releases:
         its quorum.
       - etcd_cluster role - the CA directory is needed only for signing, and ``rotate_certificates``
         replaces lost CAs.
-      - etcd_cluster role - the diagnosis recognizes the message with which etcd 3.7.4
-        and newer exit on a v2 request in the WAL.
       - etcd_cluster role - the plan names the host, directory, cluster ID, revision
         and size of the data that a run discards.
-      - etcd_cluster role - warns about every unknown ``etcd_cluster_*`` variable,
-        and not only about likely typos.
       - etcd_cluster_info - add ``count_keys``.
       - etcd_cluster_info - return ``findings``, compare the members' revisions, and
         report slow disks, slow peers and frequent leader changes.
-      - etcd_cluster_plan, etcd_cluster role - an upgrade to an earlier patch release
-        than 3.5.37, 3.6.18 or 3.7.5 warns that a power loss after a defragmentation
-        may bring back the old database. It is not refused.
       - etcd_data_dir_info - return ``directory.replay``.
       - etcd_data_dir_info - return ``v2_keys``.
       - etcd_host_info - ``certificates[].key_type`` makes a certificate with another
@@ -846,12 +661,6 @@ releases:
       - member_discovery_info - add ``uninstalled_file``.
       - modules - add the connection option ``previous_password``, with which ``etcd_authentication``
         changes the password.
-      - test bed - a scenario can combine ``cluster`` with systemd hosts. Idle hosts
-        then have the unit ``etcd`` too, and hosts that are reached over SSH do not
-        require ``community.docker``.
-      - test bed - add the Molecule driver ``molecule-etcd``, which starts a cluster
-        in a given state for the scenarios of another project. See the guide "Testing
-        your playbooks".
       release_summary: Protects a cluster with a past, names the cause of a failure,
         and recovers from lost CAs, passwords and disks. If you used an earlier version,
         read ``docs/reference/upgrade-notes.md`` before you install it.
@@ -860,6 +669,141 @@ releases:
         timers and copies of the root password on the host that leaves.
       - etcd_cluster role - an older copy of the CA directory no longer makes the
         members trust a retired CA (``ca_stale``).
+    fragments:
+    - 0.3.0-porting.yml
+    - 0.3.0.yml
+    - diagnosis.yml
+    - disaster-recovery.yml
+    - discarded-data.yml
+    - identification.yml
+    - idle-joins.yml
+    - instance-selection.yml
+    - life-cycles.yml
+    - side-effects.yml
+    - step-scopes.yml
+    modules:
+    - description: 'Internal: Create private CAs, or encrypt their keys'
+      name: ca_files
+      namespace: ''
+    - description: List the alarms of an etcd cluster
+      name: etcd_alarm_info
+      namespace: ''
+    - description: 'Internal: Sign another tool''s expired certificates again, or
+        install the results'
+      name: expired_certificates
+      namespace: ''
+    - description: 'Internal: Stop units and delete files'
+      name: host_cleanup
+      namespace: ''
+    - description: 'Internal: Describe a member''s data, or set it aside'
+      name: member_data
+      namespace: ''
+    - description: 'Internal: Reset the root password with a certificate'
+      name: root_password_reset
+      namespace: ''
+    release_date: '2026-12-29'
+  0.4.0:
+    changes:
+      breaking_changes:
+      - '**A cluster that was grown with learners may tolerate fewer failures than
+        reported.** Run ``status`` or ``etcd_cluster_info`` on it. Members that cannot
+        reach each other now lower ``fault_tolerance``, make ``healthy`` false, and
+        block the operations that depend on them.'
+      - '**A learner whose peer URLs were updated on etcd 3.5 or 3.6 can lose its
+        vote at a restart.** Replace such a member. On 3.6, ``etcd_member`` refuses
+        the update: remove the learner and add it again.'
+      - '**Earlier versions printed secrets in verbose output.** Delete such logs,
+        and rotate the root password, adopted CAs, and off-site or mirror credentials,
+        as the changelog''s security fixes describe.'
+      - '**Run the first deploy with all variables.** The hosts record their names.
+        Later runs that lack them are refused, and ``check`` fails. Move them beside
+        the inventory, or accept ``variables_not_loaded``.'
+      - A learner is promoted only if the voting members can connect to it. Correct
+        its peer URL, or accept ``peer_url_unreachable``. ``release`` is also checked
+        for a registered learner.
+      - A peer port in ``endpoints`` fails with ``not_etcd``, instead of ``transport_unavailable``
+        or ``tls_error``. Use the client port.
+      - A wipe also keeps a replica that differs from the others or cannot be compared.
+        Delete ``member-before-wipe-*`` when no longer needed.
+      - Every failure of the role has a ``refusal`` or an ``error``. Match its code,
+        because ``msg`` has changed.
+      - '``data_differs`` and ``member_corrupt`` name a member only if independent
+        copies show that it is wrong. Otherwise ``member`` is ``null`` and the refusal
+        is ``corruption_undecided``; compare the members'' keys.'
+      bugfixes:
+      - etcd_cluster role - ``would_replace_data`` advises starting members only if
+        some are stopped.
+      - etcd_cluster role - a module's exception is shown, instead of ``Unexpected
+        _Failure error``.
+      - etcd_cluster role - a run that had not loaded the variables of the deployment,
+        such as ``group_vars`` beside the user's own playbook, removed the scheduled
+        backups and reset etcd's settings. The hosts now record the names of the variables
+        and their sources, and such a run is refused with ``variables_not_loaded``.
+      - etcd_cluster role - progress messages count the time of the task, and no longer
+        restart with each module call.
+      - etcd_cluster role - the diagnosis counts the promoted members of a cluster
+        before etcd 3.5.20, and recognizes the limit of open files, names that do
+        not resolve, etcd 3.7 on the data of 3.5, and a v2 request in the WAL.
+      - etcd_cluster role - the diagnosis no longer advises discarding data or a member
+        because of a changed directory or address in the inventory, ``--limit``, an
+        error of the inspection, or a failure with earlier data.
+      - etcd_cluster role - the summary of ``remove`` also names the host to take
+        out of the group if it is unreachable, if the member is given by its ID, and
+        in check mode.
+      - etcd_cluster role - the variables that ``adopt`` saves are flushed to disk,
+        and their file keeps its owner and group.
+      - etcd_cluster role, etcd_cluster_info, etcd_alarm - an intact member is no
+        longer called damaged because the initial corruption check stops it, or because
+        a wrong member and its copy outvote it. Following that advice could leave
+        the wrong value on every member. The role compares the databases of all members,
+        including stopped ones.
+      - etcd_cluster role, etcd_cluster_plan - a cluster name may have decomposed
+        accents. Both forms confirm ``forget``, identify the same cluster, and find
+        the same CA and backup directories on the controller.
+      - modules - the error for a wrong peer URL or endpoint says what responds there,
+        such as another cluster, the other port, or the same port without TLS.
+      - modules, etcd_cluster role - promotions, removals, restarts and the fault
+        tolerance take into account members that cannot reach each other. ``etcd_cluster_info``,
+        ``status`` and ``check`` report them as ``peer_url_unreachable``.
+      minor_changes:
+      - Add a systemd timer for the controller that renews due certificates and reports
+        failures (``examples/renewal``).
+      - etcd 3.5.37, 3.6.18 and 3.7.5 are the tested and recommended versions. The
+        list of known issues includes their fixes.
+      - etcd_cluster role - ``-vvv`` no longer shows the SSH command or the raw output
+        of a step. To debug a connection, run ``ansible HOST -i inventory.yml -m ansible.builtin.ping
+        -vvvv``.
+      - etcd_cluster role - ``status`` and ``check`` ask the planner of a playbook
+        before they offer it, and have the new findings ``corruption_check_failed``,
+        ``inspection_failed``, ``host_not_inspected`` and ``name_unresolved``.
+      - etcd_cluster role - a step with nothing to do is ``ok`` instead of ``skipped``,
+        which ansible-core 2.23 deprecates for actions. Adding, promoting, updating
+        and removing a member print one line each.
+      - etcd_cluster role - calls fewer and smaller modules, mainly in a first deployment.
+      - etcd_cluster role - its refusals and failed verifications all have a code
+        and a next step. The new codes are ``invalid_variable``, ``inventory_differs``,
+        ``binary_unavailable``, ``strategy_unsupported``, ``verification_failed``,
+        ``client_failed`` and ``job_failed``. A refusal lists every problem that its
+        check found.
+      - etcd_cluster role - the error for a cron expression in a schedule shows the
+        systemd calendar expression.
+      - etcd_cluster role - warns about every unknown ``etcd_cluster_*`` variable,
+        and not only about likely typos.
+      - etcd_cluster_plan, etcd_cluster role - an upgrade to an earlier patch release
+        than 3.5.37, 3.6.18 or 3.7.5 warns that a power loss after a defragmentation
+        may bring back the old database. It is not refused.
+      - test bed - a scenario can combine ``cluster`` with systemd hosts. Idle hosts
+        then have the unit ``etcd`` too, and hosts that are reached over SSH do not
+        require ``community.docker``.
+      - test bed - add the Molecule driver ``molecule-etcd``, which starts a cluster
+        in a given state for the scenarios of another project. See the guide "Testing
+        your playbooks".
+      release_summary: Restores from a backup on a host or to a point in time (``etcd_cluster_restore_until``),
+        and encrypts backups with age (``etcd_cluster_backup_recipients``, ``etcd_cluster_backup_identity``).
+        Keeps secrets out of verbose output, and counts members that cannot reach
+        each other. If you used an earlier version, read the security fixes and ``docs/reference/upgrade-notes.md``
+        before you install it.
+      security_fixes:
       - etcd_cluster role - do not print or log secrets in verbose output. You are
         affected if you ran an earlier version over SSH on ansible-core 2.21 or older,
         with ``-vvv`` or more or with such a ``log_verbosity``. Delete that output,
@@ -884,43 +828,15 @@ releases:
         -e etcd_cluster_rotate_ca=true``. If you have clients that are not in ``etcd_cluster_clients``,
         follow "Other clients" in the TLS guide instead.
     fragments:
-    - 0.3.0-porting.yml
-    - 0.3.0.yml
+    - 0.4.0-porting.yml
+    - 0.4.0.yml
     - current-etcd.yml
     - diagnosis-evidence.yml
-    - diagnosis.yml
-    - disaster-recovery.yml
-    - discarded-data.yml
-    - identification.yml
-    - idle-joins.yml
-    - instance-selection.yml
-    - life-cycles.yml
     - molecule-scenarios.yml
     - peer-connections.yml
     - role-codes.yml
     - role-speed.yml
-    - side-effects.yml
-    - step-scopes.yml
     - unloaded-variables.yml
+    - usability.yml
     - verbose-output.yml
-    modules:
-    - description: 'Internal: Create private CAs, or encrypt their keys'
-      name: ca_files
-      namespace: ''
-    - description: List the alarms of an etcd cluster
-      name: etcd_alarm_info
-      namespace: ''
-    - description: 'Internal: Sign another tool''s expired certificates again, or
-        install the results'
-      name: expired_certificates
-      namespace: ''
-    - description: 'Internal: Stop units and delete files'
-      name: host_cleanup
-      namespace: ''
-    - description: 'Internal: Describe a member''s data, or set it aside'
-      name: member_data
-      namespace: ''
-    - description: 'Internal: Reset the root password with a certificate'
-      name: root_password_reset
-      namespace: ''
     release_date: '2026-12-30'

@@ -1,5 +1,5 @@
 ---
-release_summary: The first release.
+release_summary: The first release. If you used an earlier checkout, read ``docs/reference/upgrade-notes.md`` first.
 major_changes:
   - Membership - add, promote, update, remove and replace members, with quorum checks, check mode and stable
     refusal codes.

@@ -4,5 +4,3 @@ minor_changes:
     fixes.
   - etcd_cluster_plan, etcd_cluster role - an upgrade to an earlier patch release than 3.5.37, 3.6.18 or 3.7.5 warns
     that a power loss after a defragmentation may bring back the old database. It is not refused.
-  - etcd_cluster role - the diagnosis recognizes the message with which etcd 3.7.4 and newer exit on a v2 request in the
-    WAL.

@@ -815,6 +815,7 @@ history:
           description: The names of the role variables of the deployment, and the files from which they were loaded.
           type: dict
           returned: if they were recorded
+          version_added: 0.4.0
           sample:
             variables: [etcd_cluster_backup_schedule]
             overrides: {}

@@ -59,7 +59,7 @@ options:
     description:
       - Options of M(quorum.etcd.etcd_host_files), to apply before the archive is unpacked.
     type: dict
-    version_added: 0.3.0
+    version_added: 0.4.0
 """
 
 EXAMPLES = r"""

@@ -90,7 +90,7 @@ options:
     description:
       - Private to the role. The host history to write last, with the cluster ID of the member's data.
     type: dict
-    version_added: 0.3.0
+    version_added: 0.4.0
   only:
     description:
       - Limits O(state=activated) and O(state=committed) to these live paths. Other files stay staged.

@@ -38,3 +38,12 @@ def test_the_breaking_changes_are_those_of_the_upgrade_notes():
     noted = porting_fragments.entries()
     assert all(noted.values())
     assert listed == {version: sorted(noted.get(version, ())) for version in {*RELEASES, *noted}}
+
+
+def test_dangerous_changes_are_first_in_the_notes_and_in_the_sorted_changelog():
+    for entries in porting_fragments.entries().values():
+        dangerous = [one for one in entries if one.startswith("**")]
+        assert entries[: len(dangerous)] == dangerous
+        assert sorted(entries)[: len(dangerous)] == sorted(dangerous)
+        # reStructuredText cannot nest a literal in bold text.
+        assert not any("`" in one.split("**")[1] for one in dangerous)

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The changelog's `breaking_changes`, which are the rows of the upgrade notes."""
+"""The changelog's `breaking_changes`, which are the list items of the upgrade notes."""
 
 from __future__ import annotations
 
@@ -23,19 +23,15 @@ class _Indented(yaml.SafeDumper):
 
 
 def entries() -> dict[str, list[str]]:
-    """By version."""
+    """By version. The first release has no predecessor in the changelog, so it is left out."""
     sections = re.findall(r"(?ms)^## ([\d.]+)$(.*?)(?=^## |\Z)", PAGE.read_text(encoding="utf-8"))
-    # A header is the row before the separator.
-    row = re.compile(r"(?m)^\| (.*) \|$(?!\n\|-)")
-    return {version: [_entry(one.split(" | ")) for one in row.findall(text)] for version, text in sections}
+    item = re.compile(r"(?m)^- (.*(?:\n  .*)*)")
+    return {version: list(map(_entry, item.findall(text))) for version, text in sections[:-1]}
 
 
-def _entry(cells: list[str]) -> str:
-    *subject, action = cells
-    text = " - ".join(subject)
-    if action.lower().rstrip(".") != "none":
-        text += f" Action or override - {action.rstrip('.')}."
-    return re.sub(r"\[(.*?)\]\(.*?\)", r"\1", text).replace("`", "``")
+def _entry(item: str) -> str:
+    """The changelog sorts its entries, so those that begin in bold are first there too."""
+    return re.sub(r"\[(.*?)\]\(.*?\)", r"\1", " ".join(item.split())).replace("`", "``")
 
 
 def files() -> dict[Path, str]:
