@@ -49,6 +49,7 @@ PURE = {
     "string",
     "textwrap",
     "typing",
+    "unicodedata",
 }
 PURE_PARTS = {"collections.abc", "urllib.parse"}
 IMPURE_BUILTINS = {"__import__", "breakpoint", "eval", "exec", "input", "open", "print"}
