@@ -11,11 +11,15 @@ from .sections import DOCS, table
 
 PAGE = DOCS / "reference/safety-model.md"
 STEPS = ("add_learner", "promote", "remove", "move_leader", "update_peer_urls")
+HEADINGS = {
+    "promote the newcomer": "promote the new member",
+    "remove the dead one, or the newcomer": "remove the failed or new member",
+}
 
 
 def sections() -> dict[str, str]:
     rows = ((state, *map(_cell, outcomes)) for state, (_options, outcomes) in STATES.items())
-    return {"moves": table(("State", *MOVES), rows)}
+    return {"moves": table(("State", *(HEADINGS.get(move, move) for move in MOVES)), rows)}
 
 
 def _cell(outcome: str) -> str:

@@ -20,6 +20,8 @@ REQUIREMENTS = {
     "replays_changes": "a write or a snapshot since the last membership change",
     "reads_removed": "no current member is marked as removed in the database",
 }
+ADVISORIES = ("GHSA-6vch-q96h-7gc3", "GHSA-xg4h-6gfc-h4m8")
+ADVISORIES_URL = "https://github.com/etcd-io/etcd/security/advisories"
 
 
 def sections() -> dict[str, str]:
@@ -31,8 +33,14 @@ def _issues() -> str:
     rows = []
     for rule in rules:
         if affected := ", ".join(filter(None, (_affected_patches(rule, minor) for minor in MINORS))):
-            rows.append((rule.summary, affected, _upgrade_effect(rule)))
+            rows.append((_summary(rule), affected, _upgrade_effect(rule)))
     return table(("Issue", "Versions", "Effect on upgrades"), rows)
+
+
+def _summary(rule: versions.VersionRule) -> str:
+    if rule is not versions.SECURITY_ADVISORIES:
+        return rule.summary
+    return "the vulnerabilities " + " and ".join(f"[{name}]({ADVISORIES_URL}/{name})" for name in ADVISORIES)
 
 
 def _upgrade_effect(rule: versions.VersionRule) -> str:
