@@ -51,7 +51,9 @@ GATES: dict[str, Callable[[Path], None]] = {
     "licenses": command("reuse", "lint", "--lines"),
     "ruff": command("ruff", "check", "--quiet", "--output-format", "concise", "."),
     "layout": command("ruff", "format", "--check", "--quiet", "--output-format", "concise", "."),
-    "shell": command("shellcheck", ".ci/run", ".ci/machine", ".ci/python", ".ci/unprivileged-make"),
+    "shell": command(
+        "shellcheck", ".ci/run", ".ci/machine", ".ci/python", ".ci/unprivileged-make", "examples/renewal/etcd-renewal"
+    ),
 }
 QUICK = ("types", "oldest-python", "changelog", "ruff", "layout", "shell")
 SETS = {

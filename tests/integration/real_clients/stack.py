@@ -36,6 +36,7 @@ from tests.support.site import Site
 
 TLS_ERROR = re.compile(r"x509: |tls: |\[X509|\[SSL(?!: UNEXPECTED_EOF)")
 """Go's and OpenSSL's errors, except that for a connection which a stopping member closed."""
+PLAINTEXT = "first record does not look like a TLS handshake"
 DEMOTION = re.compile(r"demot(ing|ed) self", re.IGNORECASE)
 
 
@@ -102,9 +103,12 @@ class Stack(Site):
         lines = [line for host in self._machines for line in host.shell(command).splitlines()]
         with (self.folder / "journal.log").open("a") as log:
             log.writelines(f"{line}\n" for line in lines)
-        return Report(
-            kubernetes, postgres, tuple(filter(DEMOTION.search, lines)), tuple(filter(TLS_ERROR.search, lines))
-        )
+        tls_errors = (line for line in lines if TLS_ERROR.search(line) and not self._is_plaintext_client(line))
+        return Report(kubernetes, postgres, tuple(filter(DEMOTION.search, lines)), tuple(tls_errors))
+
+    def _is_plaintext_client(self, line: str) -> bool:
+        """Patroni caches the members' URLs, so it can try an http URL for minutes after a migration to TLS."""
+        return PLAINTEXT in line and any(f'"{host.address}:' in line for host in self.client_hosts)
 
 
 @contextmanager

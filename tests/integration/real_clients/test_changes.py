@@ -161,9 +161,6 @@ def test_authentication_is_enabled_under_the_running_clients(running, change):
 
 
 def test_renewal_and_a_restart(running, change):
-    # For the next test. The renewal restarts the API servers.
-    for host in running.client_hosts:
-        host.shell("echo KUBE_API_ARGS=--etcd-compaction-interval=5s > /etc/default/kube-apiserver")
     before = client_files(running, "client.crt")
     change("rotate_certificates")
     assert not set(before) & set(client_files(running, "client.crt"))
@@ -175,6 +172,8 @@ def test_the_api_server_can_use_leases_and_coordinate_compaction(running):
     running.api_servers[0].request("/api/v1/namespaces/default/events", EVENT)
     assert stored(running, "/registry/events/default/leased")["lease"]
     before = stored(running, "compact_rev_key")
+    running.client_hosts[1].shell("echo KUBE_API_ARGS=--etcd-compaction-interval=2s > /etc/default/kube-apiserver")
+    running.client_hosts[1].shell(f"systemctl restart {kube_apiserver.UNIT}")
     waiting.until("compact_rev_key", lambda: "not written" if stored(running, "compact_rev_key") == before else None)
 
 
