@@ -38,6 +38,6 @@ def run_all(folder, logs):
         for index, (playbook, variables, emptied) in enumerate(RUNS):
             for host in emptied:
                 site.shell(host, LOSE_DATA)
-            run = site.start(playbook, **variables)
+            run = site.launch(playbook, **variables)
             run._environment.update(environment(logs / f"{index}.jsonl"))
             yield playbook, [one for one in run if isinstance(one, TaskEnded) and one.outcome not in ("ok", "skipped")]
