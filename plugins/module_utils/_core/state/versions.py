@@ -155,8 +155,9 @@ PROMOTION_REPLAY_PANICS = VersionRule(
     "a member may panic when it starts and replays the promotion of a learner", {(3, 6): 4}, since=(3, 6, 0)
 )
 
-# Security advisories GHSA-6vch and GHSA-xg4h of etcd-io/etcd.
-SECURITY_ADVISORIES = VersionRule("there are the security holes GHSA-6vch and GHSA-xg4h", {(3, 7): 1}, since=(3, 7, 0))
+SECURITY_ADVISORIES = VersionRule(
+    "the security advisories GHSA-6vch-q96h-7gc3 and GHSA-xg4h-6gfc-h4m8 apply", {(3, 7): 1}, since=(3, 7, 0)
+)
 
 # etcd PR 20650, 20653 and 20659: a snapshot is sent while the database is defragmented.
 SNAPSHOT_DEFRAG_RACE = VersionRule(

@@ -179,7 +179,7 @@ def test_outdated_members_are_upgraded_with_the_leader_last(observed, release, e
         (of("3.6.10", "3.6.11", "3.6.11"), "3.7.1", "version_bug", "m1 (3.6.10)"),
         (of("3.5.34", "3.5.34", "3.5.34"), "3.6.3", "version_bug", "may panic when it starts and replays"),
         (of("3.5.34", "3.5.34", "3.5.34"), "3.7.3", "version_unsupported", "skip a minor"),
-        (of("3.6.16", "3.6.16", "3.6.16"), "3.7.0", "version_bug", "GHSA-6vch and GHSA-xg4h"),
+        (of("3.6.16", "3.6.16", "3.6.16"), "3.7.0", "version_bug", "GHSA-6vch-q96h-7gc3"),
     ],
 )
 def test_unsupported_or_unsafe_target_is_refused(observed, release, code, words):
