@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -40,13 +41,18 @@ def with_changed_defaults(recorded: Interface) -> Interface:
 
 def breaking_changes(recorded: Interface, current: Interface) -> Iterator[tuple[str, str]]:
     """Each name that breaks, with `removed` or the property that changed."""
+    # An entry point lists only the variables that it requires. The role has an entry for each of them too.
+    requirements = {name: re.sub(r" entry_point \w+ variable ", " variable ", name) for name in recorded}
+    required = {variable for name, variable in requirements.items() if variable != name}
     for name, old in recorded.items():
+        if requirements[name] != name:
+            continue
         if name not in current:
             yield name, "removed"
             continue
         new = current[name]
         # A required option may become optional and get a default.
-        fixed = ("type", "elements") if old.get("required") else ("type", "elements", "default")
+        fixed = ("type", "elements") if old.get("required") or name in required else ("type", "elements", "default")
         # The type raw accepts every value.
         changed = (key for key in fixed if old.get(key) != new.get(key) and (key, new.get(key)) != ("type", "raw"))
         yield from ((name, key) for key in changed)
