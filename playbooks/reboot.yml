@@ -1,5 +1,5 @@
 ---
-# Reboots the hosts one at a time, the leader last. See docs/guides/restart.md.
+# Reboots the hosts one at a time, the leader last. See docs/guides/reboot.md.
 - name: Reboot the etcd hosts
   hosts: "{{ etcd_cluster__play_hosts }}"
   vars_files: [common/vars.yml]

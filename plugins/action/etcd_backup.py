@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import typing as t
 
@@ -11,40 +12,49 @@ from ansible.utils.display import Display
 
 from ..module_utils._core.backup.snapshots import Retention, Snapshot
 from ..module_utils._core.options import converters
+from ..module_utils._core.refusals.advice import worded
 from ..module_utils._core.state.sizes import size_text
 from ..module_utils._module.option_forms import InvalidOption, parse_options
 from ..module_utils._module.results import failure
+from ..module_utils._operations.backup.age import check_recipients, is_encrypted
 from ..module_utils._operations.backup.backups import (
     STAGING_NAME,
     rehearsal_status,
     remove_outdated,
     staging_file,
-    verify_and_store,
+    store_snapshot,
+    verify_fetched,
 )
+from ..module_utils._operations.backup.encrypted import decrypt, decrypted, plain_backup_warnings, store_encrypted
 from ..module_utils._operations.backup.offsite import copy_offsite
-from ..module_utils._operations.backup.snapshot_input import open_snapshot
+from ..module_utils._operations.backup.snapshot_input import open_snapshot, shown_as
 from ..module_utils._operations.backup.snapshot_records import record_warnings, snapshot_data
 from ..module_utils._operations.backup.verification import path_error
 from ..module_utils._operations.cluster.exceptions import Refused
 from ..module_utils._operations.host.job_status import update_last_run
+from ..plugin_utils import _plaintext
 from ..plugin_utils._action import Action, Result
 from ..plugin_utils._progress import progress
+from ..plugin_utils._staging import fetch
 
 CONTROLLER_OPTIONS = {
     "keep": {"type": "int"},
     "keep_days": {"type": "float"},
     "src": {"type": "path"},
+    "identity": {"type": "path"},
     "max_size": {"context": {"form": "size"}},
     "skip_hash_check": {"type": "bool"},
     "offsite_timeout": {"type": "float"},
 }
+_ONLY_ON_CONTROLLER: t.Mapping[str, converters.Converter] = {
+    "offsite_command": converters.command,
+    "recipients": converters.public_keys,
+    "identity": converters.key_path,
+}
 
 
 class ActionModule(Action):
-    """Takes a snapshot in the task's remote temporary directory, fetches and verifies it, and removes old backups.
-
-    The fetch module is not used: with become, it holds the whole file in memory on both the host and the controller.
-    """
+    """Takes a snapshot in the task's remote temporary directory, fetches and verifies it, and removes old backups."""
 
     TRANSFERS_FILES = True
     _supports_check_mode = True
@@ -53,6 +63,7 @@ class ActionModule(Action):
         directory = os.path.expanduser(str(self._task.args.get("dest") or "").strip())
         if not os.path.isabs(directory):
             return {"failed": True, "msg": _NO_DIRECTORY.format(directory)}
+        _plaintext.remove_leftovers()
         staging = self._connection._shell.join_path(self._connection._shell.tmpdir, STAGING_NAME)
         try:
             arguments = {**_parse(self._task.args), "dest": directory, "staging": staging}
@@ -68,33 +79,63 @@ class ActionModule(Action):
             self._remove_tmp_path(self._connection._shell.tmpdir)
 
     def _back_up(self, arguments: Result, task_vars: Result | None) -> Result:
-        directory = arguments["dest"]
-        # The host logs module arguments, and does not need the command.
+        directory, recipients = arguments["dest"], arguments["recipients"]
+        if recipients:
+            check_recipients(recipients)
         with progress(lambda: "Taking the snapshot"):
-            taken: Result = self._execute_module(module_args={**arguments, "offsite_command": []}, task_vars=task_vars)
+            taken = self._run_on_host(arguments, task_vars)
         if taken.get("failed"):
             return taken
         if self._task.check_mode:
             return {**taken, "diff": _diff(f"a new file in {directory}")}
-        with staging_file(directory, taken["snapshot"]["size"]) as path:
-            total = size_text(taken["snapshot"]["size"])
-            with progress(lambda: f"Fetching the snapshot: {size_text(os.path.getsize(path))} of {total}"):
-                self._connection.fetch_file(arguments["staging"], path)
-            snapshot = verify_and_store(path, directory, taken["snapshot"])
-        return _finish(snapshot, taken, arguments)
+        if not recipients:
+            with staging_file(directory, taken["snapshot"]["size"]) as path:
+                snapshot = store_snapshot(self._fetch(arguments, path, taken), directory)
+            return _finish(snapshot, taken, arguments)
+        # The backup directory may be mirrored off-site, so it never has plaintext.
+        with _plaintext.temporary_directory() as work, staging_file(work, taken["snapshot"]["size"]) as path:
+            fetched = self._fetch(arguments, path, taken)
+            with progress(lambda: "Encrypting the backup"):
+                snapshot = store_encrypted(fetched, directory, recipients)
+        _warn(plain_backup_warnings(directory))
+        return _finish(snapshot, {**taken, **self._rehearse_decryption(snapshot, taken, arguments)}, arguments)
+
+    def _run_on_host(self, arguments: Result, task_vars: Result | None, **more: t.Any) -> Result:
+        """The host logs module arguments, and does not need those that only the controller uses."""
+        given = {name: value for name, value in arguments.items() if name not in _ONLY_ON_CONTROLLER}
+        return t.cast(Result, self._execute_module(module_args={**given, **more}, task_vars=task_vars))
+
+    def _fetch(self, arguments: Result, path: str, taken: Result) -> Snapshot:
+        fetch(self._connection, arguments["staging"], path, taken["snapshot"]["size"])
+        return verify_fetched(path, taken["snapshot"])
+
+    def _rehearse_decryption(self, snapshot: Snapshot, taken: Result, arguments: Result) -> Result:
+        """Only a decryption shows that somebody has the key."""
+        try:
+            if taken["rehearsed"] and arguments.get("identity"):
+                decrypt(snapshot.path, os.devnull, _plaintext.identity(arguments["identity"], self))
+        except Refused as refused:
+            return {"rehearsed": False, **worded(failure(refused), self.context)}
+        return {}
 
     def _rehearse_existing(self, arguments: Result, task_vars: Result | None) -> Result:
-        path, staging, arguments = arguments["src"], arguments["staging"], {**arguments, "offsite_command": []}
-        with open_snapshot(path, None, arguments.get("max_size"), arguments.get("skip_hash_check", False)) as snapshot:
-            _warn(record_warnings(snapshot))
+        path, staging, plain = arguments["src"], arguments["staging"], arguments["src"]
+        with contextlib.ExitStack() as stack:
+            if is_encrypted(path):
+                work = stack.enter_context(_plaintext.temporary_directory())
+                plain = decrypted(path, work, _plaintext.identity(arguments.get("identity", ""), self))
+                stack.enter_context(shown_as(plain, path))
+            limits = arguments.get("max_size"), arguments.get("skip_hash_check", False)
+            snapshot = stack.enter_context(open_snapshot(plain, None, *limits))
+            _warn(record_warnings(snapshot if plain == path else path))
             found = {"snapshot": snapshot_data(snapshot._replace(path=path)), "seconds": None, "bytes_per_second": None}
-            ready = self._execute_module(module_args={**arguments, "staging_size": snapshot.size}, task_vars=task_vars)
+            ready = self._run_on_host(arguments, task_vars, staging_size=snapshot.size)
             if ready.get("failed") or self._task.check_mode:
                 return {**ready, **found}
             with progress(lambda: f"Copying the snapshot ({size_text(snapshot.size)}) to the host"):
                 self._transfer_file(snapshot.path, staging)
         self._fixup_perms2((self._connection._shell.tmpdir, staging))
-        outcome = self._execute_module(module_args=arguments, task_vars=task_vars)
+        outcome = self._run_on_host(arguments, task_vars)
         error = None if outcome.get("rehearsed") else outcome["msg"]
         os.makedirs(arguments["dest"], mode=0o700, exist_ok=True)
         _warn(update_last_run(arguments["dest"], rehearsal_status(path, error)))
@@ -107,10 +148,12 @@ def _parse(given: Result) -> Result:
     for name, least in (("offsite_timeout", 0), ("max_size", 1)):
         if arguments.get(name, least) < least:
             raise InvalidOption(f"{name} is {arguments[name]:g}: it must be a number of at least {least}")
-    try:
-        return {**arguments, "offsite_command": converters.command(arguments.get("offsite_command"))}
-    except converters.ConversionError as problem:
-        raise InvalidOption(f"offsite_command is invalid. {problem}") from None
+    for name, convert in _ONLY_ON_CONTROLLER.items():
+        try:
+            arguments[name] = convert(arguments.get(name))
+        except converters.ConversionError as problem:
+            raise InvalidOption(f"{name} is invalid. {problem}") from None
+    return arguments
 
 
 def _finish(snapshot: Snapshot, taken: Result, arguments: Result) -> Result:

@@ -78,6 +78,20 @@ options:
         backup size.
     type: float
     default: 0
+  recipients:
+    description:
+      - Public keys for which the program C(age) on the controller encrypts the verified backup. Its name then ends in
+        C(.db.age), and RV(snapshot) has the size and the checksum of that file.
+      - The plaintext is only in Ansible's local temporary directory. If the encryption fails, no backup is saved.
+    type: list
+    elements: str
+    version_added: 0.4.0
+  identity:
+    description:
+      - Path to an age identity file on the controller, which may be encrypted with Ansible Vault.
+      - It decrypts O(src). With O(rehearse_with) and O(recipients), it must also decrypt the new backup.
+    type: path
+    version_added: 0.4.0
   data_dir:
     description:
       - Path to the data directory of a stopped member on this host. If set, the backup is created from this directory
@@ -222,6 +236,8 @@ def main() -> None:
             "skip_hash_check": {"type": "bool", "default": False},
             "offsite_command": {"type": "list", "elements": "str", **VERBATIM},
             "offsite_timeout": {"type": "float", "default": 0.0},
+            "recipients": {"type": "list", "elements": "str"},
+            "identity": {"type": "path"},
             "data_dir": {"type": "path", **KEEP_EMPTY},
             "wal_dir": {"type": "path"},
             "program": {"type": "path", "context": {"form": "command", "keep_empty": True}},

@@ -140,6 +140,11 @@ options:
         type: list
         elements: str
         default: []
+      wal_span:
+        description: Whether to find the entries that the WAL has without a gap, even if the member is running.
+        type: bool
+        default: false
+        version_added: 0.4.0
       probe_files:
         description: The paths C(certificate), C(key) and C(ca_cert) for these connections.
         type: dict

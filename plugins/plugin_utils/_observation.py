@@ -12,11 +12,13 @@ import typing as t
 from ..module_utils._core.backup.backups import HostBackups, backups_on
 from ..module_utils._core.diagnosis.observation import Observation, Result
 from ..module_utils._core.state.finding import Finding
+from ..module_utils._operations.backup.catalog import listing
 from ..module_utils._operations.host.job_status import controller_backups
 
 
 def all_backups(hosts: t.Iterable[Result], backup_dir: str) -> list[HostBackups]:
-    return [*(one for host in hosts for one in backups_on(host)), *controller_backups(backup_dir)]
+    newest = next(iter(listing(backup_dir)["backups"]), None)
+    return [*(one for host in hosts for one in backups_on(host)), *controller_backups(backup_dir, newest)]
 
 
 def from_results(

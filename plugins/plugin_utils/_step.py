@@ -19,6 +19,8 @@ from ..module_utils._core.refusals.refusal import Refusal, combined
 from ..module_utils._core.role.run.group import connection
 from ..module_utils._core.role.run.state import Run
 from ..module_utils._module.results import failure as error_result
+from ..module_utils._operations.backup.encrypted import Identity
+from . import _plaintext
 from ._action import Action, Result, show
 from ._compat import as_data
 from ._progress import progress
@@ -154,6 +156,10 @@ class Step:
         plugin = lookup_loader.get(name, loader=self._action._loader, templar=self._action._templar)
         variables = {**self.variables, "ansible_search_path": self.task.get_search_path()}
         return str(plugin.run([term], variables=variables, **options)[0])
+
+    def identity(self) -> Identity:
+        """The key that decrypts backups."""
+        return _plaintext.identity(self.run.options["backup_identity"], self._action)
 
     @contextlib.contextmanager
     def on(self, host: str) -> t.Iterator[None]:

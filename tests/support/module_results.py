@@ -24,6 +24,8 @@ WRITTEN = {
     "expired_certificates": {"changed": True, "signed": []},
     "host_copy": {"changed": True, "dest": "/copy"},
     "inventory_variables": {"changed": True, "files": ["group_vars/etcd.yml"], "text": ""},
+    "member_backups": {"changed": False, "backups": [], "file": None, "problem": ""},
+    "member_replay": {"changed": False, "logs": [], "deletions": []},
     "member_binaries": {"changed": True, "binaries": ["etcd", "etcdctl"], "version": "3.6.16"},
     "member_image_binary": {"changed": True, "diff": {}},
     "release_archive": {"changed": True, "path": "/cache/etcd.tar.gz", "checksum": "sha256:00"},

@@ -24,7 +24,7 @@ from ansible_collections.quorum.etcd.plugins.action import role_step, role_summa
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import PLAYBOOK, worded
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.state import PREFIX
 from ansible_collections.quorum.etcd.plugins.module_utils._core.service.jobs import KINDS
-from ansible_collections.quorum.etcd.plugins.plugin_utils import _leases, _step
+from ansible_collections.quorum.etcd.plugins.plugin_utils import _leases, _plaintext, _step
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import change, lease, members
 
 from tests.support import module_results
@@ -180,12 +180,13 @@ class Recorder:
 
     @contextlib.contextmanager
     def _environment(self):
-        """Replaces the clock, the lookups, the screen and the directory of the leases."""
+        """Replaces the clock, the lookups, the screen and the temporary directories."""
         clock = SimpleNamespace(monotonic=lambda: self.now, sleep=self._sleep)
         with contextlib.ExitStack() as stack:
             directory = Path(stack.enter_context(tempfile.TemporaryDirectory()))
             for owner, name, value in (
                 (_leases, "_directory", lambda: directory),
+                (_plaintext, "_own", lambda: directory / "plaintext"),
                 (_leases, "uptime", clock.monotonic),
                 (_leases, "replace_file", lambda path, text, *_more: Path(path).write_text(text)),
                 (lease, "this_run", lambda _task: SimpleNamespace(run_id=RUN_ID)),

@@ -40,6 +40,7 @@ NOT_TESTED_ON_FOREIGN = """
     downgrade_in_progress lease_lost masked_result quota_unknown survivor_behind rehearsal_failed too_little_room
     permission_denied not_etcd server_error needs_all_hosts v2_keys disk_full disk_read_only
     invalid_variable inventory_differs binary_unavailable strategy_unsupported verification_failed job_failed
+    encryption_failed identity_unusable wal_incomplete wal_mismatch entry_not_committed
 """
 
 

@@ -434,9 +434,10 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
         ),
     ],
     "etcd_cluster_downgrade_cancel": [("maybe", NO_BOOLEAN)],
-    "etcd_cluster_restore_from": [
-        ("", "etcd_cluster_restore_from is empty. It must be an absolute path on the controller"),
-    ],
+    "etcd_cluster_restore_from": [("/", "It must be an absolute path on the controller")],
+    "etcd_cluster_restore_until": [("14:00", "It must be a Raft index or end")],
+    "etcd_cluster_backup_recipients": [(["AGE-SECRET-KEY-1"], "It has a private key")],
+    "etcd_cluster_backup_identity": [("AGE-SECRET-KEY-1", "not the key itself")],
     "etcd_cluster_restore_max_size": [(0, "1 byte or more"), ("16G", "with a full unit")],
     "etcd_cluster_restore_skip_hash_check": [("maybe", NO_BOOLEAN)],
     "etcd_cluster_recover_database_only": [("maybe", NO_BOOLEAN)],

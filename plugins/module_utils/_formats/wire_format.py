@@ -16,6 +16,7 @@ from __future__ import annotations
 
 import typing as t
 from dataclasses import dataclass
+from functools import lru_cache
 
 Fields = t.Dict[str, t.Any]
 
@@ -194,14 +195,19 @@ MESSAGES: dict[str, dict[str, Field]] = {
         "put": Field(4, BYTES),
         "delete_range": Field(5, BYTES),
         "txn": Field(6, BYTES),
+        "header": Field(100, BYTES),
         "cluster_version_set": Field(1300, BYTES),
         "cluster_member_attr_set": Field(1301, "ClusterMemberAttrSetRequest"),
         "downgrade_info_set": Field(1302, BYTES),
     },
     "TxnRequest": {"success": Field(2, "RequestOp", repeated=True), "failure": Field(3, "RequestOp", repeated=True)},
     "RequestOp": {"put": Field(2, BYTES), "delete_range": Field(3, BYTES), "txn": Field(4, BYTES)},
-    # PutRequest and DeleteRangeRequest.
+    # The key of any request, without the value of a put.
     "KeyRequest": {"key": Field(1, BYTES)},
+    "PutRequest": {"key": Field(1, BYTES), "value": Field(2, BYTES)},
+    "DeleteRangeRequest": {"key": Field(1, BYTES), "range_end": Field(2, BYTES)},
+    "RequestHeader": {"username": Field(2, STRING)},
+    "KeyValue": {"key": Field(1, BYTES), "mod_revision": Field(3, INT64), "value": Field(5, BYTES)},
     "ClusterMemberAttrSetRequest": {
         "member_ID": Field(1, UINT64),
         "member_attributes": Field(2, "MemberAttributes"),
@@ -267,7 +273,7 @@ def _varint(value: int) -> bytes:
 
 def decode(message: str, content: bytes) -> Fields:
     """Decodes a message. Absent fields are omitted. Raises Malformed."""
-    by_number = {field.number: (name, field) for name, field in MESSAGES[message].items()}
+    by_number = _by_number(message)
     fields: Fields = {}
     position = 0
     while position < len(content):
@@ -282,6 +288,11 @@ def decode(message: str, content: bytes) -> Fields:
         else:
             fields[name] = value
     return fields
+
+
+@lru_cache(maxsize=None)
+def _by_number(message: str) -> dict[int, tuple[str, Field]]:
+    return {field.number: (name, field) for name, field in MESSAGES[message].items()}
 
 
 def read_varint(content: bytes, position: int) -> tuple[int, int]:

@@ -10,24 +10,20 @@ from __future__ import annotations
 import os
 import typing as t
 
-from .._operations.backup.backups import remove_leftovers
 from .._operations.backup.snapshot import require_disk_space
+from .._operations.backup.staging import give_to_owner, remove_abandoned
 from .._operations.backup.verification import read_snapshot
 from .._operations.cluster.exceptions import Refused
 from .._operations.restore.rehearsal import rehearse
 from . import etcd_data_dir_snapshot, etcd_snapshot
 from .results import Result, failure
 
-# Their parent directory may be shared with other programs, as /tmp is.
-_ANSIBLE_TMP_DIRS = "ansible-tmp-*"
-
 
 def stage_backup(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     """Takes a snapshot to `staging`. Raises Refused, EtcdError, InvalidEndpoint."""
     path = params["staging"]
-    directory = os.path.dirname(path)
     if not check_mode:
-        remove_leftovers(os.path.join(os.path.dirname(directory), _ANSIBLE_TMP_DIRS))
+        remove_abandoned(path)
     if params["src"]:
         return {"changed": False, "removed": [], "damaged_members": [], **_existing(params)}
     provide = (etcd_data_dir_snapshot if params["data_dir"] else etcd_snapshot).provide_snapshot
@@ -37,10 +33,8 @@ def stage_backup(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     taken = {"rehearsed": False, "damaged_members": [], **provide(options, check_mode)}
     if params["rehearse_with"] and not check_mode:
         taken.update({"rehearsed": True} if params["data_dir"] else _rehearse(path, params["rehearse_with"]))
-    if not check_mode and os.geteuid() == 0:
-        # Ansible fetches the file as the remote user, who owns the directory, and not as root.
-        owner = os.stat(directory)
-        os.chown(path, owner.st_uid, owner.st_gid)
+    if not check_mode:
+        give_to_owner(path, os.path.dirname(path))
     return taken
 
 

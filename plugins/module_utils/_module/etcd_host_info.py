@@ -81,6 +81,7 @@ _EVIDENCE = {
     "timeout": {"type": "float", "default": 2.0},
     "certificates": {"type": "dict", "default": {}},
     "clients_beside": {"type": "str", "default": ""},
+    "wal_span": {"type": "bool", "default": False},
 }
 CERTIFICATES: dict[str, t.Any] = {
     "type": "list",

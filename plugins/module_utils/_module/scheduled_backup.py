@@ -7,11 +7,14 @@
 
 from __future__ import annotations
 
+import os
+import shutil
 import typing as t
 
 from .._core.backup.backups import backup_seconds, offsite_seconds
 from .._core.backup.snapshots import Retention, Snapshot
 from .._operations.backup.backups import rehearsal_status, remove_outdated, staging_path, store_snapshot
+from .._operations.backup.encrypted import store_encrypted
 from .._operations.backup.offsite import copy_offsite
 from .._operations.backup.snapshot import take_snapshot
 from .._operations.backup.snapshot_records import snapshot_data
@@ -23,20 +26,51 @@ from .._operations.restore.rehearsal import rehearse
 from .job import Job, error_text, job_connection
 
 # For the settings that a backup.conf of an earlier release lacks.
-_DEFAULTS = {"stall_timeout": 60, "rehearse_with": "", "member_paths": (), "offsite_command": (), "offsite_timeout": 0}
+_DEFAULTS = {
+    "stall_timeout": 60,
+    "rehearse_with": "",
+    "member_paths": (),
+    "offsite_command": (),
+    "offsite_timeout": 0,
+    "recipients": (),
+}
+_ENCRYPTED = "encrypted"
 
 
 class Backup(Job):
     def work(self) -> str:
-        settings = self.settings = {**_DEFAULTS, **self.settings}
+        self.settings = {**_DEFAULTS, **self.settings}
         snapshot = self._take()
         self.result.update(newest=snapshot_data(snapshot))
         self.result.update(self._rehearse(snapshot))
-        self.result["offsite_error"] = copy_offsite(settings["offsite_command"], snapshot, settings["offsite_timeout"])
-        if not self.result["rehearsal_error"]:
-            retention = Retention(settings["keep"], settings["keep_days"] or None)
-            self.warnings += remove_outdated(snapshot.path, snapshot.cluster_id, snapshot.revision, retention).warnings
+        self.result["offsite_error"] = self._copy_offsite(snapshot)
+        self._prune(snapshot)
         return "{path}: {size} bytes, revision {revision}\n".format(**self.result["newest"])
+
+    def _prune(self, snapshot: Snapshot) -> None:
+        if not self.result["rehearsal_error"]:
+            retention = Retention(self.settings["keep"], self.settings["keep_days"] or None)
+            self.warnings += remove_outdated(snapshot.path, snapshot.cluster_id, snapshot.revision, retention).warnings
+
+    def _copy_offsite(self, snapshot: Snapshot) -> str | None:
+        """The encrypted copies have their own directory, which a command may mirror."""
+        command, timeout = self.settings["offsite_command"], self.settings["offsite_timeout"]
+        if not (command and self.settings["recipients"]):
+            return copy_offsite(command, snapshot, timeout)
+        directory = os.path.join(self.settings["directory"], _ENCRYPTED)
+        is_mirrored = any("{directory}" in one for one in command)
+        try:
+            if not is_mirrored:
+                shutil.rmtree(directory, ignore_errors=True)
+            encrypted = store_encrypted(snapshot, directory, self.settings["recipients"])
+            error = copy_offsite(command, encrypted, timeout)
+            self._prune(encrypted)
+        except (Refused, OSError) as problem:
+            return error_text(problem)
+        finally:
+            if not is_mirrored:
+                shutil.rmtree(directory, ignore_errors=True)
+        return error
 
     def _take(self) -> Snapshot:
         directory = self.settings["directory"]

@@ -30,6 +30,8 @@ def take(step: Step) -> Result:
         "skip_hash_check": options["restore_skip_hash_check"],
         "offsite_command": options["backup_offsite_command"],
         "offsite_timeout": options["backup_offsite_timeout"],
+        "recipients": options["backup_recipients"] or None,
+        "identity": options["backup_identity"] or None,
     }
     result = step.call(step.etcd("etcd_backup", **{**args, **_source(step)})._replace(required=False))
     if result.get("failed"):

@@ -28,7 +28,7 @@ from .._action import Result
 from .._scope import EACH_HOST, reads, writes
 from .._step import Call, Step
 from . import change, former_hosts, identity, lease
-from .jobs import calendar_checks
+from .jobs import checks as job_checks
 
 
 def brief_inspection(run: Run) -> Data:
@@ -137,7 +137,7 @@ def check(step: Step, is_prepared: bool = False) -> Result:
         checked["certificates"] = _plan_certificates(step)
     run = step.run.updated(checked=checked)
     if run.desired["manages_certificates"]:
-        step.calls(*calendar_checks(run))
+        step.calls(*job_checks(run))
     step.require(cluster_checks.preflight(run, lambda: settings_problems(run)))
     if run.operation.deploys and signing.keyless(run) and run.host == first_host(run):
         step.warn(signing.signing_note(run))

@@ -16,14 +16,20 @@ from ...module_utils._core.role.install.job_configs import textfile
 from ...module_utils._core.role.run.conditions import has_unverified_login
 from ...module_utils._core.role.run.pending import changes_version
 from ...module_utils._core.role.run.state import Run
-from ...module_utils._core.service.jobs import METRICS
+from ...module_utils._core.service.jobs import BACKUP, METRICS
 from .._action import Result
 from .._scope import EACH_HOST, writes
 from .._step import Call, End, Step
 
 
-def calendar_checks(run: Run) -> list[Call]:
-    return [Call("member_preflight", {"calendar": job["calendar"]}) for job in jobs.to_install(run)]
+def checks(run: Run) -> list[Call]:
+    """What the jobs that are due need from the host."""
+    due, options = jobs.to_install(run), run.options
+    calls = [Call("member_preflight", {"calendar": job["calendar"]}) for job in due]
+    is_uploading = any(job["name"] == BACKUP for job in due) and options["backup_host_offsite_command"]
+    if is_uploading and options["backup_recipients"]:
+        calls.append(Call("member_backups", {"state": "checked", "recipients": options["backup_recipients"]}))
+    return calls
 
 
 def _files(run: Run, job: JobData) -> Call:
@@ -47,10 +53,10 @@ def install(step: Step) -> Result:
     step.when(due, "a job is new, has changed or has failed")
     if has_unverified_login(run):
         verify_login(step)
-    # A deployment has checked the schedules before its first change.
-    checks = calendar_checks(run) if run.desired["is_foreign"] else []
+    # A deployment has made these checks before its first change.
+    unchecked = checks(run) if run.desired["is_foreign"] else []
     moved = [job for job in due if jobs.written_textfile(run, job) not in ("", textfile(run))]
-    step.calls(*checks, *(removal_call(run, job) for job in moved), *(_files(run, job) for job in due))
+    step.calls(*unchecked, *(removal_call(run, job) for job in moved), *(_files(run, job) for job in due))
     for job in due if not run.check_mode else ():
         _enable(step, job)
         step.command("systemctl", "stop" if jobs.is_dormant(run, job) else "restart", f"{job['unit']}.timer")

@@ -44,23 +44,23 @@ def token(run: Run) -> str:
     return restore_token(run.options["name"], run.options["restore_again"], run.hosts, run.snapshot["snapshot"])
 
 
-def _restored_id(run: Run) -> str:
+def restored_id(run: Run) -> str:
     members = {host["name"]: normalise(host["peer_urls"]) for host in run.hosts}
     return hex_id(restored_cluster(members, token(run), run.snapshot["snapshot"]["sha256"]).cluster_id)
 
 
 def initial_revision(run: Run, planned: Disposal) -> int:
-    return revision.initial_revision(planned, run.snapshot["snapshot"]["revision"], _restored_id(run), BUMP)
+    return revision.initial_revision(planned, run.snapshot["snapshot"]["revision"], restored_id(run), BUMP)
 
 
 def initial_raft_index(run: Run, planned: Disposal) -> int:
-    return revision.initial_raft_index(planned, initial_revision(run, planned), _restored_id(run))
+    return revision.initial_raft_index(planned, initial_revision(run, planned), restored_id(run))
 
 
 def _losses(step: Step, run: Run) -> Result:
     """Adds the data that the moves discard to the plan. Only the hosts that lose data are read."""
     hosts, restores = disposal.affected_hosts(run), run.plan["restore"]
-    planned = discard.assess(step, hosts, bool(run.plan["cluster_id"]), _restored_id(run) if restores else "")
+    planned = discard.assess(step, hosts, bool(run.plan["cluster_id"]), restored_id(run) if restores else "")
     text = disposal.plan_text(planned) + former_hosts.plan_text(run)
     if restores:
         planned["revisions"] += past_revisions(run.options["backup_dir"], revision.controller_file(run))

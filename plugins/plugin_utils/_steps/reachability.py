@@ -16,11 +16,9 @@ from .._scope import CONTROLLER, reads
 from .._step import Call, Step
 
 
-@reads(CONTROLLER)
-def require(step: Step) -> Result:
+def require(step: Step) -> None:
     if reachability.connection_errors(step.run):
-        step.require([reachability.host_unreachable(step.run, _members(step))])
-    return {}
+        step.refuse(reachability.host_unreachable(step.run, _members(step)))
 
 
 @reads(CONTROLLER)

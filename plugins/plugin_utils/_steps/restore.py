@@ -7,7 +7,6 @@
 
 from __future__ import annotations
 
-import os
 import typing as t
 from pathlib import Path
 
@@ -23,15 +22,16 @@ from ...module_utils._core.role.run.group import first_host
 from ...module_utils._core.role.run.requests import recovery_hosts
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.service.jobs import STATE_DIR
-from ...module_utils._operations.backup.snapshot_input import open_snapshot
-from ...module_utils._operations.backup.snapshot_records import record_warnings, snapshot_data
+from ...module_utils._operations.backup.encrypted import store_encrypted
+from ...module_utils._operations.backup.verification import path_error, read_snapshot
 from ...module_utils._operations.host.atomic import replace_file
+from .. import _plaintext
 from .._action import Result
-from .._progress import progress
-from .._scope import CLIENT, CONTROLLER, EACH_HOST, QUERY_HOST, SURVIVOR, reads, writes
+from .._scope import CLIENT, EACH_HOST, QUERY_HOST, SURVIVOR, reads, writes
 from .._step import Call, Step
-from . import discard, drift, members, plan, restore_plan
+from . import discard, drift, members, plan, replay, restore_plan
 from .change import data_paths
+from .restore_source import limits
 
 
 @writes(EACH_HOST)
@@ -46,20 +46,6 @@ def copy_binary(step: Step) -> Result:
     step.when(desired["image"] and is_needed, "etcd runs in a container, and a rehearsal follows")
     args = {"image": desired["image"], "data_dir": run.options["data_dir"], "dest": desired["binary"]}
     return step.call(Call("member_image_binary", args))
-
-
-def _limits(run: Run) -> Result:
-    return {"max_size": run.options["restore_max_size"], "skip_hash_check": run.options["restore_skip_hash_check"]}
-
-
-@reads(CONTROLLER)
-def verify_snapshot(step: Step) -> Result:
-    path = os.path.abspath(step.run.options["restore_from"])
-    with progress(lambda: f"Verifying {path}"), open_snapshot(path, **_limits(step.run)) as snapshot:
-        for warning in record_warnings(snapshot):
-            step.warn(warning)
-        found = snapshot_data(snapshot._replace(path=path))
-        return {"snapshot": found, **restore_plan.contents(step, found, snapshot.path)}
 
 
 def _stage_call(run: Run) -> Call:
@@ -79,7 +65,7 @@ def _stage_call(run: Run) -> Call:
         "rehearse_with": run.desired["binary"],
         "replace": True,
     }
-    return Call("etcd_snapshot_restore", {**args, **data_paths(run), **_limits(run)})
+    return Call("etcd_snapshot_restore", {**args, **data_paths(run), **limits(run)})
 
 
 def _activation_call(run: Run, staged: Restored) -> Call:
@@ -98,11 +84,12 @@ def stage(step: Step) -> Result:
     run, path = step.run, step.run.desired["snapshot_copy"]
     copy = step.call(Call("ansible.legacy.stat", {"path": path, "get_checksum": False}))["stat"]
     _require_space(step, host_prerequisites.restore_bytes(run, copy.get("size")))
-    args = {"src": run.snapshot["snapshot"]["path"], "dest": path, "owner": "root", "group": "root", "mode": "0600"}
+    args = {"src": run.snapshot_contents["file"], "dest": path, "owner": "root", "group": "root", "mode": "0600"}
     with step.secret():
         step.call(Call("host_copy", args))
     staged = step.call(_stage_call(run))
     step.probe(_activation_call(run, t.cast(Restored, staged)))
+    step.calls(*replay.save_calls(run))
     return staged
 
 
@@ -259,12 +246,25 @@ def save_survivor(step: Step, is_trial: bool = False) -> Result:
     # First, so that the final snapshot needs no more disk space than the trial.
     for suffix in ("", ".json") if step.may_write and not is_trial else ():
         Path(run.snapshot["snapshot"]["path"] + suffix).unlink(missing_ok=True)
-    binary = survivor.desired["binary"]
-    args = {"dest": run.options["backup_dir"], "database_only": run.recovery["database_only"], **data_paths(survivor)}
+    _plaintext.remove()
+    binary, encrypts = survivor.desired["binary"], step.may_write and run.options["backup_recipients"]
+    # The run keeps the plaintext until it ends, so a recovery needs no private key.
+    directory = _plaintext.new_directory() if encrypts else run.options["backup_dir"]
+    args = {"dest": directory, "database_only": run.recovery["database_only"], **data_paths(survivor)}
     result = step.call(step.etcd("etcd_backup", **args, program=binary, rehearse_with=binary if is_trial else None))
-    if is_trial:
-        result.update(restore_plan.contents(step, result["snapshot"], result["snapshot"]["path"]))
-    return result
+    file = result["snapshot"]["path"]
+    if encrypts:
+        result["snapshot"]["path"] = _store_encrypted(run, file)
+    # The members are stopped for the final one, so only the trial is read for the plan.
+    contents = restore_plan.contents(step, result["snapshot"], file, file) if is_trial else run.snapshot_contents
+    return {**contents, **result, "file": file}
+
+
+def _store_encrypted(run: Run, file: str) -> str:
+    try:
+        return store_encrypted(read_snapshot(file), run.options["backup_dir"], run.options["backup_recipients"]).path
+    except OSError as error:
+        raise path_error(run.options["backup_dir"], error) from error
 
 
 @reads(EACH_HOST)

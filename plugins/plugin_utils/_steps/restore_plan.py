@@ -13,6 +13,7 @@ import time
 from ...module_utils._core.records.snapshots import ContentsData
 from ...module_utils._core.role.data import restoration
 from ...module_utils._core.role.data.disposal import Found
+from ...module_utils._operations.data.database_file import raft_index_of
 from ...module_utils._operations.data.member_data import stored_key_count
 from ...module_utils._operations.restore.root_password import find_match, stored_hash
 from .._action import Result
@@ -24,10 +25,13 @@ def _time_text(seconds: float) -> str:
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(seconds))
 
 
-def contents(step: Step, snapshot: Result, unpacked: str) -> ContentsData:
+def contents(step: Step, snapshot: Result, file: str, unpacked: str) -> ContentsData:
     """Reads the verified snapshot in this process, so that no result has the password's hash."""
     return {
-        "time": snapshot["taken_at"] or f"{_time_text(os.path.getmtime(snapshot['path']))} (file)",
+        "time": snapshot["taken_at"] or f"{_time_text(os.path.getmtime(file))} (file)",
+        "file": file,
+        "notes": "",
+        "raft_index": raft_index_of(unpacked) or 0,
         "key_count": stored_key_count(unpacked),
         "root_login": find_match(stored_hash(unpacked), step.run.root_password, step.run.previous_root_password),
     }

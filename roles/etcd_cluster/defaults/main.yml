@@ -139,9 +139,15 @@ etcd_cluster_backup_rehearse: false
 etcd_cluster_backup_offsite_command: []
 etcd_cluster_backup_host_offsite_command: "{{ etcd_cluster_backup_offsite_command }}"
 etcd_cluster_backup_offsite_timeout: 0
+etcd_cluster_backup_recipients: []
+etcd_cluster_backup_identity: ""
 
 # backup: an existing file to test instead of taking a new backup
 etcd_cluster_rehearse_from: ""
+
+# restore: the snapshot, and the last Raft index to apply to it from a member's WAL
+etcd_cluster_restore_from: ""
+etcd_cluster_restore_until: ""
 
 # Metrics for node_exporter
 etcd_cluster_textfile_dir: ""

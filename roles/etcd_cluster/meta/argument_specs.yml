@@ -476,6 +476,21 @@ argument_specs:
           - Timeout for the off-site command, in seconds. V(0) means 600 plus one per MiB.
         type: int
         default: 0
+      etcd_cluster_backup_recipients:
+        description:
+          - Public keys for which C(age) encrypts every backup on the controller and off-site.
+          - The controller needs C(age), and so do hosts with an off-site command. Backups on a host stay plain.
+        type: list
+        elements: str
+        default: []
+        version_added: 0.4.0
+      etcd_cluster_backup_identity:
+        description:
+          - File on the controller with the private key that decrypts backups for restores and rehearsals.
+          - It may be encrypted with Ansible Vault. No host receives it.
+        type: str
+        default: ""
+        version_added: 0.4.0
       etcd_cluster_maintain_schedule:
         description:
           - Schedule for maintenance from the hosts, as a systemd calendar expression such as V(weekly).
@@ -744,9 +759,17 @@ argument_specs:
       <<: *options
       etcd_cluster_restore_from:
         description:
-          - Path of the snapshot on the controller.
+          - Path of the snapshot on the controller, or else on a host of the group.
+          - Without it, the playbook lists the backups and fails.
         type: str
-        required: true
+        default: ""
+      etcd_cluster_restore_until:
+        description:
+          - The last Raft index to apply to the snapshot from a member's WAL, or V(end) for every committed write.
+          - Check mode lists the deletions since the snapshot, each with the value that stops before it.
+        type: raw
+        default: ""
+        version_added: 0.4.0
       etcd_cluster_restore_again:
         description:
           - New label, such as the date, to restore the same snapshot again. Later writes are lost.

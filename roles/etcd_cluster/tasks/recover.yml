@@ -83,6 +83,10 @@
     - name: Mark the recovery as finished
       quorum.etcd.role_step: {name: restore.end_recovery}
   always:
+    - name: Delete the temporary snapshots on the controller
+      quorum.etcd.role_step: {name: restore_source.clean_up}
+      run_once: true
+
     - name: Release the lease
       ansible.builtin.import_tasks: phases/release.yml
 

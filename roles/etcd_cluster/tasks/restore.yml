@@ -8,8 +8,8 @@
 - name: Restore the cluster from a snapshot
   any_errors_fatal: true
   block:
-    - name: Verify the snapshot
-      quorum.etcd.role_step: {name: restore.verify_snapshot}
+    - name: Find and verify the snapshot
+      quorum.etcd.role_step: {name: restore_source.verify}
       register: etcd_cluster__snapshot
       run_once: true
 
@@ -18,6 +18,10 @@
 
     - name: Preflight
       ansible.builtin.import_tasks: phases/preflight.yml
+
+    - name: Continue the snapshot with a member's WAL
+      ansible.builtin.include_tasks: phases/replay.yml
+      when: etcd_cluster__options.restore_until != '' or etcd_cluster__desired.check_mode
 
     - name: Plan
       ansible.builtin.import_tasks: phases/plan.yml
@@ -52,6 +56,10 @@
       register: etcd_cluster__compared_access
       run_once: true
   always:
+    - name: Delete the temporary snapshots on the controller
+      quorum.etcd.role_step: {name: restore_source.clean_up}
+      run_once: true
+
     - name: Release the lease
       ansible.builtin.import_tasks: phases/release.yml
 

@@ -101,8 +101,9 @@ class ClientSite(Site):
 
 
 @contextmanager
-def client_site(folder, members, spares=(), capabilities=(), client_hosts=CLIENT_HOSTS, **variables):
-    with hosts_with_systemd(folder, *members, *spares, *client_hosts, capabilities=capabilities) as hosts:
+def client_site(folder, members, spares=(), capabilities=(), client_hosts=CLIENT_HOSTS, release=None, **variables):
+    names = (*members, *spares, *client_hosts)
+    with hosts_with_systemd(folder, *names, capabilities=capabilities, version=release) as hosts:
         site = ClientSite(folder, hosts, members, **variables)
         site.on_clients(PREPARE)
         yield site

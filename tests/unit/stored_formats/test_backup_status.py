@@ -79,3 +79,35 @@ def test_offsite_timeout_kills_child_processes(back_up, tmp_path):
 def test_interrupted_backup_records_an_error(back_up, name):
     code, status, count = back_up(offsite_command=["sh", "-c", f"kill -{name} $PPID"])
     assert (code, bool(status["error"]), "deadline" in status, count) == (1, True, False, 2)
+
+
+@pytest.fixture
+def age(tmp_path, monkeypatch):
+    """A program that prepends age's header. The integration tests use the real one."""
+    program = tmp_path / "bin" / "age"
+    program.parent.mkdir()
+    program.write_text('#!/bin/sh\necho age-encryption.org/v1; cat "$3"\n')
+    program.chmod(0o755)
+    monkeypatch.setenv("PATH", str(program.parent), prepend=":")
+    return program
+
+
+def test_a_mirrored_directory_has_only_encrypted_copies_within_the_retention(back_up, age, tmp_path):
+    for _time in range(3):
+        code, _status, count = back_up(recipients=["age1"], keep=2, offsite_command=["ls", "{directory}"])
+    assert (code, count) == (0, 2)
+    assert sorted(path.suffix for path in (tmp_path / "encrypted").iterdir()) == [".age", ".age", ".json", ".json"]
+
+
+@pytest.mark.parametrize("works", [True, False])
+def test_nothing_is_uploaded_without_encryption(back_up, age, tmp_path, works):
+    if not works:
+        age.write_text("#!/bin/sh\nexit 1\n")
+    code, status, count = back_up(recipients=["age1"], offsite_command=["cp", "{path}", f"{tmp_path}/uploaded"])
+    assert (code, "offsite_error" in status, count, (tmp_path / "encrypted").exists()) == (
+        not works,
+        not works,
+        1,
+        False,
+    )
+    assert [path.read_bytes()[:3] for path in tmp_path.glob("uploaded")] == [b"age"] * works

@@ -140,11 +140,12 @@ def test_retention_skips_and_reports_only_the_unusable_record(snapshot, record, 
 def test_backup_to_the_controller_continues_with_a_warning(snapshot, record, code):
     metadata = json.loads(record.read_text())
     spoil(record, code)
-    action = mock.Mock(_connection=mock.Mock(fetch_file=shutil.copy), _task=mock.Mock(check_mode=False))
-    action._execute_module.return_value = {"snapshot": metadata, "rehearsed": False, "damaged_members": []}
-    arguments = {"staging": str(snapshot), "dest": str(snapshot.parent), "keep": 1, "offsite_command": []}
+    action = etcd_backup.ActionModule.__new__(etcd_backup.ActionModule)
+    action._connection, action._task = mock.Mock(fetch_file=shutil.copy), mock.Mock(check_mode=False)
+    action._execute_module = lambda **_given: {"snapshot": metadata, "rehearsed": False, "damaged_members": []}
+    arguments = {"staging": str(snapshot), "dest": str(snapshot.parent), "keep": 1}
     with mock.patch.object(etcd_backup, "Display") as display:
-        result = etcd_backup.ActionModule._back_up(action, arguments, {})
+        result = action._back_up(etcd_backup._parse(arguments), {})
     assert set(snapshot.parent.glob("*.db")) - {Path(result["snapshot"]["path"])} == {snapshot}
     assert_reported(*display().warning.call_args.args, code, record)
 

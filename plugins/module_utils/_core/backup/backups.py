@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ..output.lines import wrap
 from ..refusals import terms
 from ..refusals.advice import advise
 from ..refusals.refusal import FORMAT_TOO_NEW, RECORD_UNREADABLE
@@ -32,7 +33,8 @@ def offsite_seconds(size: int, timeout: float) -> float:
 class HostBackups(t.NamedTuple):
     """A host's backup status. `is_on` means that the timer is active, and `is_late` that a backup is overdue.
 
-    `taken_at` (such as 2026-12-18T03:02:11Z) and `size` (bytes) describe the newest backup, if there is one.
+    `taken_at` (such as 2026-12-18T03:02:11Z) and `size` (bytes) describe the newest backup, if there is one, as do
+    `path`, `cluster_id` and `raft_index`.
     """
 
     host: str
@@ -46,6 +48,18 @@ class HostBackups(t.NamedTuple):
     rehearsal_error: str = ""
     offsite_error: str = ""
     damaged_members: tuple[str, ...] = ()
+    path: str = ""
+    cluster_id: str | None = None
+    raft_index: int | None = None
+
+
+class WalSpan(t.NamedTuple):
+    """A member's WAL has every entry after `start`, up to `end`."""
+
+    member: str
+    cluster_id: str | None
+    start: int
+    end: int
 
 
 def backup_findings(found: t.Iterable[HostBackups]) -> t.Iterator[Finding]:
@@ -76,17 +90,38 @@ def _last_run(one: HostBackups) -> t.Iterator[Finding]:
         yield Finding("job_overdue", message, "Check the backup service's log.", one.host)
 
 
+def newest_of(found: t.Iterable[HostBackups]) -> HostBackups | None:
+    return max((one for one in found if one.taken_at), key=lambda one: one.taken_at, default=None)
+
+
+def continuing(backup: HostBackups, wals: t.Iterable[WalSpan]) -> list[str]:
+    """The members whose WAL reaches back to the backup."""
+    index = -1 if backup.raft_index is None else backup.raft_index
+    return [one.member for one in wals if one.cluster_id == backup.cluster_id and one.start <= index <= one.end]
+
+
+def _replay_lines(backup: HostBackups, wals: t.Sequence[WalSpan]) -> list[str]:
+    members = continuing(backup, wals)
+    if members:
+        return wrap(f"The WAL reaches back to it on {', '.join(members)}, so a restore can replay later writes.")
+    if not wals or backup.raft_index is None:
+        return []
+    return ["No WAL that was read reaches back to it, so a restore would lose later writes."]
+
+
 def newest_backup(found: t.Iterable[HostBackups]) -> str:
     """Describes the newest backup across all hosts; empty if there is none."""
-    newest = max((one for one in found if one.taken_at), key=lambda one: one.taken_at, default=None)
+    newest = newest_of(found)
     if newest is None:
         return ""
     return f"The newest backup is from {_format_time(newest.taken_at)} on {newest.host}, {size_text(newest.size)}."
 
 
-def backup_summary(found: t.Sequence[HostBackups]) -> list[str]:
+def backup_summary(found: t.Sequence[HostBackups], wals: t.Sequence[WalSpan] = ()) -> list[str]:
     """Lines about the newest backup and the latest successful rehearsal."""
-    lines = [newest_backup(found)]
+    lines, newest = [newest_backup(found)], newest_of(found)
+    if newest and newest.path:
+        lines += [f"  {newest.path}", *_replay_lines(newest, wals)]
     last = max(found, key=lambda one: one.rehearsed_at, default=None)
     if last and last.rehearsed_at:
         lines.append(f"The last successful restore rehearsal was at {_format_time(last.rehearsed_at)}:")
@@ -132,4 +167,7 @@ def from_status(host: str, status: t.Mapping[str, t.Any]) -> HostBackups:
         rehearsal_error=status.get("rehearsal_error") or "",
         offsite_error=status.get("offsite_error") or "",
         damaged_members=tuple(status.get("damaged_members") or ()),
+        path=newest.get("path", ""),
+        cluster_id=newest.get("cluster_id"),
+        raft_index=newest.get("raft_index"),
     )

@@ -153,7 +153,7 @@ def assess(hosts: t.Sequence[SurvivingData], survivor: str = "") -> Assessment |
     with_data += [_from_database(host, hosts) for host in hosts if host.has_database_only]
     named = next((host for host in with_data if host.name == survivor), None)
     if not with_data or (survivor and named is None):
-        return _no_survivor(survivor, with_data)
+        return _no_survivor(survivor, with_data, any(host.directory.last_index for host in hosts))
     clusters = identify(map(_evidence, with_data))
     if named is None and clusters.others:
         return clusters.refusal("Choose the host whose data to keep: " + terms.setting("survivor", "NAME"))
@@ -231,14 +231,18 @@ def _with_quorum(cluster: Cluster, hosts: t.Sequence[SurvivingData], consent: Co
     )
 
 
-def _no_survivor(survivor: str, with_data: t.Sequence[SurvivingData]) -> Refusal:
+def _no_survivor(survivor: str, with_data: t.Sequence[SurvivingData], has_log: bool) -> Refusal:
     subject = f"{survivor} is not a" if survivor else "there is no"
+    restore = advise("Restore a snapshot ({}).", terms.playbook("restore", restore_from="FILE"))
+    replay = Advice(
+        "", " A WAL is readable: to keep the writes since the snapshot, add -e etcd_cluster_restore_until=end."
+    )
     return Refusal(
         codes.NO_SURVIVOR,
         f"{subject} reachable host in the group with readable member data",
         f"Choose one of these hosts: {', '.join(host.name for host in with_data)}."
         if with_data
-        else advise("Restore a snapshot ({}).", terms.playbook("restore", restore_from="FILE")),
+        else restore + (replay if has_log else ""),
     )
 
 

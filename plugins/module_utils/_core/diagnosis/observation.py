@@ -11,7 +11,7 @@ import typing as t
 from dataclasses import dataclass, field
 from functools import cached_property
 
-from ..backup.backups import HostBackups
+from ..backup.backups import HostBackups, WalSpan
 from ..discovery.origins import Distribution
 from ..records.discovery import InstanceData
 from ..records.evidence import EvidenceData, KnownMember
@@ -104,6 +104,11 @@ class Observation:
     def unseen(self) -> list[str]:
         """The hosts of the group about which nothing is known."""
         return [*self.unreachable, *self.failed, *self.skipped]
+
+    @property
+    def wals(self) -> list[WalSpan]:
+        spans = ((one, one.evidence["wal_span"]) for one in self.hosts)
+        return [WalSpan(one.name, one.data["cluster_id"], *span) for one, span in spans if span]
 
     @cached_property
     def members(self) -> list[KnownMember]:

@@ -10,6 +10,8 @@ from __future__ import annotations
 import shlex
 import typing as t
 
+from ..backup.backups import continuing, newest_of
+from ..backup.point_in_time import END
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import FOREIGN, Advice, Text, advise, joined
@@ -145,6 +147,10 @@ class Repairs(t.NamedTuple):
         step = "The quorum cannot return. Recover the cluster from the best remaining data (quorum.etcd.recover)."
         if len(self.lost) < len(self.seen.hosts):
             return step
+        newest = newest_of(self.seen.backups)
+        if newest and continuing(newest, self.seen.wals):
+            replay = terms.playbook("restore", restore_from=newest.path, restore_until=END)
+            return step + advise(" If none is usable, restore the newest backup with the later writes ({}).", replay)
         return step + advise(" If none is usable, restore a backup ({}).", restore)
 
     def rejoin(self, host: MemberHost) -> Text:

@@ -15,6 +15,7 @@ import json
 import re
 import typing as t
 
+from ..backup.encryption import has_private_key
 from ..config.spelling import nearest
 from ..state.sizes import parse_size
 
@@ -121,6 +122,30 @@ def equivalent_restore_labels(label: str) -> tuple[str, ...]:
     word = restore_label(label).strip()
     same = _NO_LABEL if not word else _TRUE_LABELS if word.lower() in _TRUE_LABELS else frozenset()
     return (word, label, *(form for one in sorted(same) for form in (one, one.title(), one.upper())))
+
+
+def log_position(value: t.Any) -> str:
+    """A Raft index without leading zeros, `end`, or an empty string."""
+    word = optional_text(value).lower()
+    if not re.fullmatch("|end|[0-9]{1,20}", word):
+        raise ConversionError("It must be a Raft index or end. With end and --check, the plan lists the deletions.")
+    return str(int(word)) if word.isdigit() else word
+
+
+def key_path(value: t.Any) -> str:
+    if has_private_key(str(value)):
+        raise ConversionError("It must be the path of a file on the controller, not the key itself.")
+    return optional_text(value)
+
+
+def public_keys(value: t.Any) -> list[str]:
+    if has_private_key(str(value)):
+        raise ConversionError("It has a private key. Use the public one, which age-keygen -y prints.")
+    keys = list_of(text)(value)
+    # An empty item is a failed lookup rather than a wish for plaintext.
+    if not all(keys):
+        raise ConversionError("It has an empty item.")
+    return keys
 
 
 def list_of(element: Converter) -> Converter:

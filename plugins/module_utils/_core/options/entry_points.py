@@ -22,7 +22,7 @@ from .variables import VARIABLES, Use
 _TARGET_VERSION_VARIABLES = {"upgrade": "etcd_cluster_upgrade_to", "downgrade": "etcd_cluster_downgrade_to"}
 _MEMBER = ("etcd_cluster_member", "NAME")
 # The variable that has no default, and a placeholder for its value.
-_REQUIRED = {"remove": _MEMBER, "replace": _MEMBER, "restore": ("etcd_cluster_restore_from", "FILE")}
+_REQUIRED = {"remove": _MEMBER, "replace": _MEMBER}
 _PASSPHRASE = "etcd_cluster_ca_passphrase"
 _PREVIOUS_PASSWORD = "etcd_cluster_previous_root_password"
 _ROOT_PASSWORD = "etcd_cluster_root_password"

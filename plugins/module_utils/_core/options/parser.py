@@ -11,6 +11,7 @@ import difflib
 import typing as t
 from dataclasses import dataclass, field
 
+from ..backup.encryption import has_private_key
 from . import clients
 from . import converters as types
 from .variables import PREFIX, VARIABLES, Kind
@@ -48,7 +49,8 @@ def parse(defined: t.Container[str], read: t.Callable[[str, t.Mapping[str, t.Any
         except EvaluationError as error:
             parsed.errors[name] = f"{name} cannot be evaluated: {error}"
         except types.ConversionError as error:
-            shown = "invalid" if name == clients.CLIENTS else "empty" if raw in ("", None) else repr(raw)
+            is_secret = name == clients.CLIENTS or has_private_key(str(raw))
+            shown = "invalid" if is_secret else "empty" if raw in ("", None) else repr(raw)
             parsed.errors[name] = f"{name} is {shown}. {error}"
         else:
             if VARIABLES[name].kind is Kind.NAME and value and _has_number(raw):

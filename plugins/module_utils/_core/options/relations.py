@@ -106,6 +106,15 @@ def _unpinned_packages(version: str, install_from: str, packages: t.Sequence[str
     )
 
 
+def _copies_plaintext(recipients: t.Sequence[str], schedule: str, command: t.Sequence[str]) -> str:
+    if not (recipients and schedule and command) or any("{path}" in one or "{directory}" in one for one in command):
+        return ""
+    return (
+        "With etcd_cluster_backup_recipients, etcd_cluster_backup_host_offsite_command must contain {path} or "
+        "{directory}, which refer to the encrypted copy. The other backups on a host are not encrypted."
+    )
+
+
 _URLS = tuple(name for name, one in VARIABLES.items() if one.needs_item and one.flag.endswith("-urls"))
 _OTHER_DISK = "Use a separate backup directory, preferably on another disk."
 RELATIONS = (
@@ -119,6 +128,10 @@ RELATIONS = (
     Relation(
         ("etcd_cluster_certificates", "etcd_cluster_renew_before_days", "etcd_cluster_certificate_days"),
         _renews_on_every_run,
+    ),
+    Relation(
+        tuple(f"etcd_cluster_backup_{name}" for name in ("recipients", "schedule", "host_offsite_command")),
+        _copies_plaintext,
     ),
     Relation(("etcd_cluster_certificate_days", "etcd_cluster_ca_days"), _outlives_its_ca),
     Relation(("etcd_cluster_host_client_cert", "etcd_cluster_host_client_key"), _half_a_pair),

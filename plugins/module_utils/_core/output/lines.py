@@ -34,3 +34,9 @@ def labeled(sections: t.Mapping[str, t.Sequence[str]]) -> list[str]:
         for index, paragraph in enumerate(paragraphs)
         for line in wrap(paragraph, ("" if index else f"{label}:").ljust(width), " " * width)
     ]
+
+
+def table(rows: t.Iterable[t.Sequence[str]]) -> list[str]:
+    """Indented lines with aligned columns."""
+    columns = ([cell.ljust(max(map(len, column))) for cell in column] for column in zip(*rows))
+    return [f"    {'  '.join(cells)}".rstrip() for cells in zip(*columns)]

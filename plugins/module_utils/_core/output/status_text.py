@@ -42,8 +42,9 @@ def status_text(seen: Observation, findings: t.Sequence[Finding]) -> str:
         # etcd can serve requests with a full disk, or with data that differs.
         needs_attention = seen.hosts and cluster["healthy"] and any(one.severity == FAILURE for one in findings)
         state[0] += ", but NEEDS ATTENTION" if needs_attention else ""
+    backups = backup_summary(seen.backups, seen.wals)
     problems = [line for one in findings for line in _finding(one, seen.context)]
-    return "\n\n".join("\n".join(part) for part in (state, backup_summary(seen.backups), problems) if part) + "\n"
+    return "\n\n".join("\n".join(part) for part in (state, backups, problems) if part) + "\n"
 
 
 def check_text(seen: Observation, findings: t.Iterable[Finding]) -> str:

@@ -53,6 +53,8 @@ class EvidenceData(t.TypedDict):
     data_is_newer: bool
     # The last entry of the WAL, if it was read.
     last_index: int | None
+    # The WAL has every entry after the first index, up to the second. None if it was not read.
+    wal_span: list[int] | None
     complaints: list[str]
     crashes: list[Crash]
     damage: list[str]

@@ -55,6 +55,9 @@ class Variables(t.TypedDict):
     host_client_key: str
     forget: str
     restore_from: str
+    restore_until: str
+    backup_identity: str
+    backup_recipients: list[str]
     recover_from: str
     rehearse_from: str
     backup_dir: str

@@ -18,6 +18,7 @@ class SnapshotData(t.TypedDict):
     cluster_id: str | None
     taken_at: str | None
     authentication: bool
+    members: list[StoredMemberData] | None
 
 
 class BackupData(t.TypedDict):
@@ -34,8 +35,97 @@ class ContentsData(t.TypedDict):
 
     time: str
     key_count: int | None
+    raft_index: int
     # One of the constants in restore_password.
     root_login: str
+    # The file to copy to the hosts. It is a temporary one if the snapshot was fetched, decrypted or replayed.
+    file: str
+    # For the plan.
+    notes: str
+
+
+class ReplayOrigin(t.TypedDict):
+    """The checksum of the backup that was replayed, and the value of etcd_cluster_restore_until."""
+
+    sha256: str
+    until: str
+
+
+class ListedMember(t.TypedDict):
+    id: str
+    peer_urls: list[str]
+
+
+class ListedBackup(t.TypedDict):
+    path: str
+    size: int
+    sha256: str
+    taken_at: str
+    cluster_id: str | None
+    revision: int | None
+    raft_index: int | None
+    key_count: int | None
+    members: list[ListedMember]
+    is_encrypted: bool
+    replay: ReplayOrigin | None
+
+
+class FoundFile(t.TypedDict):
+    size: int
+    modified: float
+    # The content of the file's record, or empty.
+    record: str
+
+
+class Listing(t.TypedDict):
+    """The result of member_backups. `problem` says why the directory cannot be read."""
+
+    backups: list[ListedBackup]
+    problem: str
+    file: FoundFile | None
+
+
+class LogData(t.TypedDict):
+    """A WAL on a host. `suffix` is empty unless a restore has set it aside. Unknown numbers are 0."""
+
+    directory: str
+    suffix: str
+    cluster_id: str | None
+    member_id: str | None
+    voters: list[str]
+    last_term: int
+    last_index: int
+    commit: int
+    in_use: bool
+
+
+class Logs(t.TypedDict):
+    logs: list[LogData]
+    backups: list[ListedBackup]
+
+
+class DeletionData(t.TypedDict):
+    """An entry that deletes keys. `key_count` is an estimate, and `target` describes the largest of its ranges."""
+
+    index: int
+    target: str
+    user: str
+    key_count: int
+
+
+class ReplayData(t.TypedDict):
+    """`host` keeps the result."""
+
+    host: str
+    origin: ReplayOrigin
+    last_index: int
+
+
+class SourceData(t.TypedDict):
+    """The origin of the snapshot to restore. `host` is empty for a file on the controller."""
+
+    host: str
+    replay: ReplayData | None
 
 
 class StoredMemberData(t.TypedDict):

@@ -24,6 +24,8 @@ VARIABLES = {
     "cluster_name": "name",
     "max_size": "restore_max_size",
     "skip_hash_check": "restore_skip_hash_check",
+    "recipients": "backup_recipients",
+    "identity": "backup_identity",
     "survivor": "recover_from",
     "database_only": "recover_database_only",
     "take_snapshots": "upgrade_take_snapshots",

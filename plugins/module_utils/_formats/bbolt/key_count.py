@@ -11,6 +11,8 @@ A compaction leaves one put for each key that existed at its revision. Later rec
 
 from __future__ import annotations
 
+import typing as t
+
 from ..wire_format import read_varint
 from .database import ReadAt
 from .database_pages import Database
@@ -31,6 +33,21 @@ def count_keys(read_at: ReadAt) -> int:
     return counter.count + len(counter.hashes)
 
 
+def visit_keys(read_at: ReadAt, put: t.Callable[[bytes], object], delete: t.Callable[[bytes], object]) -> None:
+    """Passes on the key of each record, the oldest first. Raises InvalidDatabase and DamagedPage."""
+
+    def visit(revision: bytes, content: Content, start: int, end: int) -> None:
+        if start < end:
+            (delete if len(revision) == _TOMBSTONE_SIZE else put)(_key(content, start))
+
+    walk(read_at, {b"key": visit})
+
+
+def _key(content: Content, start: int) -> bytes:
+    size, offset = read_varint(content[start : start + _MAX_PREFIX_SIZE], 1)
+    return content[start + offset : start + offset + size]
+
+
 class _Counter:
     def __init__(self, compacted: bytes, is_compacting: bool) -> None:
         self._compacted, self._is_compacting = compacted, is_compacting
@@ -45,8 +62,6 @@ class _Counter:
         if revision[:_MAIN_REVISION_SIZE] > self._compacted:
             self.count += -1 if is_deletion else creates_key(content, start, end)
         elif self._is_compacting:
-            size, offset = read_varint(content[start : start + _MAX_PREFIX_SIZE], 1)
-            key = hash(content[start + offset : start + offset + size])
-            (self.hashes.discard if is_deletion else self.hashes.add)(key)
+            (self.hashes.discard if is_deletion else self.hashes.add)(hash(_key(content, start)))
         elif not is_deletion:
             self.count += 1

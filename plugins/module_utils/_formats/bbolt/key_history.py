@@ -15,7 +15,7 @@ import itertools
 import struct
 import typing as t
 
-from ..wire_format import read_varint
+from ..wire_format import Fields, decode, read_varint
 from .database import ReadAt
 from .database_content import read_content
 from .database_pages import DamagedPage, Database, Page
@@ -53,6 +53,16 @@ class _History(Database):
         if self._header(number)[2] * self.meta.page_size > _MAX_PAGE_BYTES:
             raise _TooLarge
         return super()._page(number)
+
+
+def newest_puts(read_at: ReadAt, count: int) -> list[Fields]:
+    """The last records of puts, as KeyValue messages. Raises InvalidDatabase, ValueError."""
+    # A restore that bumps the revision writes an empty record.
+    records = (value for _key, value in _History(read_at).puts(b"\xff") if value)
+    try:
+        return [decode("KeyValue", value) for value in itertools.islice(records, count)]
+    except _TooLarge:
+        return []
 
 
 def histories_differ(older: ReadAt, newer: ReadAt) -> bool:

@@ -17,7 +17,7 @@ from .raft_log import ENTRY, SNAPSHOT, STATE, Damaged, LogReader
 from .write_ahead_log import framed, frames
 
 # No leader has this term, so only a restore takes a snapshot in it.
-_RESTORE_TERM = 1
+RESTORE_TERM = 1
 _CLUSTER_REQUESTS = frozenset(("v2", "cluster_version_set", "cluster_member_attr_set", "downgrade_info_set"))
 # etcd skips a read for which no client waits. An empty entry would make leases expire during a long replay
 # (server/etcdserver/server.go applyEntryNormal).
@@ -46,7 +46,9 @@ class Continuation(EntryReader):
         super().__init__(start, self._add)
         self.size = 0
         self._start_term, self._forward = term, visit
-        self._terms: list[int] = []
+        self._last = start
+        # The first index of each term.
+        self._terms: list[tuple[int, int]] = []
         self._commit = self._received = 0
 
     @property
@@ -63,16 +65,23 @@ class Continuation(EntryReader):
         An entry may be acknowledged before the WAL records it as committed, so all of a whole WAL counts. Otherwise
         only committed entries do, because the unreadable rest may have overwritten the others.
         """
-        count = len(self._terms) if is_whole else min(len(self._terms), self._commit - self.start)
+        last = self._last if is_whole else min(self._last, self._commit)
         # A snapshot from the leader supersedes the uncommitted entries of earlier terms.
-        if count <= 0 or (self._commit <= self.start and self._terms[0] < self._start_term):
+        if last <= self.start or (self._commit <= self.start and self.term_at(self.start + 1) < self._start_term):
             return self._start_term, self.start
-        return self._terms[count - 1], self.start + count
+        return self.term_at(last), last
+
+    def term_at(self, index: int) -> int:
+        """0 if the log has no such entry after `start`."""
+        terms = (term for first, term in reversed(self._terms) if first <= index <= self._last)
+        return next(terms, 0)
 
     def _append(self, index: int, data: bytes) -> None:
-        if index > self.start + len(self._terms) + 1:
-            raise Damaged(f"it lacks the entries {self.start + len(self._terms) + 1} to {index - 1}")
-        del self._terms[max(0, index - self.start - 1) :]
+        if index > self._last + 1:
+            raise Damaged(f"it lacks the entries {self._last + 1} to {index - 1}")
+        self._last = max(self.start, index - 1)
+        while self._terms and self._terms[-1][0] > self._last:
+            self._terms.pop()
         self.size += len(data) if index > self.start else 0
         # The member did not accept that snapshot before it stopped, and is sent the entries instead.
         if index <= self._received:
@@ -80,7 +89,9 @@ class Continuation(EntryReader):
         super()._append(index, data)
 
     def _add(self, entry: Fields) -> None:
-        self._terms.append(entry.get("Term", 0))
+        self._last, term = self._last + 1, entry.get("Term", 0)
+        if not self._terms or self._terms[-1][1] != term:
+            self._terms.append((self._last, term))
         if self._forward:
             self._forward(entry)
 
@@ -95,10 +106,9 @@ class Continuation(EntryReader):
 
     def _read_snapshot(self, term: int, index: int) -> None:
         """A snapshot that the member has taken itself ends with an entry of its log."""
-        count = index - self.start
-        if count <= 0:
+        if index <= self.start:
             self._start_term = max(self._start_term, term)
-        elif term == _RESTORE_TERM or self._terms[count - 1 : count] != [term]:
+        elif term == RESTORE_TERM or self.term_at(index) != term:
             self._received = index
 
 
@@ -111,8 +121,8 @@ class ReplayWriter:
 
     def __init__(self, write: t.Callable[[bytes], object], cluster: NewCluster) -> None:
         self.has_requests = False
-        self._write, self._start, self._term = write, cluster.raft_index, _RESTORE_TERM
-        snapshot = {"index": cluster.raft_index, "term": _RESTORE_TERM, "conf_state": {"voters": cluster.voters}}
+        self._write, self._start, self._term = write, cluster.raft_index, RESTORE_TERM
+        snapshot = {"index": cluster.raft_index, "term": RESTORE_TERM, "conf_state": {"voters": cluster.voters}}
         head = new_wal(cluster.voters[0], cluster.cluster_id, [(SNAPSHOT, encode("SnapshotRecord", snapshot))])
         self._checksum = decode("Record", list(frames((head,)))[-1][1])["crc"]
         write(head)
@@ -121,7 +131,7 @@ class ReplayWriter:
         # An empty database starts after the first entry, which only adds a member.
         if entry["Index"] <= self._start:
             return
-        is_kept = _request(entry) is not None
+        is_kept = data_request(entry) is not None
         self.has_requests |= is_kept
         self._term = max(self._term, entry.get("Term", 0))
         self._record(ENTRY, encode("Entry", {**entry, "Type": 0, "Data": entry["Data"] if is_kept else _NO_EFFECT}))
@@ -137,16 +147,20 @@ class ReplayWriter:
 
 def written_keys(entry: Fields) -> t.Iterator[bytes]:
     """The keys that an entry may put or delete; for a range, its start. Raises Malformed."""
-    pending = [_request(entry) or {}]
+    return (decode("KeyRequest", content).get("key", b"") for _name, content in writes(data_request(entry) or {}))
+
+
+def writes(request: Fields) -> t.Iterator[tuple[str, bytes]]:
+    """Each `put` and `delete_range`, including those in both branches of a transaction. Raises Malformed."""
+    pending = [request]
     while pending:
-        request = pending.pop()
-        for name in request.keys() & {"put", "delete_range"}:
-            yield decode("KeyRequest", request[name]).get("key", b"")
-        for branch in decode("TxnRequest", request.get("txn", b"")).values():
-            pending += branch
+        one = pending.pop()
+        yield from ((name, one[name]) for name in ("put", "delete_range") if name in one)
+        for branch in reversed(list(decode("TxnRequest", one.get("txn", b"")).values())):
+            pending += reversed(branch)
 
 
-def _request(entry: Fields) -> Fields | None:
+def data_request(entry: Fields) -> Fields | None:
     """The request of an entry if it concerns the v3 data: keys, leases, alarms or authentication."""
     if entry.get("Type") or not entry.get("Data"):
         return None

@@ -11,6 +11,7 @@ decoder.go; unchanged from 3.4 to 3.7), and verifies the checksum of every recor
 
 from __future__ import annotations
 
+import contextlib
 import re
 import typing as t
 from dataclasses import dataclass, field
@@ -116,6 +117,25 @@ def synced_beyond(index: int, chunks: t.Iterable[bytes]) -> bool:
         if any(read_varint(state.group(1), 0)[0] > index for state in _STATE_BEFORE_FRAME.finditer(window)):
             return True
     return False
+
+
+def entry_span(chunks: t.Iterable[bytes]) -> tuple[list[tuple[int, int]], int]:
+    """The index of each snapshot in a segment with that of the entry before it, and the index of the last entry.
+
+    0 means that there is no such entry. This is fast, because it parses no other record. Raises Malformed.
+    """
+    snapshots, entry = [], b""
+
+    def last_index() -> int:
+        return int(decode("Entry", _parse(entry)[2]).get("Index", 0))
+
+    with contextlib.suppress(Torn):
+        for _position, content in frames(chunks):
+            if content[1:2] == b"\x02":
+                entry = content
+            elif content[1:2] == b"\x05":
+                snapshots.append((decode("SnapshotRecord", _parse(content)[2]).get("index", 0), last_index()))
+    return snapshots, last_index()
 
 
 def _batches(chunks: t.Iterable[bytes]) -> t.Iterator[list[tuple[int, bytes]]]:

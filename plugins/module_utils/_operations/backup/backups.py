@@ -23,6 +23,7 @@ from ..._formats.bbolt.database import InvalidDatabase
 from ..._formats.bbolt.key_history import histories_differ
 from ..cluster.exceptions import Refused
 from ..host.atomic import sync_directory
+from .age import is_encrypted
 from .snapshot import require_disk_space
 from .snapshot_records import (
     SUFFIX,
@@ -95,20 +96,19 @@ def staging_path(directory: str) -> str:
     return path
 
 
-def verify_and_store(fetched: str, directory: str, metadata: t.Mapping[str, t.Any]) -> Snapshot:
-    """Verifies a fetched snapshot and stores it with the `metadata` from its host. Raises Refused, OSError."""
+def verify_fetched(fetched: str, metadata: t.Mapping[str, t.Any]) -> Snapshot:
+    """Verifies a fetched snapshot, and adds the `metadata` from its host. Raises Refused, OSError."""
     os.chmod(fetched, 0o600)
-    found = read_snapshot(fetched)
-    with open(fetched, "rb") as file:
-        os.fsync(file.fileno())
-    return store_snapshot(found._replace(**{name: metadata[name] for name in _METADATA_FIELDS}), directory)
+    return read_snapshot(fetched)._replace(**{name: metadata[name] for name in _METADATA_FIELDS})
 
 
-def store_snapshot(snapshot: Snapshot, directory: str) -> Snapshot:
+def store_snapshot(snapshot: Snapshot, directory: str, extension: str = ".db", **details: t.Any) -> Snapshot:
     """Moves a snapshot to a timestamped name in a directory on the same file system. Raises OSError."""
-    placed = snapshot._replace(path=_reserve_path(directory, snapshot.taken_at or ""))
+    with open(snapshot.path, "rb") as file:
+        os.fsync(file.fileno())
+    placed = snapshot._replace(path=_reserve_path(directory, snapshot.taken_at or "", extension))
     try:
-        write_record(placed)
+        write_record(placed, **details)
         os.rename(snapshot.path, placed.path)
     except OSError:
         os.unlink(placed.path + SUFFIX)
@@ -119,7 +119,7 @@ def store_snapshot(snapshot: Snapshot, directory: str) -> Snapshot:
     return placed
 
 
-def _reserve_path(directory: str, taken_at: str) -> str:
+def _reserve_path(directory: str, taken_at: str, extension: str) -> str:
     """Reserves a timestamped path by creating its record file.
 
     A number is appended if a backup from the same second exists, for example of another cluster.
@@ -127,7 +127,7 @@ def _reserve_path(directory: str, taken_at: str) -> str:
     # Some file systems do not allow colons.
     name = os.path.join(directory, taken_at.replace(":", "-"))
     for number in itertools.count(1):
-        path = f"{name}.db" if number == 1 else f"{name}_{number}.db"
+        path = name + extension if number == 1 else f"{name}_{number}{extension}"
         with contextlib.suppress(FileExistsError):
             os.close(os.open(path + SUFFIX, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600))
             break
@@ -187,6 +187,8 @@ def _expired(newest: StoredSnapshot, retention: Retention) -> tuple[tuple[str, .
 
 
 def _diverged(older: str, newer: str) -> bool:
+    if is_encrypted(older) or is_encrypted(newer):
+        return False
     try:
         with open(older, "rb") as old, open(newer, "rb") as new:
             return histories_differ(

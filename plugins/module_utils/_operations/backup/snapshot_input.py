@@ -14,12 +14,13 @@ import shutil
 import tempfile
 import typing as t
 
-from ..._core.backup import restore_checks, snapshot_refusals
+from ..._core.backup import encryption, restore_checks, snapshot_refusals
 from ..._core.backup.snapshots import Snapshot
 from ..._formats.bbolt import archives
 from ..cluster.exceptions import Refused
 from ..data.data_dir import is_locked
 from ..host.scratch import NoSpace, scratch_directory
+from .age import is_encrypted
 from .verification import path_error, read_snapshot
 
 DEFAULT_MAX_SIZE = 16 * 1024**3
@@ -44,15 +45,22 @@ def open_snapshot(
                 _unpack(path, plain, DEFAULT_MAX_SIZE if max_size is None else max_size)
                 if _lacks_checksum(plain, path, skip_hash_check):
                     append_checksum(plain)
-            snapshot = read_snapshot(plain)
+            with shown_as(plain, path):
+                snapshot = read_snapshot(plain)
         except NoSpace as error:
             raise Refused(restore_checks.no_scratch_space(f"unpack {path}", str(error))) from error
         except OSError as error:
             raise path_error(path, error) from error
-        except Refused as error:
-            message = error.refusal.message.replace(plain, path)
-            raise Refused(error.refusal._replace(message=message)) from error
         yield snapshot
+
+
+@contextlib.contextmanager
+def shown_as(copy: str, name: str) -> t.Iterator[None]:
+    """A refusal names the user's file instead of a temporary copy."""
+    try:
+        yield
+    except Refused as error:
+        raise Refused(error.refusal._replace(message=error.refusal.message.replace(copy, name))) from error
 
 
 def append_checksum(path: str) -> str:
@@ -74,6 +82,8 @@ def _needs_conversion(path: str, skip_hash_check: bool) -> bool:
         return False
     if not os.path.isfile(path):
         raise Refused(snapshot_refusals.unusable_path(path, "it is not a regular file"))
+    if is_encrypted(path):
+        raise Refused(encryption.needs_identity(path))
     with open(path, "rb") as file:
         kind = archives.format_of(file.read(archives.HEAD_BYTES))
     return _lacks_checksum(path, path, skip_hash_check) if kind == "database" else kind is not None

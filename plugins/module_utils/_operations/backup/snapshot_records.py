@@ -15,6 +15,7 @@ import time
 import typing as t
 
 from ..._core.backup.snapshots import Snapshot, StoredSnapshot
+from ..._core.records.snapshots import ReplayOrigin
 from ..._core.refusals.refusal import RECORD_UNREADABLE, Refusal
 from ..._core.state.model import Member, hex_id
 from ..._formats.bbolt.database import InvalidDatabase, newest_meta
@@ -38,7 +39,11 @@ _FORMAT = StoredFormat(
 
 
 class Record(t.NamedTuple):
-    """The stored metadata that identifies a snapshot or cannot be read from it."""
+    """The stored metadata that identifies a snapshot or cannot be read from it.
+
+    An encrypted backup also has its `recipients`, `raft_index` and `key_count`. One that is the result of a
+    point-in-time restore has `replay`.
+    """
 
     sha256: str
     size: int
@@ -48,6 +53,10 @@ class Record(t.NamedTuple):
     member: str | None
     taken_at: str | None
     members: tuple[Member, ...] | None
+    recipients: tuple[str, ...] = ()
+    raft_index: int | None = None
+    key_count: int | None = None
+    replay: ReplayOrigin | None = None
 
     def apply_to(self, snapshot: Snapshot) -> Snapshot:
         """Adds this metadata to the snapshot if the checksums match."""
@@ -143,10 +152,22 @@ def _parse(fields: Fields) -> Record:
         member=field(fields, "member", str, nullable=True),
         taken_at=field(fields, "taken_at", str, nullable=True),
         members=_parse_members(field(fields, "members", list, nullable=True)),
+        recipients=tuple(map(str, _optional(fields, "recipients", list) or ())),
+        raft_index=_optional(fields, "raft_index", int),
+        key_count=_optional(fields, "key_count", int),
+        replay=_parse_replay(_optional(fields, "replay", dict)),
     )
     if record.taken_at is not None:
         _parse_time(record.taken_at)  # Raises ValueError if retention could not use it.
     return record
+
+
+def _optional(fields: Fields, name: str, kind: type) -> t.Any:
+    return field(fields, name, kind, nullable=True) if name in fields else None
+
+
+def _parse_replay(found: Fields | None) -> ReplayOrigin | None:
+    return None if found is None else {"sha256": field(found, "sha256", str), "until": field(found, "until", str)}
 
 
 def _parse_members(found: t.Sequence[t.Mapping[str, t.Any]] | None) -> tuple[Member, ...] | None:
@@ -163,9 +184,17 @@ def require_replaceable(path: str) -> None:
     _FORMAT.require_replaceable(path + SUFFIX)
 
 
-def write_record(snapshot: Snapshot) -> None:
-    """Raises Refused, OSError."""
-    _FORMAT.write(snapshot.path + SUFFIX, snapshot_data(snapshot), 0o600)
+def write_record(snapshot: Snapshot, **details: t.Any) -> None:
+    """`details` are the optional fields. Raises Refused, OSError."""
+    _FORMAT.write(snapshot.path + SUFFIX, {**snapshot_data(snapshot), **details}, 0o600)
+
+
+def copy_record(encrypted: str, plain: str) -> None:
+    """Gives a decrypted copy the record of its backup, if that is usable. Raises OSError."""
+    with contextlib.suppress(Refused):
+        fields = _FORMAT.read(encrypted + SUFFIX, lambda found: {**found, **field(found, "plain", dict)})
+        if fields:
+            _FORMAT.write(plain + SUFFIX, fields, 0o600)
 
 
 def list_recorded_paths(path: str) -> list[str]:

@@ -32,6 +32,12 @@ def read_database_file(path: str) -> DatabaseContent | None:
         return None
 
 
+def raft_index_of(path: str) -> int | None:
+    """The last entry that the database or snapshot has applied."""
+    content = read_database_file(path)
+    return content.consistent_index if content else None
+
+
 def database_path(data_dir: str) -> str:
     return os.path.join(data_dir, "member", "snap", "db")
 

@@ -16,7 +16,7 @@ import typing as t
 from dataclasses import dataclass
 
 from ..._core.state.hosts import RaftFiles
-from ..._formats.raft.raft_log import Damaged, LogReader, RaftLog, read_wal, synced_beyond
+from ..._formats.raft.raft_log import Damaged, LogReader, RaftLog, entry_span, read_wal, synced_beyond
 from ..._formats.raft.snapshot_file import SnapshotFile, named, read_snapshot
 from ..._formats.raft.stored_members import ATTRIBUTES
 from ..._formats.raft.v2_store import InvalidV2Store, client_keys, custom_keys, is_custom, key_of, only_reads
@@ -113,6 +113,27 @@ def read_entries(data_dir: str, wal_dir: str, start: int, reader: LogReader) -> 
     if not log.end:
         raise Unreadable(f"the end of the WAL in {directory} is missing")
     return log.last_index or max(0, wanted[-1].first_index - 1)
+
+
+def read_span(data_dir: str, wal_dir: str) -> tuple[int, int] | None:
+    """The WAL has every entry after the first index, up to the second. Verifies no checksum. None if unreadable."""
+    try:
+        segments = _segments(wal_directory(data_dir, wal_dir))
+        spans = [entry_span(one.chunks()) for one in segments]
+    except (OSError, Damaged, Malformed):
+        return None
+    start = last = max(0, segments[0].first_index - 1) if segments else 0
+    for segment, (snapshots, end) in zip(segments, spans):
+        start = max([start, *(index for index, logged in snapshots if index > (logged or last))])
+        # The segment before it is missing or incomplete.
+        start = segment.first_index - 1 if segment.first_index > max(last, start) + 1 else start
+        last = max(start, end or last)
+    return (start, last) if segments else None
+
+
+def size_after(data_dir: str, wal_dir: str, index: int) -> int:
+    """The size of the segments with the entries after `index`. Raises OSError."""
+    return sum(os.path.getsize(one.path) for one in _covering(_segments(wal_directory(data_dir, wal_dir)), index + 1))
 
 
 def _read_with_retries(data_dir: str, wal_dir: str, read: t.Callable[[list[_Segment], str], T]) -> T:

@@ -25,6 +25,7 @@ _VARIABLES = {
         "stall_timeout": "stall_timeout",
         "offsite_command": "backup_host_offsite_command",
         "offsite_timeout": "backup_offsite_timeout",
+        "recipients": "backup_recipients",
     },
     MAINTAIN: {name: name for name in ("compact", "defrag_threshold", "defrag_min_size")},
     METRICS: {"textfile_dir": "textfile_dir"},

@@ -19,6 +19,7 @@ from ..._core.state.peer_urls import addresses
 from ..data.data_dir import has_wal, is_in_use, wal_directory
 from ..data.database_file import read_database
 from ..data.offline import read_data_directory, to_members
+from ..data.raft_files import read_span
 from ..host.programs import Runner
 from ..host.service import Service
 from . import files, logs, ports, process
@@ -81,6 +82,7 @@ def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subje
     all_work = is_settled and not any(one["unreachable"] for one in probed)
     if directory or (may_be_promoted and not all_work):
         members = (directory or read_data_directory(data_dir, wal_dir)).members or members
+    span = read_span(data_dir, wal_dir) if request.get("wal_span") or not is_running else None
     return {
         "pid": service.pid,
         "frozen": state == "T",
@@ -89,6 +91,7 @@ def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subje
         "exit_reason": reason[:_LINE_LENGTH],
         "data_is_newer": bool(logged) and changed > logged,
         "last_index": directory.last_index if directory else None,
+        "wal_span": list(span) if span else None,
         "complaints": [line[:_LINE_LENGTH] for line in complaints(log)[-_COMPLAINTS:] if is_settled],
         "crashes": logs.crashes(run, request["unit"]),
         "damage": list(directory.damaged) if directory else [],

@@ -15,6 +15,7 @@ import typing as t
 from ..._core.backup.backups import HostBackups, backup_seconds, from_status
 from ..._core.service.jobs import TIMER_STAMP
 from ..cluster.exceptions import Refused
+from ..data.database_file import raft_index_of
 from ..discovery.host_files import read_text
 from .programs import Runner
 from .service import find_service
@@ -49,6 +50,8 @@ def find_schedule(run: Runner, timer_file: str, directory: str, stamp: str = TIM
     timer = find_service(run, name)
     began, ended = _mtime(stamp.format(name)), _mtime(os.path.join(directory, LAST_RUN))
     last_run = _last_run_or_error(directory)
+    if last_run["newest"] and isinstance(last_run["newest"].get("path"), str):
+        last_run["newest"]["raft_index"] = raft_index_of(last_run["newest"]["path"])
     deadline = last_run.pop("deadline", began + backup_seconds(0) if began > ended else float("inf"))
     return {
         "active": timer.state == "active" and timer.is_enabled and not timer.needs_reload,
@@ -62,11 +65,11 @@ def find_schedule(run: Runner, timer_file: str, directory: str, stamp: str = TIM
     }
 
 
-def controller_backups(directory: str) -> list[HostBackups]:
-    """The status of on-demand backups. Empty if this user sees no status file in the directory."""
-    if not directory or not os.path.exists(os.path.join(directory, LAST_RUN)):
+def controller_backups(directory: str, newest: Fields | None = None) -> list[HostBackups]:
+    """The status of on-demand backups. Empty without the `newest` one, unless this user sees a status file."""
+    if not (newest or (directory and os.path.exists(os.path.join(directory, LAST_RUN)))):
         return []
-    return [from_status("the controller", _last_run_or_error(directory))]
+    return [from_status("the controller", {**_last_run_or_error(directory), "newest": newest})]
 
 
 def _last_run_or_error(directory: str) -> dict[str, t.Any]:

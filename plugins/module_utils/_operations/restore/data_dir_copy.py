@@ -11,15 +11,18 @@ the member's .snap files, which may be missing, or newer than the database.
 
 from __future__ import annotations
 
+import contextlib
 import fcntl
 import os
 import shutil
+import typing as t
 
 from ..._core.state.data_directory import Replay
 from ..._formats.bbolt.database import newest_meta
 from ..._formats.bbolt.database_changes import Transaction, empty_database
 from ..._formats.raft.bootstrap_files import WAL_NAME, NewCluster, initial_snapshot, members_bucket, raft_state
-from ..._formats.raft.continuation import Continuation, ReplayWriter
+from ..._formats.raft.continuation import Continuation, ReplayWriter, Visit
+from ..._formats.wire_format import Fields
 from ..data.data_dir import wal_directory
 from ..data.database_file import database_path
 from ..data.raft_files import Unreadable, read_entries
@@ -57,32 +60,63 @@ def copy_database(path: str | None, copy: str) -> None:
         target.truncate(meta.pages * meta.page_size)
 
 
-def copy_entries(data_dir: str, wal_dir: str, copy: str, replay: Replay, cluster: NewCluster) -> bool:
-    """Returns whether an entry concerns the data. Raises OSError, and Unreadable if the WAL has changed."""
+class CopiedLog(t.NamedTuple):
+    """`has_requests` means that an entry concerns the data. `term_at` takes the index of an entry."""
+
+    has_requests: bool
+    term_at: t.Callable[[int], int]
+
+
+def copy_entries(
+    data_dir: str, wal_dir: str, copy: str, replay: Replay, cluster: NewCluster, visit: Visit | None = None
+) -> CopiedLog:
+    """`visit` also gets the entries after the last one to copy. Raises OSError, and Unreadable if the WAL lacks one."""
     os.mkdir(wal_directory(copy), 0o700)
     with open(os.path.join(wal_directory(copy), WAL_NAME), "xb") as file:
-        writer = ReplayWriter(file.write, cluster)
-        reader = Continuation(replay.start_index, 0, writer.add)
+        writer, problem = ReplayWriter(file.write, cluster), ""
+
+        def add(entry: Fields) -> None:
+            if entry["Index"] <= replay.last_index:
+                writer.add(entry)
+            if visit:
+                visit(entry)
+
+        reader = Continuation(replay.start_index, 0, add)
         try:
             read_entries(data_dir, wal_dir, replay.start_index, reader)
-        except Unreadable:
+        except Unreadable as error:
             if replay.is_complete:
                 raise
-        if reader.end(replay.is_complete)[1] < replay.last_index:
-            raise Unreadable(f"the WAL no longer has entry {replay.last_index}")
+            problem = str(error)
+        last = reader.end(is_whole=not problem)[1]
+        if last < replay.last_index:
+            raise Unreadable(problem or f"the WAL has no entry after {last}")
         writer.commit(replay.last_index)
-    return writer.has_requests
+    return CopiedLog(writer.has_requests, reader.term_at)
 
 
 def assign_cluster(copy: str, cluster: NewCluster) -> None:
     """Unlike a restore, this keeps the alarms, which decide whether etcd rejects a write. Raises OSError."""
-    with open(database_path(copy), "r+b") as file:
-        database = Transaction(lambda position, size: os.pread(file.fileno(), size, position))
+    with editing(database_path(copy)) as database:
         database.replace(b"members", members_bucket(cluster))
         database.replace(b"members_removed", {})
         database.replace(b"meta", {**database.values(b"meta"), **raft_state(cluster)})
-        for piece in database.pieces():
-            os.pwrite(file.fileno(), piece.content, piece.position)
     name, content = initial_snapshot(cluster)
     with open(os.path.join(os.path.dirname(database_path(copy)), name), "xb") as snapshot:
         snapshot.write(content)
+
+
+@contextlib.contextmanager
+def editing(path: str) -> t.Iterator[Transaction]:
+    """Commits the transaction on exit, and drops the space after the last page. Raises OSError."""
+    with open(path, "r+b") as file:
+
+        def read_at(position: int, size: int) -> bytes:
+            return os.pread(file.fileno(), size, position)
+
+        database = Transaction(read_at)
+        yield database
+        for piece in database.pieces():
+            os.pwrite(file.fileno(), piece.content, piece.position)
+        meta = newest_meta(read_at)
+        file.truncate(meta.pages * meta.page_size)

@@ -154,7 +154,7 @@ def _consistent_copy(member: StoppedMember, copy: str, inspect: t.Callable[[], _
             replay = source.replay
             os.mkdir(work, 0o700)
             copy_database(replay.database, copy)
-            has_requests = copy_entries(member.data_dir, member.wal_dir, copy, replay, source.cluster)
+            has_requests = copy_entries(member.data_dir, member.wal_dir, copy, replay, source.cluster).has_requests
             is_final = replay.database and not (has_requests and replay.last_index > replay.start_index)
             if read_database(member.data_dir) == before:
                 return source, not (member.database_only and is_final)

@@ -12,7 +12,7 @@
   ansible.builtin.import_tasks: >-
     {{ role_path }}/tasks/limit/{{ 'options' if ansible_limit is defined else 'none' }}.yml
 
-- name: Check that the required hosts are reachable
-  quorum.etcd.role_step: {name: reachability.require}
+- name: Check the controller and its connections
+  quorum.etcd.role_step: {name: controller.check}
   run_once: true
   any_errors_fatal: true

@@ -10,7 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from ...backup import recovery, restore_password
-from ...output.lines import wrap
+from ...output.lines import table, wrap
 from ...records.cluster import Membership, PlanData
 from ...records.disposal import Disposal
 from ...refusals import refusal as codes
@@ -63,8 +63,7 @@ def comparison_text(run: Run, replaced: Column | None) -> str:
         file["authentication"],
     )
     columns = [_LABELS, snapshot.cells, *([replaced.cells] if replaced else [])]
-    padded = ([cell.ljust(max(map(len, column))) for cell in column] for column in columns)
-    return "".join(f"\n    {'  '.join(row)}".rstrip() for row in zip(*padded)) + "\n"
+    return "\n".join(["", *table(zip(*columns)), run.snapshot_contents["notes"]])
 
 
 def replaces_password(run: Run) -> bool | Refusal:

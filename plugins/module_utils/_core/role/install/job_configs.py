@@ -41,6 +41,7 @@ def backup_config(run: Run) -> Data:
         "member_paths": run.desired["disks"],
         "offsite_command": options["backup_host_offsite_command"],
         "offsite_timeout": options["backup_offsite_timeout"],
+        "recipients": options["backup_recipients"],
     }
 
 

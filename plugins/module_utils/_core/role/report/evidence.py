@@ -62,6 +62,8 @@ def evidence_request(run: Run) -> Data:
         "probe_urls": [url for host, one in run.options_of.items() if host != run.host for url in one["peer_urls"]],
         "probe_files": {} if is_adopting else desired["tls_files"].get("peer", {}),
         "timeout": _PROBE_SECONDS,
+        # `check` runs too often to read the WAL of a running member.
+        "wal_span": run.operation.diagnoses and not run.operation.compares,
         "certificates": keys if is_adopting else {path: keys.get(path) for path in desired["certificate_files"]},
         "clients_beside": settings.get("cert-file", "") if desired["lacks_client_certificate"] else "",
     }

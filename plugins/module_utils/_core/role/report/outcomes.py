@@ -139,10 +139,16 @@ def _backup(run: Run) -> Notes:
 def _restore(run: Run) -> Notes:
     restored = run.restored
     if restored and run.plan["restore"]:
+        host, replay = run.source["host"], run.source["replay"]
+        source = run.options["restore_from"] + (f" on {host}" if host else "")
+        source += f" and the WAL up to entry {replay['last_index']}" if replay else ""
         yield _change(
-            f"The cluster {restored['cluster_id']} was restored from {run.options['restore_from']}, which ends at "
-            f"revision {restored['snapshot_revision']}."
+            f"The cluster {restored['cluster_id']} was restored from {source}, which ends at revision "
+            f"{restored['snapshot_revision']}."
         )
+        if replay:
+            directory = run.of(replay["host"]).options["backup_host_dir"]
+            yield _change(f"The replayed snapshot is saved in {directory} on {replay['host']}.")
         if disposal.planned(run)["takes_backup"] and not is_new(run, run.maybe_backup_run):
             yield _change(disposal.missing_backup(run, disposal.planned(run), "the backup has failed"))
         yield from _remaining_data(run, run.host_of)

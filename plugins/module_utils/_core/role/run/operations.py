@@ -86,6 +86,8 @@ class Operation(t.NamedTuple):
     uses_survivor: bool = False
     # It backs up the cluster before it discards the data, and needs the running members only for that.
     backs_up_first: bool = False
+    # It takes a backup before its change, unless etcd_cluster_backup_before_change is false.
+    backs_up_before: bool = False
     # The backup is its purpose, so it has further options and no alternative.
     only_backs_up: bool = False
 
@@ -119,6 +121,10 @@ class Operation(t.NamedTuple):
         return self.version_option == "upgrade_to"
 
     @property
+    def restores_file(self) -> bool:
+        return self.restores and not self.uses_survivor
+
+    @property
     def uses_member_list(self) -> bool:
         """Whether the clients' endpoints follow from the members, because there is no plan."""
         return self.compares or self.removes_member
@@ -138,7 +144,7 @@ _REPORTS_ONLY = ~Guard.NONE
 _INSTALLS_NOTHING = Guard.CAS | Guard.DEFAULT_NAME
 # For one that also needs only the running members.
 _USES_API = _INSTALLS_NOTHING | Guard.STOPPED_CLUSTERS
-_RETENTION = ("backup_keep", "backup_keep_days")
+_BACKUP_RULES = ("backup_keep", "backup_keep_days", "backup_recipients")
 
 _DEPLOYMENT = Operation("", deploys=True, installs=True, enables_authentication=True)
 _REPORT = Operation("", only_reads=True, on_foreign=True, on_distribution=True)
@@ -163,13 +169,13 @@ _RESTORE = _DEPLOYMENT._replace(
     enables_authentication=False,
     shows_certificates=True,
 )
-_VERSION_CHANGE = Operation("", exempt=Guard.CAS, installs=True, installs_certificates=False)
+_VERSION_CHANGE = Operation("", exempt=Guard.CAS, installs=True, installs_certificates=False, backs_up_before=True)
 
 DEPLOY = _DEPLOYMENT._replace(
     name="main", reconciles=True, adds_members=True, shows_certificates=True, plans_clients=True, supports_limit=True
 )
 PLAN = DEPLOY._replace(name="plan", is_preview=True)
-ADOPT = _DEPLOYMENT._replace(name="adopt", takes_over=True, shows_certificates=True)
+ADOPT = _DEPLOYMENT._replace(name="adopt", takes_over=True, shows_certificates=True, backs_up_before=True)
 MIGRATE_TLS = _DEPLOYMENT._replace(
     name="migrate_tls", changes_scheme=True, allowed_moves=frozenset(("restart", "update_peer_urls"))
 )
@@ -185,7 +191,7 @@ REPLACE = _DEPLOYMENT._replace(
 STATUS = _REPORT._replace(name="status", exempt=_REPORTS_ONLY, is_preview=True, diagnoses=True)
 CHECK = _REPORT._replace(name="check", exempt=_REPORTS_ONLY, diagnoses=True, compares=True)
 BACKUP = _REPORT._replace(
-    name="backup", only_backs_up=True, exempt=_USES_API | Guard.HISTORY | Guard.VARIABLES, relies_on=_RETENTION
+    name="backup", only_backs_up=True, exempt=_USES_API | Guard.HISTORY | Guard.VARIABLES, relies_on=_BACKUP_RULES
 )
 MONITOR = _REPORT._replace(name="monitor", exempt=_REPORTS_ONLY, on_distribution=False, tolerates_unreadable_hosts=True)
 MAINTAIN = Operation(
@@ -201,16 +207,19 @@ REMOVE = Operation(
     on_foreign=True,
     stops_members=True,
 )
-RESTORE = _RESTORE._replace(name="restore", backs_up_first=True)
+RESTORE = _RESTORE._replace(name="restore", backs_up_first=True, backs_up_before=True)
 RECOVER = _RESTORE._replace(name="recover", uses_survivor=True)
 UPGRADE = _VERSION_CHANGE._replace(name="upgrade", version_option="upgrade_to", supports_limit=True)
 DOWNGRADE = _VERSION_CHANGE._replace(name="downgrade", version_option="downgrade_to")
-ROTATE_CERTIFICATES = Operation("rotate_certificates", rotates_certificates=True, allowed_moves=frozenset(("restart",)))
+ROTATE_CERTIFICATES = Operation(
+    "rotate_certificates", rotates_certificates=True, backs_up_before=True, allowed_moves=frozenset(("restart",))
+)
 UNINSTALL = Operation(
     "uninstall",
     exempt=Guard.CAS | Guard.VARIABLES,
-    relies_on=_RETENTION,
+    relies_on=_BACKUP_RULES,
     removes_cluster=True,
+    backs_up_before=True,
     backs_up_first=True,
     installs_certificates=False,
 )

@@ -28,7 +28,7 @@ from ...records.discovery import Data
 from ...records.disposal import Disposal
 from ...records.hosts import ChangeData, HostData, Observed
 from ...records.options import Options
-from ...records.snapshots import BackupData, ContentsData, DataDirInfo, RecoveryData, Restored
+from ...records.snapshots import BackupData, ContentsData, DataDirInfo, Logs, RecoveryData, Restored, SourceData
 from ...records.steps import (
     CaImport,
     CaKeys,
@@ -133,6 +133,8 @@ class Run:
     backup_run = _Required[BackupData](shared=True)
     snapshot = _Required[BackupData]("snapshot", shared=True)
     snapshot_contents = _Required[ContentsData]("root_login", shared=True, name="snapshot")
+    source = _Required[SourceData]("replay", shared=True, name="snapshot")
+    logs = _Required[Logs]("logs")
     staged_data = _Required[Restored]("was_in_place")
     restored = _Optional[Restored]("cluster_id")
     activated = _Required[Restored]("cluster_id", name="restored")

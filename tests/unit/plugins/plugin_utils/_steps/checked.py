@@ -42,6 +42,7 @@ TOLERATED = {
     "plan.cluster": (INFO, "etcd_authentication"),
     **dict.fromkeys(("jobs.install", "root_password.store"), ("etcd_user",)),
     # They try again.
+    "replay.apply": ("member_replay",),
     "change.finish": (INFO,),
     "members.promote": ("etcd_member",),
     "members.restart": (INSPECTION, *HOLDS),

@@ -3,6 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """States of a run that the tests of several step files need."""
 
+from pathlib import Path
+
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data import disposal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.sequence import moves
 
@@ -10,6 +12,7 @@ from tests.support.module_results import default
 from tests.unit.plugins.module_utils._core.role.instances import instance
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, move
 
+SNAPSHOT = next(Path(__file__).parents[3].glob("stored_formats/fixtures/cc66e10/backups/*.db"))
 DATA = "/var/lib/etcd/data"
 STAGING = "/usr/bin/.quorum-etcd"
 PASSWORD = "root-password"
@@ -63,6 +66,7 @@ def restoring(entry_point="restore", root_login="current", **options):
     run = Run(entry_point, **options)
     snapshot = {**default("etcd_backup", {})["snapshot"], "path": "/backups/monday.db", "size": 1000}
     run.shared["snapshot"] = {"snapshot": snapshot, "time": "Monday", "key_count": 7, "root_login": root_login}
+    run.shared["snapshot"].update(file=snapshot["path"], raft_index=8, notes="", host="", replay=None)
     run.plan.update(restore=["n1", "n2", "n3"], disposal=planned_disposal(disposal.REPLACED))
     run.moves(*(move("restore", number) for number in (1, 2, 3)))
     return run

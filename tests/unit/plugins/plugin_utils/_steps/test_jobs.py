@@ -41,6 +41,13 @@ def test_a_moved_export_deletes_its_old_file_first():
     assert step.labels.index("host_cleanup") < step.labels.index("etcd_host_files")
 
 
+@pytest.mark.parametrize(("command", "checks"), [([], 0), (["cp", "{path}", "/mnt"], 1)])
+def test_a_host_needs_age_only_for_an_offsite_copy(command, checks):
+    variables = {"backup_schedule": "daily", "backup_recipients": ["age1"], "backup_host_offsite_command": command}
+    step = play("jobs.install", Run("backup").discover(instance(), **variables).context())
+    assert step.labels[: checks + 2] == ["member_preflight", *["member_backups checked"] * checks, "etcd_host_files"]
+
+
 def test_a_timer_does_not_start_another_tools_stopped_member():
     run = Run("backup").discover(instance(), backup_schedule="daily")
     run.host()["running"] = False

@@ -13,9 +13,9 @@ from tests.unit.plugins.plugin_utils._steps.checked import play
 @pytest.mark.parametrize(("answers", "asked"), [([{}], ["h1"]), ([error("timeout")], ["h1", "h2"])])
 def test_the_reachable_hosts_are_asked_for_the_members_until_one_knows(answers, asked):
     run = Run()
-    assert play("reachability.require", run.context()).outcome == "ok"
+    assert play("controller.check", run.context()).outcome == "ok"
     run.of["h3"] = {"options": {"connection_error": "no route"}}
-    step = play("reachability.require", run.context(), etcd_cluster_info=answers)
+    step = play("controller.check", run.context(), etcd_cluster_info=answers)
     assert (step.outcome, [call.host for call in step.calls]) == ("host_unreachable", asked)
 
 

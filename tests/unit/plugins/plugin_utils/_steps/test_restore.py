@@ -4,20 +4,19 @@
 """The steps of `restore` and `recover`, with restore_plan.py."""
 
 import shutil
-from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.clients.clients import client_targets
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.install.files import recovery_marker
+from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import restore
 
 from tests.support.module_results import default, error, output
 from tests.unit.plugins.module_utils._core.role.clients.test_clients import CURRENT, with_clients
 from tests.unit.plugins.module_utils._core.role.instances import POD
-from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS
 from tests.unit.plugins.plugin_utils._steps.checked import play
-from tests.unit.plugins.plugin_utils._steps.states import DATA, foreign, restoring, with_password
+from tests.unit.plugins.plugin_utils._steps.states import DATA, SNAPSHOT, foreign, restoring, with_password
 
-SNAPSHOT = next(Path(__file__).parents[3].glob("stored_formats/fixtures/cc66e10/backups/*.db"))
 STAGED = {**default("etcd_snapshot_restore", {}), "was_in_place": False}
 COPY = f"{DATA}/restore.snapshot"
 ROOM, NO_ROOM = output("Avail\n999999999"), output("Avail\n0")
@@ -50,15 +49,6 @@ def test_a_rehearsal_gets_the_binary_of_a_static_pod(image, labels):
     assert play("restore.copy_binary", foreign("restore", supervisor=POD, image=image).context()).labels == labels
 
 
-def test_the_snapshot_is_verified_and_compared_with_its_record(snapshot):
-    Path(f"{snapshot}.json").write_text("{")
-    state = Run("restore", restore_from=str(snapshot)).context()
-    step = play("restore.verify_snapshot", state)
-    assert (step.result["snapshot"]["revision"], step.result["key_count"], len(step.warnings)) == (4, 3, 1)
-    snapshot.write_bytes(snapshot.read_bytes()[:-1] + b"?")
-    assert play("restore.verify_snapshot", state).outcome == "snapshot_damaged"
-
-
 def test_the_new_data_is_staged_and_rehearsed_and_its_activation_only_tried():
     step = play("restore.stage", restoring().context(), df=ROOM)
     copy, staging, activation = step.calls[2:]
@@ -66,6 +56,18 @@ def test_the_new_data_is_staged_and_rehearsed_and_its_activation_only_tried():
     assert (staging.label, staging.args["rehearse_with"]) == ("etcd_snapshot_restore staged", "/usr/bin/etcd")
     assert staging.args["min_revision"] > 10**9
     assert (activation.label, activation.check_mode) == (ACTIVATE, True)
+
+
+@pytest.mark.parametrize(("host", "last"), [("h1", ACTIVATE), ("h2", "member_backups stored")])
+def test_the_host_that_has_replayed_saves_the_staged_result(host, last):
+    run, origin = restoring(backup_host_dir="/saved"), {"sha256": "ab", "until": "end"}
+    run.shared["snapshot"].update(file="/temporary", replay={"host": "h2", "origin": origin, "last_index": 9})
+    step = play("restore.stage", run.context(host), df=ROOM)
+    assert (step.args("host_copy")["src"], step.labels[-1]) == ("/temporary", last)
+    assert [(one.args["path"], one.args["record"]["replay"]) for one in step.all("member_backups")] in (
+        [],
+        [(COPY, origin)],
+    )
 
 
 def test_no_snapshot_is_copied_to_a_disk_that_it_would_fill():
@@ -177,6 +179,23 @@ def test_the_trial_rehearses_the_survivors_data(snapshot):
     (call,) = step.calls
     assert (call.host, call.args["rehearse_with"], step.result["key_count"]) == ("h2", "/usr/bin/etcd", 3)
     assert play("restore.save_survivor", recovering().context()).outcome == "invalid_variable"
+
+
+def test_with_recipients_only_an_encrypted_copy_reaches_the_backup_directory(snapshot, monkeypatch):
+    def store(plain, directory, recipients):
+        if directory == "/full":
+            raise OSError(28, "No space left on device")
+        return plain._replace(path=f"{directory}/{recipients[0]}.age")
+
+    def save(directory):
+        state = recovering(backup_dir=directory, backup_recipients=["age1"]).context()
+        return play("restore.save_survivor", state, etcd_backup={"snapshot": {"path": str(snapshot)}})
+
+    monkeypatch.setattr(restore, "store_encrypted", store)
+    step = save("/b")
+    assert "/plaintext/" in step.args("etcd_backup")["dest"]
+    assert (step.result["snapshot"]["path"], step.result["file"]) == ("/b/age1.age", str(snapshot))
+    assert save("/full").outcome == "path_unusable"
 
 
 @pytest.mark.parametrize("check_mode", [False, True])

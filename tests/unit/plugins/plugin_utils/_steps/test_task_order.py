@@ -37,7 +37,10 @@ def assert_in_order(steps, expected):
         ("adopt.yml", ["plan.cluster", "ca.store", "backup.take", "change.stage", MOVES]),
         ("upgrade.yml", ["install.download", "install.stage_version", "backup.take", MOVES, "plan.verify_version"]),
         ("downgrade.yml", ["install.stage_version", "backup.take", MOVES, "plan.verify_version"]),
-        ("restore.yml", ["restore.verify_snapshot", "plan.cluster", "backup.take", "change.stage", MOVES]),
+        (
+            "restore.yml",
+            ["restore_source.verify", "replay.apply", "plan.cluster", "backup.take", "change.stage", MOVES],
+        ),
         ("recover.yml", ["restore.plan_recovery", "restore.save_survivor", MOVES, "restore.end_recovery"]),
         ("phases/rebuild.yml", ["restore.save_survivor", "plan.cluster", "change.stage", MOVES]),
         (

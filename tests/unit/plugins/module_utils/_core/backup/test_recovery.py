@@ -190,6 +190,8 @@ def test_restore_is_suggested_without_any_data():
     found = refused([blank("m1"), blank("m2")])
     assert found.code == "no_survivor"
     assert "quorum.etcd.restore" in playbook_step(found)
+    assert "restore_until" not in playbook_step(found)
+    assert "restore_until=end" in playbook_step(refused([left("m1", damaged=("no database",))]))
 
 
 def test_a_removed_member_is_no_survivor_unless_it_is_named():

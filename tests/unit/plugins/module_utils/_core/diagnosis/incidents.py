@@ -40,7 +40,7 @@ class Incident(Run):
         for host in HOSTS:
             evidence = {"pid": 7, "frozen": False, "listening": True, "exit_reason": "", "user": "etcd"}
             lists = ("complaints", "crashes", "damage", "inaccessible", "missing_addresses", "ports", "certificates")
-            evidence.update(open_files=None, data_is_newer=False, last_index=None, unresolved={})
+            evidence.update(open_files=None, data_is_newer=False, last_index=None, wal_span=None, unresolved={})
             evidence.update({name: list(self.host(host)[name]) for name in ("peer_urls", "client_urls")})
             evidence.update({name: [] for name in lists}, began=NOW, ended=NOW, now="2027-01-15 08:00:00 UTC")
             evidence["members"] = [member(number, healthy=False) for number in (1, 2, 3)]

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups import HostBackups
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.offers import discards
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.evidence import (
     configuration_files,
@@ -201,3 +202,13 @@ def test_no_inventory_limit_or_old_log_discards_anything_in_a_healthy_cluster(
     for host in sorted(set(changes["login"]) - {"h1"})[:1]:
         unreachable_only(incident, host)
     assert [one for one in incident.excluded(*excluded).findings() if discards(one["next_step"])] == []
+
+
+@pytest.mark.parametrize(("span", "is_offered"), [([0, 20], True), ([9, 20], False), (None, False)])
+def test_a_replay_is_offered_only_if_a_wal_reaches_back_to_the_backup(span, is_offered):
+    incident = Incident()
+    for host in ("h1", "h2", "h3"):
+        incident.down(host, CRC, damage=["the database is damaged"], wal_span=span if host == "h2" else None)
+    backup = HostBackups("n1", taken_at="2026-12-18T03:02:11Z", path="/b.db", cluster_id="c1", raft_index=8)
+    command = "-e etcd_cluster_restore_from=/b.db -e etcd_cluster_restore_until=end"
+    assert (command in incident.findings(backups=[backup])[0]["next_step"]) == is_offered

@@ -70,6 +70,7 @@ DOCUMENTED = [
     (snapshots.BackupData, "etcd_snapshot"),
     (snapshots.DataDirInfo, "etcd_data_dir_info"),
     (snapshots.DirectoryData, "etcd_data_dir_info.directory"),
+    (snapshots.Listing, "member_backups"),
     (snapshots.LoggedMember, "etcd_data_dir_info.directory.members"),
     (snapshots.RecoveryData, "etcd_recovery_plan"),
     (snapshots.Restored, "etcd_snapshot_restore"),
@@ -91,11 +92,20 @@ UNDOCUMENTED = [
     (discovery.SupervisorData, [DISCOVERY]),
     (discovery.System, ["module_utils/_operations/host/system_facts.py"]),
     (hosts.Trust, ["module_utils/_module/etcd_host_info.py"]),
+    (snapshots.Logs, ["plugin_utils/_steps/replay.py"]),
+    (snapshots.ReplayData, ["plugin_utils/_steps/replay.py"]),
+    (snapshots.SourceData, ["plugin_utils/_steps/replay.py"]),
     (options.Adopted, ["plugin_utils/_role_variables.py"]),
 ]
 # The rules build these, so mypy checks them.
 BUILT = {
     snapshots.ContentsData,
+    snapshots.DeletionData,
+    snapshots.FoundFile,
+    snapshots.ListedBackup,
+    snapshots.ListedMember,
+    snapshots.LogData,
+    snapshots.ReplayOrigin,
     hosts.EvidenceData,
     hosts.Inputs,
     hosts.Invocation,

@@ -21,7 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.bac
     STAGING_NAME,
     staging_file,
     store_snapshot,
-    verify_and_store,
+    verify_fetched,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import list_backups
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
@@ -42,7 +42,7 @@ def test_damaged_download_is_refused_and_removed(tmp_path: Path):
     with staging_file(str(tmp_path), 9) as path:
         Path(path).write_bytes(b"truncated")
         with pytest.raises(Refused, match="is not an etcd snapshot"):
-            verify_and_store(path, str(tmp_path), METADATA)
+            verify_fetched(path, METADATA)
     assert list(tmp_path.iterdir()) == []
 
 

@@ -32,6 +32,7 @@ def restoring(login="current", **options):
     run = Run("restore", **options)
     run.variables["groups"]["all"] = [*HOSTS, "c1"]
     run.shared["snapshot"] = {"snapshot": SNAPSHOT, "time": "T1", "key_count": 7, "root_login": login}
+    run.shared["snapshot"].update(notes="", host="", replay=None)
     return run
 
 

@@ -1,0 +1,144 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Selects the WALs that can continue a backup, and the last entry to apply.
+
+A log's last entries may never have been committed, and its own commit index lags behind the acknowledged writes. Logs
+with the same last term are prefixes of one leader's log, so what one of them knows holds for the others.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..records.snapshots import LogData
+from ..refusals import refusal as codes
+from ..refusals.advice import joined
+from ..refusals.refusal import Refusal
+
+END = "end"
+_MAX_KEY_CHARS = 40
+_WITHOUT_REPLAY = "To restore the backup as it is, unset etcd_cluster_restore_until."
+
+
+class Backup(t.NamedTuple):
+    """`cluster_id` is None without a record."""
+
+    raft_index: int
+    cluster_id: str | None
+    member_ids: frozenset[str]
+
+
+class Candidate(t.NamedTuple):
+    """A WAL, whose entries up to `committed` are known to be committed."""
+
+    host: str
+    log: LogData
+    committed: int
+
+
+class Choice(t.NamedTuple):
+    """`candidates` have the entry `last_index`, and are in the order in which to try them. `behind` do not."""
+
+    last_index: int
+    candidates: list[Candidate]
+    behind: list[Candidate]
+
+
+def choose(backup: Backup, logs: t.Sequence[tuple[str, LogData]], until: str, again: bool) -> Choice | Refusal:
+    """`logs` has the host of each. Data that a restore has set aside is used only to restore `again`."""
+    if until != END and int(until) < backup.raft_index:
+        message = f"etcd_cluster_restore_until is {until}, but the backup already ends with entry {backup.raft_index}"
+        return Refusal(codes.INVALID_VARIABLE, message, "Use an older backup, or a later entry.")
+    related = [(host, log) for host, log in logs if _is_of(backup, log)]
+    usable = [(host, log) for host, log in related if again or not log["suffix"]]
+    if not usable:
+        return _no_log(backup, logs, related)
+    found = [Candidate(host, log, _committed(log, [one for _host, one in usable])) for host, log in usable]
+    found.sort(key=lambda one: -one.committed)
+    last_index = max(backup.raft_index, found[0].committed) if until == END else int(until)
+    candidates = [one for one in found if max(backup.raft_index, one.committed) >= last_index]
+    if not candidates:
+        return _not_committed(last_index, max(backup.raft_index, found[0].committed))
+    return Choice(last_index, candidates, found[len(candidates) :])
+
+
+def _is_of(backup: Backup, log: LogData) -> bool:
+    if backup.cluster_id:
+        return log["cluster_id"] == backup.cluster_id
+    return not backup.member_ids.isdisjoint([log["member_id"], *log["voters"]])
+
+
+def _committed(log: LogData, logs: t.Sequence[LogData]) -> int:
+    same = [one for one in logs if one["last_term"] == log["last_term"]]
+    ends = {one["member_id"]: one["last_index"] for one in same if one["member_id"] in log["voters"]}
+    on_quorum = sorted(ends.values(), reverse=True)[len(log["voters"]) // 2 :]
+    known = [*on_quorum, *(min(one["commit"], one["last_index"]) for one in same)]
+    return max(log["commit"], min(log["last_index"], max(known)))
+
+
+def _no_log(backup: Backup, logs: t.Sequence[tuple[str, LogData]], kept: t.Sequence[tuple[str, LogData]]) -> Refusal:
+    cluster = f"the backup's cluster {backup.cluster_id or ''}".rstrip()
+    if kept:
+        return Refusal(
+            codes.WAL_MISMATCH,
+            f"{cluster} was replaced by a restore, which has kept its WAL in {kept[0][1]['directory']} on {kept[0][0]}",
+            "To use that WAL and lose the writes since the restore, set etcd_cluster_restore_again to a new label.",
+        )
+    others = [
+        f"{host} has that of {log['cluster_id']}" for host, log in logs if log["cluster_id"] and not log["suffix"]
+    ]
+    message = "; ".join([f"no host has a readable WAL of {cluster}", *others])
+    if others:
+        return Refusal(codes.WAL_MISMATCH, message, f"Use a backup of that cluster. {_WITHOUT_REPLAY}")
+    return Refusal(codes.WAL_INCOMPLETE, message, f"Add a host with its data to the group. {_WITHOUT_REPLAY}")
+
+
+def _not_committed(index: int, committed: int) -> Refusal:
+    return Refusal(
+        codes.ENTRY_NOT_COMMITTED,
+        f"entry {index} is not known to be committed; the last one that is has the index {committed}",
+        f"Choose an earlier entry, or use -e etcd_cluster_restore_until={END}.",
+    )
+
+
+def incomplete(start: int, last_index: int, problem: str) -> Refusal:
+    message = f"the WAL does not have the entries {start + 1} to {last_index}: {problem}"
+    return Refusal(codes.WAL_INCOMPLETE, message, f"Use a newer backup. {_WITHOUT_REPLAY}")
+
+
+def other_history(directory: str, difference: str) -> Refusal:
+    return Refusal(
+        codes.WAL_MISMATCH,
+        f"the WAL in {directory} does not continue the backup, as happens if a cluster is created again with the same "
+        f"IDs: {difference}",
+        f"Use a backup that was taken since then. {_WITHOUT_REPLAY}",
+    )
+
+
+def none_usable(refusals: t.Sequence[tuple[str, Refusal]], choice: Choice, start: int) -> Refusal:
+    """`refusals` has the host of each candidate. A WAL that ends earlier would lose writes, and was not tried."""
+    message = ".\n".join(f"on {host}, {one.message}" for host, one in refusals)
+    steps = list(dict.fromkeys(one.next_step for _host, one in refusals))
+    for one in [one for one in choice.behind if one.committed > start][:1]:
+        until = f"-e etcd_cluster_restore_until={one.committed}"
+        steps.insert(0, f"The WAL on {one.host} ends earlier. To lose the later writes, use {until}.")
+    return Refusal(refusals[0][1].code, message, joined(" ", steps))
+
+
+def range_text(key: bytes, range_end: bytes) -> str:
+    """A key range, in the words of etcdctl's options."""
+    if range_end == b"\0":
+        return "all keys" if key in (b"", b"\0") else f"from {printable(key)}"
+    stem = key.rstrip(b"\xff")
+    if stem and range_end == stem[:-1] + bytes([stem[-1] + 1]):
+        return f"prefix {printable(key)}"
+    return f"{printable(key)} to {printable(range_end)}" if range_end else printable(key)
+
+
+def printable(content: bytes) -> str:
+    text = content.decode("utf-8", "backslashreplace")
+    text = "".join(one if one.isprintable() else ascii(one)[1:-1] for one in text)
+    return text if len(text) <= 2 * _MAX_KEY_CHARS else f"{text[:_MAX_KEY_CHARS]}...{text[-_MAX_KEY_CHARS:]}"

@@ -1,0 +1,86 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Which file a restore uses, and the backups that it offers if there is none."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...output.lines import table
+from ...records.snapshots import FoundFile, ListedBackup, Listing
+from ...refusals import refusal as codes
+from ...refusals import terms
+from ...refusals.advice import advise
+from ...refusals.refusal import Refusal
+from ...state.peer_urls import addresses
+from ..run.reachability import connection_errors
+from ..run.state import Run
+
+CONTROLLER = "controller"
+_HEAD = ("Time (UTC)", "Revision", "Keys", "Location", "etcd_cluster_restore_from")
+_MAX_ROWS = 30
+
+
+def holders(listings: t.Mapping[str, Listing]) -> list[tuple[str, FoundFile]]:
+    """The hosts that have the file. Another tool's job may write the same name on each, so the newest comes first."""
+    found = [(host, one["file"]) for host, one in listings.items() if one["file"]]
+    return sorted(found, key=lambda one: -one[1]["modified"])
+
+
+def no_snapshot(run: Run, on_controller: Listing, on_hosts: t.Mapping[str, Listing]) -> Refusal:
+    """`on_hosts` has the reachable hosts."""
+    path = run.options.get("restore_from")
+    backups = [(CONTROLLER, one) for one in on_controller["backups"]]
+    backups += [(host, one) for host, found in on_hosts.items() for one in found["backups"] if _is_own(run, one)]
+    backups.sort(key=lambda one: (one[1]["taken_at"], one[1]["revision"] or 0), reverse=True)
+    cause = "etcd_cluster_restore_from is not set"
+    if path:
+        cause = f"{path} exists neither on the controller nor on {', '.join(on_hosts)}"
+    unread = [f"{host} is unreachable" for host in connection_errors(run)]
+    unread += [
+        f"{one['problem']} on {host}" for host, one in {CONTROLLER: on_controller, **on_hosts}.items() if one["problem"]
+    ]
+    message = f"{cause} ({'; '.join(unread)})" if unread else cause
+    code = codes.SNAPSHOT_MISSING if path else codes.INVALID_VARIABLE
+    if not backups:
+        places = dict.fromkeys(
+            (run.options["backup_dir"], *(run.of(one).options["backup_host_dir"] for one in on_hosts))
+        )
+        step = "Copy a snapshot to the controller, and set etcd_cluster_restore_from to its path."
+        return Refusal(code, f"{message}, and no backup was found in {' or '.join(filter(None, places))}", step)
+    rows = table([_HEAD, *map(_row, backups[:_MAX_ROWS])])
+    older = [f"    and {len(backups) - _MAX_ROWS} older ones"] if len(backups) > _MAX_ROWS else []
+    newest = terms.setting("restore_from", backups[0][1]["path"])
+    text = "\n".join((f"{message}. The backups are:", *rows, *older, f"There are {len(backups)} in all"))
+    return Refusal(code, text, advise("Choose one. For the newest, use {}.", newest))
+
+
+def _is_own(run: Run, backup: ListedBackup) -> bool:
+    """Two clusters may share a directory. Without another etcd on the hosts, other addresses are former ones."""
+    options = run.options_of.values()
+    own = addresses([url for one in options for url in one["peer_urls"]])
+    listed = addresses([url for one in backup["members"] for url in one["peer_urls"]])
+    return not (listed and own.isdisjoint(listed) and any(one["neighbors"] for one in options))
+
+
+def _row(found: tuple[str, ListedBackup]) -> tuple[str, ...]:
+    place, backup = found
+    note = (
+        ", encrypted" if backup["is_encrypted"] else f", until {backup['replay']['until']}" if backup["replay"] else ""
+    )
+    numbers = ("unknown" if one is None else str(one) for one in (backup["revision"], backup["key_count"]))
+    return (backup["taken_at"].replace("T", " ").rstrip("Z"), *numbers, place + note, backup["path"])
+
+
+def encrypts_backup(run: Run) -> bool:
+    """Whether the run may save an encrypted backup on the controller."""
+    options, operation = run.options, run.operation
+    if not options.get("backup_recipients"):
+        return False
+    if operation.only_backs_up or operation.uses_survivor:
+        return not run.desired["backup"]["src"]
+    is_due = operation.backs_up_before and (options.get("rotate_ca") or not operation.rotates_certificates)
+    return bool(is_due and options.get("backup_before_change"))

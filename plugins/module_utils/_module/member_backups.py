@@ -1,0 +1,94 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""member_backups: lists, fetches and adds to the backups on a host."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import shutil
+import typing as t
+
+from ansible.module_utils.basic import AnsibleModule
+
+from .._core.backup.snapshots import Snapshot
+from .._operations.backup.age import check_recipients
+from .._operations.backup.backups import staging_file, store_snapshot
+from .._operations.backup.catalog import describe_backups, listing
+from .._operations.backup.snapshot import require_disk_space
+from .._operations.backup.snapshot_records import SUFFIX
+from .._operations.backup.staging import give_to_owner, remove_abandoned
+from .._operations.backup.verification import path_error
+from .results import Result, run_module
+
+Params = t.Mapping[str, t.Any]
+
+
+def main() -> None:
+    module = AnsibleModule(
+        argument_spec={
+            "state": {"type": "str", "required": True, "choices": list(_STATES)},
+            "directory": {"type": "path"},
+            "path": {"type": "path"},
+            "count_keys": {"type": "bool", "default": False},
+            "record": {"type": "dict"},
+            "recipients": {"type": "list", "elements": "str"},
+            "dest": {"type": "path"},
+            "staging": {"type": "path"},
+        },
+        supports_check_mode=True,
+    )
+    run_module(module, lambda: _run(module.params, module.check_mode))
+
+
+def _run(params: Params, check_mode: bool) -> Result:
+    try:
+        return {"changed": False, **_STATES[params["state"]](params, check_mode)}
+    except OSError as error:
+        raise path_error(params["path"], error) from error
+
+
+def _list(params: Params, _check_mode: bool) -> Result:
+    return dict(listing(params["directory"] or "", params["path"] or "", params["count_keys"]))
+
+
+def _fetch(params: Params, _check_mode: bool) -> Result:
+    staging = params["staging"]
+    remove_abandoned(staging)
+    require_disk_space(staging, os.path.getsize(params["path"]))
+    _copy(params["path"], staging)
+    give_to_owner(staging, os.path.dirname(staging))
+    return {"staged_size": os.path.getsize(staging)}
+
+
+def _store(params: Params, check_mode: bool) -> Result:
+    """The timer must be able to read the files, so they get the owner of the directory, or else that of the data."""
+    source, directory, record = params["path"], params["directory"], dict(params["record"])
+    if any(one["sha256"] == record["sha256"] for one in describe_backups(directory)):
+        return {}
+    if not check_mode:
+        model, replay = directory if os.path.isdir(directory) else os.path.dirname(source), record.pop("replay")
+        with contextlib.suppress(FileExistsError):
+            os.makedirs(os.path.dirname(directory.rstrip("/")), 0o755)
+        with staging_file(directory, record["size"]) as path:
+            _copy(source, path)
+            stored = store_snapshot(Snapshot(path, **record), directory, replay=replay)
+        for one in (directory, stored.path, stored.path + SUFFIX):
+            give_to_owner(one, model)
+    return {"changed": True, "diff": {"before": "", "after": f"the replayed snapshot in {directory}\n"}}
+
+
+def _check(params: Params, _check_mode: bool) -> Result:
+    check_recipients(params["recipients"])
+    return {}
+
+
+def _copy(source: str, target: str) -> None:
+    os.close(os.open(target, os.O_CREAT | os.O_EXCL, 0o600))
+    shutil.copyfile(source, target)
+
+
+_STATES = {"listed": _list, "fetched": _fetch, "stored": _store, "checked": _check}

@@ -1,0 +1,83 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Backups as age files. Their records have what retention and `status` would otherwise read in the snapshot."""
+
+from __future__ import annotations
+
+import os
+import typing as t
+from concurrent.futures import ThreadPoolExecutor
+
+from ..._core.backup.encryption import unusable_identity
+from ..._core.backup.snapshots import Snapshot
+from ..cluster.exceptions import Refused
+from ..data.database_file import raft_index_of
+from ..data.member_data import stored_key_count
+from ..host.digest import file_digest
+from . import age
+from .backups import staging_file, store_snapshot
+from .snapshot import require_disk_space
+from .snapshot_records import copy_record, list_recorded_paths, read_record
+
+
+class Identity(t.NamedTuple):
+    """An identity file, and a function that returns its content or raises LookupError."""
+
+    path: str
+    read: t.Callable[[str], str]
+
+
+def store_encrypted(snapshot: Snapshot, directory: str, recipients: t.Sequence[str]) -> Snapshot:
+    """Adds a verified snapshot to a backup directory, and leaves the plain file. Raises Refused and OSError."""
+    with staging_file(directory, snapshot.size) as path, ThreadPoolExecutor(1) as worker:
+        encrypting = worker.submit(_encrypt, snapshot.path, path, recipients)
+        details = {
+            "recipients": list(recipients),
+            "plain": {"size": snapshot.size, "sha256": snapshot.sha256},
+            "raft_index": raft_index_of(snapshot.path),
+            "key_count": stored_key_count(snapshot.path),
+        }
+        encrypted = snapshot._replace(path=path, sha256=encrypting.result(), size=os.path.getsize(path))
+        return store_snapshot(encrypted, directory, ".db.age", **details)
+
+
+def _encrypt(source: str, target: str, recipients: t.Sequence[str]) -> str:
+    age.encrypt(source, target, recipients)
+    with open(target, "rb") as file, ThreadPoolExecutor(1) as worker:
+        syncing = worker.submit(os.fsync, file.fileno())
+        checksum = file_digest(target)
+        syncing.result()
+    return checksum
+
+
+def plain_backup_warnings(directory: str) -> list[str]:
+    """Retention deletes those of the current cluster, but no others."""
+    plain = [one for one in list_recorded_paths(os.path.join(directory, "")) if not age.is_encrypted(one)]
+    if not plain:
+        return []
+    return [f"{directory} has backups that are not encrypted, such as {min(plain)}. Delete them when you can."]
+
+
+def decrypted(path: str, directory: str, identity: Identity) -> str:
+    """The path of a decrypted copy in `directory`, with a record and the time of the file. Raises Refused, OSError."""
+    plain, found = os.path.join(directory, "decrypted.db"), os.stat(path)
+    require_disk_space(plain, found.st_size)
+    decrypt(path, plain, identity)
+    os.utime(plain, (found.st_atime, found.st_mtime))
+    copy_record(path, plain)
+    return plain
+
+
+def decrypt(path: str, target: str, identity: Identity) -> None:
+    """Raises Refused and OSError."""
+    record = read_record(path)
+    recipients = record.recipients if record else ()
+    if not identity.path:
+        raise Refused(unusable_identity(path, "no identity is set", recipients))
+    try:
+        age.decrypt(path, target, identity.read(identity.path))
+    except (LookupError, age.WrongIdentity) as error:
+        raise Refused(unusable_identity(path, f"{identity.path} {error}", recipients)) from None

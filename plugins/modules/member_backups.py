@@ -1,0 +1,93 @@
+#!/usr/bin/python
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: member_backups
+short_description: "Internal: List, fetch or add to the backups on a host"
+version_added: 0.4.0
+description:
+  - This module is private to the role P(quorum.etcd.etcd_cluster#role), and can change in any release.
+author:
+  - The quorum.etcd founders (@quorum-etcd)
+extends_documentation_fragment:
+  - quorum.etcd._attributes
+  - quorum.etcd._attributes.full_support
+options:
+  state:
+    description:
+      - V(listed) describes the backups in O(directory), and the file at O(path).
+      - V(fetched) copies the file at O(path) to the controller.
+      - V(stored) copies the file at O(path) to O(directory), unless a backup there has its checksum.
+      - V(checked) verifies that C(age) can encrypt for O(recipients).
+    type: str
+    choices: [listed, fetched, stored, checked]
+    required: true
+  directory:
+    description: The backup directory.
+    type: path
+  path:
+    description: A snapshot on the host.
+    type: path
+  count_keys:
+    description: Whether to count the keys of the newest backups, which reads their files.
+    type: bool
+    default: false
+  record:
+    description: The fields of the stored backup's record.
+    type: dict
+  recipients:
+    description: Public keys for C(age).
+    type: list
+    elements: str
+  dest:
+    description: The path on the controller to which the action plugin fetches the result.
+    type: path
+  staging:
+    description: The temporary path of the snapshot on the host. Set by the action plugin.
+    type: path
+"""
+
+EXAMPLES = r"""
+- name: List the backups
+  quorum.etcd.member_backups:
+    state: listed
+    directory: /var/backups/etcd
+"""
+
+RETURN = r"""
+backups:
+  description: The backups that have a record, the newest first.
+  type: list
+  elements: dict
+  returned: when O(state=listed)
+  sample: [{path: /var/backups/etcd/2026-12-18T03-02-11Z.db, revision: 980, key_count: 412}]
+file:
+  description: The size, the time and the record of the file at O(path). V(null) if there is none.
+  type: dict
+  returned: when O(state=listed)
+  sample: {size: 20480032, modified: 1797562931.5, record: ""}
+problem:
+  description: Why O(directory) or O(path) cannot be read. Empty otherwise.
+  type: str
+  returned: when O(state=listed)
+  sample: ""
+staged_size:
+  description: The size of the file to fetch.
+  type: int
+  returned: when O(dest) is set
+  sample: 20480032
+"""
+
+from ansible_collections.quorum.etcd.plugins.module_utils._module import member_backups
+
+
+def main() -> None:
+    member_backups.main()
+
+
+if __name__ == "__main__":
+    main()

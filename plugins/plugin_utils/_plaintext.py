@@ -1,0 +1,83 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The place on the controller for snapshots that were fetched or decrypted, and that must not outlive the run.
+
+It is in Ansible's temporary directory for the process, which Ansible deletes when it exits. A killed process cannot, so
+the name identifies it to the next run.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import shutil
+import socket
+import tempfile
+import time
+import typing as t
+from pathlib import Path
+
+from ansible import constants
+from ansible.errors import AnsibleError
+from ansible.plugins.loader import lookup_loader
+
+from ..module_utils._core.backup.snapshots import SECONDS_PER_DAY
+from ..module_utils._operations.backup.encrypted import Identity
+from ..module_utils._operations.lease.controller import Processes
+
+_PREFIX = "quorum-etcd-plaintext"
+
+
+def _own() -> Path:
+    # The parent of a worker is the process that runs the playbook.
+    process = os.getppid()
+    owner = (str(process), Processes().start_time(process), socket.gethostname())
+    return Path(constants.DEFAULT_LOCAL_TMP, "_".join((_PREFIX, *owner)))
+
+
+def new_directory() -> str:
+    """It lasts until `remove`. Raises OSError."""
+    remove_leftovers()
+    _own().mkdir(0o700, exist_ok=True)
+    return tempfile.mkdtemp(dir=_own())
+
+
+@contextlib.contextmanager
+def temporary_directory() -> t.Iterator[str]:
+    directory = new_directory()
+    try:
+        yield directory
+    finally:
+        shutil.rmtree(directory, ignore_errors=True)
+
+
+def remove() -> None:
+    shutil.rmtree(_own(), ignore_errors=True)
+
+
+def remove_leftovers() -> None:
+    """Another machine may share the home directory. Its runs count as dead after a day."""
+    for path in Path(constants.DEFAULT_LOCAL_TMP).parent.glob(f"*/{_PREFIX}_*"):
+        with contextlib.suppress(OSError, ValueError):
+            process, start, machine = path.name.split("_", 3)[1:]
+            is_local, is_old = machine == socket.gethostname(), time.time() - path.stat().st_mtime > SECONDS_PER_DAY
+            if Processes().is_dead(int(process), start) if is_local else is_old:
+                shutil.rmtree(path)
+
+
+def identity(path: str, action: t.Any) -> Identity:
+    """The lookup decrypts a file in Ansible Vault in memory."""
+
+    def read(name: str) -> str:
+        if not os.path.isfile(name):
+            raise LookupError("does not exist")
+        plugin = lookup_loader.get("ansible.builtin.file", loader=action._loader, templar=action._templar)
+        try:
+            return f"{plugin.run([name], variables={})[0]}\n"
+        except (AnsibleError, UnicodeError):
+            raise LookupError("cannot be read as text, or needs another Vault password") from None
+
+    return Identity(path, read)

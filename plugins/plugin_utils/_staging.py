@@ -1,0 +1,65 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Moves a snapshot between the controller and a module, through the task's temporary directory on the host.
+
+The fetch module is not used: with become, it holds the whole file in memory on both the host and the controller.
+"""
+
+from __future__ import annotations
+
+import os
+import typing as t
+
+from ..module_utils._core.state.sizes import size_text
+from ..module_utils._module.results import failure
+from ..module_utils._operations.backup.backups import STAGING_NAME
+from ..module_utils._operations.backup.snapshot import require_disk_space
+from ..module_utils._operations.cluster.exceptions import Refused
+from ._action import Action, Result
+from ._progress import progress
+
+
+def fetch(connection: t.Any, staging: str, path: str, size: int) -> None:
+    """Raises Refused and OSError."""
+    require_disk_space(path, size)
+    with progress(lambda: f"Fetching the snapshot: {size_text(os.path.getsize(path))} of {size_text(size)}"):
+        connection.fetch_file(staging, path)
+
+
+class StagingAction(Action):
+    """The module finds the controller's file `src` at `staging`. What it leaves there is fetched to `dest`.
+
+    Only temporary files are written, so this also happens in check mode.
+    """
+
+    _supports_check_mode = True
+
+    def execute(self, task_vars: dict[str, t.Any]) -> Result:
+        arguments, shell = self._task.args, self._connection._shell
+        if not (arguments.get("src") or arguments.get("dest")):
+            return t.cast(Result, self._execute_module(task_vars=task_vars))
+        directory = shell.tmpdir or self._make_tmp_path()
+        try:
+            return self._transfer({**arguments, "staging": shell.join_path(directory, STAGING_NAME)}, task_vars)
+        except Refused as refused:
+            return {"failed": True, **failure(refused)}
+        finally:
+            self._remove_tmp_path(directory, force=True)
+
+    def _transfer(self, arguments: Result, task_vars: dict[str, t.Any]) -> Result:
+        source, staging = arguments.get("src"), arguments["staging"]
+        if source:
+            size = os.path.getsize(source)
+            ready: Result = self._execute_module(module_args={**arguments, "staging_size": size}, task_vars=task_vars)
+            if ready.get("failed"):
+                return ready
+            with progress(lambda: f"Copying the snapshot ({size_text(size)}) to the host"):
+                self._transfer_file(source, staging)
+            self._fixup_perms2((self._connection._shell.tmpdir, staging))
+        result: Result = self._execute_module(module_args=arguments, task_vars=task_vars)
+        if arguments.get("dest") and not result.get("failed"):
+            fetch(self._connection, staging, arguments["dest"], result["staged_size"])
+        return result

@@ -1,0 +1,31 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""What a run needs from the controller before it inspects the hosts."""
+
+from __future__ import annotations
+
+from ...module_utils._core.role.data.restore_source import encrypts_backup
+from ...module_utils._core.role.run.reachability import connected, connection_errors
+from ...module_utils._operations.backup.age import check_recipients
+from .. import _plaintext
+from .._action import Result
+from .._scope import CONTROLLER, reads
+from .._step import Step
+from . import reachability, restore_source
+
+
+@reads(CONTROLLER)
+def check(step: Step) -> Result:
+    _plaintext.remove_leftovers()
+    # The task's own host may be unreachable.
+    run = next(connected(step.run), None)
+    if run and encrypts_backup(run):
+        check_recipients(run.options["backup_recipients"])
+    # The list of backups helps to decide whether to wait for an unreachable host.
+    if run and run.operation.restores_file and connection_errors(run):
+        restore_source.locate(step, run)
+    reachability.require(step)
+    return {}

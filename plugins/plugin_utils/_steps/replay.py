@@ -1,0 +1,135 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The steps of a point-in-time restore. They write only temporary files, so check mode runs them too.
+
+Two replays give the same data but not the same bytes, and the IDs of the new cluster depend on those. A host therefore
+saves the result before any member stops, and a repeated run uses it.
+"""
+
+from __future__ import annotations
+
+import os
+
+from ...module_utils._core.backup.point_in_time import Candidate, Choice, none_usable
+from ...module_utils._core.backup.snapshot_refusals import missing
+from ...module_utils._core.output.report import refusal_result
+from ...module_utils._core.records.snapshots import ListedBackup
+from ...module_utils._core.refusals.refusal import Refusal
+from ...module_utils._core.role.data import replay
+from ...module_utils._core.role.run.host_prerequisites import missing_binary
+from ...module_utils._core.role.run.state import Run
+from ...module_utils._operations.backup.snapshot_input import open_snapshot
+from ...module_utils._operations.backup.snapshot_records import time_text
+from .. import _plaintext
+from .._action import Result
+from .._scope import EACH_HOST, QUERY_HOST, reads
+from .._step import Call, End, Step
+from . import plan, restore_source
+from .change import data_paths
+
+
+@reads(EACH_HOST)
+def read_logs(step: Step) -> Result:
+    run = step.run
+    replays = bool(run.options["restore_until"])
+    logs = step.call(Call("member_replay", {**data_paths(run), "with_earlier": replays}))["logs"]
+    saved = restore_source.listed(step, step.host, directory=run.options["backup_host_dir"]) if replays else None
+    return {"logs": logs, "backups": saved["backups"] if saved else []}
+
+
+@reads(QUERY_HOST)
+def apply(step: Step) -> Result:
+    """Returns the snapshot to restore. Without a target, it only adds to the plan what a replay could keep."""
+    run, backup = step.run, dict(step.run.snapshot)
+    for host, earlier in replay.earlier_results(run):
+        if _is_begun(run, earlier):
+            return _result(step, host, _fetch(step, host, earlier), "")
+    choice = replay.choose(run)
+    if isinstance(choice, Refusal):
+        step.when(run.options["restore_until"], "a WAL continues the backup", keep=backup)
+        step.refuse(choice)
+    failures: list[tuple[str, Result]] = []
+    with open_snapshot(run.snapshot_contents["file"], **restore_source.limits(run)) as plain:
+        for candidate in choice.candidates:
+            result = _try(step, plain.path, choice, candidate)
+            if not result.get("failed"):
+                return result
+            failures.append((candidate.host, result))
+    return _report(step, choice, failures)
+
+
+def _is_begun(run: Run, earlier: ListedBackup) -> bool:
+    cluster_id = plan.restored_id(run.updated(snapshot={"snapshot": earlier}))
+    return any(host["data_dir"]["cluster_id"] == cluster_id for host in run.hosts)
+
+
+def _fetch(step: Step, host: str, earlier: ListedBackup) -> str:
+    found = restore_source.listed(step, host, path=earlier["path"])["file"]
+    if not found:
+        step.refuse(missing(f"{earlier['path']} on {host}"))
+    return restore_source.fetched(step, earlier["path"], host, found)
+
+
+def _try(step: Step, backup: str, choice: Choice, candidate: Candidate) -> Result:
+    run, own = step.run, step.run.of(candidate.host)
+    is_applied = bool(run.options["restore_until"] and own.observed["version"])
+    # Check mode does not copy the binary of a static pod.
+    if run.options["restore_until"] and not (is_applied or run.check_mode):
+        return {"failed": True, **refusal_result(missing_binary(own))}
+    file = os.path.join(_plaintext.new_directory(), "replayed.db") if is_applied else ""
+    args = {
+        **data_paths(own),
+        "suffix": candidate.log["suffix"],
+        "src": backup,
+        "last_index": choice.last_index,
+        "committed": candidate.committed,
+        **({"program": own.desired["binary"], "dest": file} if is_applied else {}),
+    }
+    result = step.call(Call("member_replay", args, required=False, host=candidate.host))
+    if result.get("failed"):
+        return result
+    notes = replay.plan_text(run, choice, candidate, result["deletions"], is_applied)
+    return _result(step, candidate.host, file, notes) if is_applied else {**run.snapshot, "notes": notes}
+
+
+def _result(step: Step, host: str, file: str, notes: str) -> Result:
+    """The result has the time and the cluster ID of the backup."""
+    run, backup = step.run, step.run.snapshot["snapshot"]
+    found = restore_source.described(step, file, backup["path"])
+    taken_at = backup["taken_at"] or time_text(os.path.getmtime(run.snapshot_contents["file"]))
+    found["snapshot"].update(cluster_id=backup["cluster_id"], taken_at=taken_at)
+    origin = {"host": host, "origin": replay.origin(run), "last_index": found["raft_index"]}
+    return {
+        **found,
+        "time": f"entry {found['raft_index']}",
+        "notes": notes,
+        "host": run.source["host"],
+        "replay": origin,
+    }
+
+
+def _report(step: Step, choice: Choice, failures: list[tuple[str, Result]]) -> Result:
+    """An error, unlike a refusal, shows nothing about the WAL."""
+    run, errors = step.run, [result for _host, result in failures if "refusal" not in result]
+    if errors:
+        step.when(run.options["restore_until"], "the WAL could be read", keep=run.snapshot)
+        raise End(errors[0])
+    refusals = [(host, Refusal(*map(one["refusal"].get, ("code", "message", "next_step")))) for host, one in failures]
+    refusal = none_usable(refusals, choice, run.snapshot_contents["raft_index"])
+    if run.options["restore_until"]:
+        step.refuse(refusal)
+    return {**run.snapshot, "notes": replay.unavailable_text(refusal)}
+
+
+def save_calls(run: Run) -> list[Call]:
+    """For the host that has made the result, once it has the copy that it will restore."""
+    made = run.operation.restores_file and run.source["replay"]
+    if not (made and made["host"] == run.host):
+        return []
+    names = ("size", "sha256", "revision", "cluster_id", "taken_at")
+    record = {name: dict(run.snapshot["snapshot"])[name] for name in names}
+    args = {"path": run.desired["snapshot_copy"], "directory": run.options["backup_host_dir"]}
+    return [Call("member_backups", {"state": "stored", **args, "record": {**record, "replay": made["origin"]}})]

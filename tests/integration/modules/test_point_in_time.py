@@ -1,0 +1,196 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A backup and a member's WAL must give what a later snapshot has, or be refused."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import shutil
+import subprocess
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup import point_in_time
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import hex_id
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.bbolt.database_pages import Database
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.database_file import (
+    open_database,
+    raft_index_of,
+    read_database,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.raft_files import read_span
+
+from etcd_testbed import Cluster, releases, waiting
+from tests.integration.modules.driver import run_main
+from tests.support.differences import one_of_each_minor
+from tests.support.raft_log import CATCH_UP_BY_SNAPSHOT, fill_log
+
+BUCKETS = (b"key", b"lease", b"auth", b"authUsers", b"authRoles")
+SECRET = "a-secret-value"
+
+
+def save(cluster, path):
+    assert run_main("etcd_snapshot", {**cluster.connection, "dest": str(path)}).changed
+    return path
+
+
+def contents(path):
+    with open_database(str(path)) as (read_at, _size, _in_use):
+        return {name: list(Database(read_at).items(name)) for name in BUCKETS}
+
+
+def put_many(cluster, prefix, count, value=SECRET):
+    with contextlib.closing(cluster.gateway_of(cluster.leader.client_url, keeps_alive=True)) as gateway:
+        for number in range(count):
+            gateway.put(f"{prefix}{number}", value)
+
+
+def wait_stored(cluster):
+    """A playbook takes longer to start than etcd to commit its database."""
+    revision = cluster.revision()
+
+    def behind():
+        stored = {one.name: read_database(str(one.data_dir)) for one in cluster.live}
+        return ", ".join(name for name, one in stored.items() if not one or one.revision < revision) or None
+
+    waiting.until("the databases", behind)
+
+
+def choose(backup, members, until="end"):
+    found = read_snapshot(str(backup))
+    described = ((one, run_main("member_replay", {"data_dir": str(one.data_dir)})) for one in members)
+    logs = [(one.name, log) for one, run in described for log in run["logs"]]
+    ids = frozenset(hex_id(one.member_id) for one in found.members)
+    return point_in_time.choose(point_in_time.Backup(raft_index_of(str(backup)), None, ids), logs, str(until), False)
+
+
+def replay(cluster, backup, member, last_index, committed=None):
+    """Returns the run, and the path of its result."""
+    result = backup.with_name(f"{backup.stem}-{member.name}-{last_index}.db")
+    shutil.copy(backup, result)
+    arguments = {
+        "data_dir": str(member.data_dir),
+        "src": str(backup),
+        **dict.fromkeys(("staging", "dest"), str(result)),
+        "last_index": last_index,
+        "committed": committed or last_index,
+        "program": str(releases.find(cluster.version).etcd),
+    }
+    run = run_main("member_replay", arguments, check_mode=True)
+    assert list(backup.parent.glob("*.work")) == []
+    return run, result
+
+
+def replay_to_end(cluster, backup, members):
+    choice = choose(backup, members)
+    return replay(cluster, backup, cluster[choice.candidates[0].host], choice.last_index)
+
+
+def zero_database(member):
+    with (member.data_dir / "member/snap/db").open("r+b") as file:
+        file.write(bytes(32768))
+
+
+@pytest.mark.parametrize("version", one_of_each_minor("3.5"))
+def test_a_deletion_is_listed_and_undone_after_a_compaction(version, tmp_path):
+    with Cluster(3, version=version, auth=True, flags={"snapshot_count": 20, "bcrypt_cost": 4}) as cluster:
+        put_many(cluster, "/orders/old/", 20)
+        backup = save(cluster, tmp_path / "backup.db")
+        put_many(cluster, "/orders/new/", 30)
+        lease = cluster.etcdctl("lease", "grant", "3600").split()[1]
+        for command in (
+            f"put /orders/leased {SECRET} --lease {lease}",
+            "role add reader",
+            "role grant-permission reader read /orders/ --prefix",
+            "user add app:password",
+            "user grant-role app reader",
+            "del /orders/old/0",
+        ):
+            cluster.etcdctl(*command.split())
+        denied = ["--endpoints", cluster.endpoints[0], "--user", "app:password", "del", "--prefix", "/orders/"]
+        assert subprocess.run([releases.find(version).etcdctl, *denied], capture_output=True, check=False).returncode
+        expected = save(cluster, tmp_path / "expected.db")
+        assert cluster.etcdctl("del", "--prefix", "/orders/").strip() == "50"
+        cluster.etcdctl("compaction", "--physical", str(cluster.put("later", "write")))
+        wait_stored(cluster)
+
+        run, at_end = replay_to_end(cluster, backup, cluster.members)
+        assert SECRET not in json.dumps(run.json)
+        user = cluster.connection["username"]
+        assert [(one["target"], one["user"], one["key_count"]) for one in run["deletions"]] == [
+            ("/orders/old/0", user, 1),
+            ("prefix /orders/", "app", 50),
+            ("prefix /orders/", user, 50),
+        ]
+        assert read_snapshot(str(at_end)).revision == cluster.revision()
+        before_deletion = run["deletions"][-1]["index"] - 1
+        _run, result = replay(cluster, backup, cluster.followers[0], before_deletion)
+        assert contents(result) == contents(expected)
+
+        _run, halfway = replay(cluster, backup, cluster.leader, raft_index_of(str(backup)) + 10)
+        assert contents(replay(cluster, halfway, cluster.leader, before_deletion)[1]) == contents(expected)
+
+
+@pytest.mark.follows("entry_not_committed")
+@pytest.mark.etcd(size=3, timing="fast")
+def test_end_has_the_last_acknowledged_write_and_no_uncommitted_one_without_any_database(cluster, tmp_path):
+    backup = save(cluster, tmp_path / "backup.db")
+    put_many(cluster, "key", 10)
+    expected, deposed = save(cluster, tmp_path / "expected.db"), cluster.leader
+    for member in cluster.followers:
+        member.kill()
+    command = [releases.find(cluster.version).etcdctl, "--endpoints", deposed.client_url, "--command-timeout=300ms"]
+    assert subprocess.run([*command, "del", "--prefix", "key"], capture_output=True, check=False).returncode
+    deposed.kill()
+    for member in cluster.members:
+        zero_database(member)
+
+    choice = choose(backup, cluster.members)
+    assert max(one.log["last_index"] for one in choice.candidates) > choice.last_index
+    assert choose(backup, cluster.members, choice.last_index + 1).code == "entry_not_committed"
+    run, result = replay(cluster, backup, deposed, choice.last_index)
+    assert (contents(result), run["deletions"]) == (contents(expected), [])
+
+
+@pytest.mark.follows("wal_mismatch")
+@pytest.mark.parametrize("has_database", [True, False])
+def test_the_wal_of_a_cluster_that_was_created_again_is_refused(has_database, tmp_path):
+    with Cluster(1) as cluster:
+        (member,) = cluster.members
+        put_many(cluster, "key", 10, "first")
+        backup, environment = save(cluster, tmp_path / "backup.db"), member.environment
+        member.kill()
+        member.wipe()
+        member.start(environment=environment)
+        put_many(cluster, "key", 20, "other")
+        newer = save(cluster, tmp_path / "newer.db")
+        assert read_snapshot(str(newer)).cluster_id == read_snapshot(str(backup)).cluster_id
+        revision = cluster.put("last", "write")
+        member.stop()
+        if not has_database:
+            zero_database(member)
+        assert replay_to_end(cluster, backup, [member])[0].refusal == "wal_mismatch"
+        assert read_snapshot(str(replay_to_end(cluster, newer, [member])[1])).revision == revision
+
+
+@pytest.mark.follows("wal_incomplete")
+def test_a_member_that_has_received_a_snapshot_has_a_gap(tmp_path):
+    with Cluster(3, timing="default", flags={**CATCH_UP_BY_SNAPSHOT, "snapshot_count": 50}) as cluster:
+        cluster.put("first", "write")
+        backup, lagging = save(cluster, tmp_path / "backup.db"), cluster.followers[0]
+        lagging.stop()
+        fill_log(cluster)
+        lagging.restart()
+        newer = save(cluster, tmp_path / "newer.db")
+        cluster.put("last", "write")
+        expected = save(cluster, tmp_path / "expected.db")
+        wait_stored(cluster)
+
+        start, last = raft_index_of(str(backup)), raft_index_of(str(expected))
+        spans = {one: read_span(str(one.data_dir), "") for one in cluster.members}
+        assert [one for one, span in spans.items() if not span[0] <= start < last <= span[1]] == [lagging]
+        assert replay(cluster, backup, lagging, last)[0].refusal == "wal_incomplete"
+        assert contents(replay(cluster, backup, cluster.leader, last)[1]) == contents(expected)
+        assert contents(replay(cluster, newer, lagging, last)[1]) == contents(expected)

@@ -1,0 +1,87 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""etcd_backup with the program age."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from etcd_testbed import releases
+from tests.support.age_keys import new_key
+from tests.support.ansible_playbook import run
+
+VALUE = "a-secret-value"
+
+
+@pytest.fixture
+def backups(etcd_cluster, tmp_path):
+    """Runs one task for each set of options, and returns the results. No run may leave plaintext."""
+    etcd_cluster.put("key", VALUE)
+
+    def play(*options, environment=None):
+        common = {"endpoints": etcd_cluster.endpoints, "dest": str(tmp_path / "backups")}
+        tasks = [{"quorum.etcd.etcd_backup": {**common, **one}, "ignore_errors": True} for one in options]
+        (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}]))
+        results = [task.result for task in run([str(tmp_path / "play.yml")], tmp_path, environment)]
+        files = (path for path in (tmp_path / "ansible").rglob("*") if path.is_file())
+        assert [path for path in files if VALUE.encode() in path.read_bytes()] == []
+        return results
+
+    return play
+
+
+def code_of(result):
+    return result.get("refusal", {}).get("code")
+
+
+@pytest.mark.etcd(size=1)
+def test_plain_and_encrypted_backups_expire_without_the_key_and_age_alone_decrypts(etcd_cluster, backups, tmp_path):
+    first, second = new_key(tmp_path / "first"), new_key(tmp_path / "second")
+    offsite = ["cp", "{path}", str(tmp_path / "offsite")]
+    encrypted = {"recipients": [first.recipient, second.recipient], "keep": 1, "offsite_command": offsite}
+    *older, newest = backups({}, encrypted, encrypted)
+    path = Path(newest["snapshot"]["path"])
+    assert sorted(one.name for one in path.parent.iterdir()) == [path.name, f"{path.name}.json"]
+    assert [older[1]["removed"], newest["removed"]] == [[one["snapshot"]["path"]] for one in older]
+    record = json.loads(Path(f"{path}.json").read_text())
+    assert (record["revision"], record["key_count"], record["recipients"]) == (2, 1, encrypted["recipients"])
+    assert (path.stat().st_mode & 0o777, (tmp_path / "offsite").read_bytes()) == (0o600, path.read_bytes())
+    assert VALUE.encode() not in path.read_bytes()
+
+    subprocess.run(["age", "-d", "-i", second.identity, "-o", tmp_path / "plain.db", path], check=True)
+    etcdutl = releases.find(etcd_cluster.version).etcd.with_name("etcdutl")
+    restore = [etcdutl, "snapshot", "restore", tmp_path / "plain.db", "--data-dir", tmp_path / "restored"]
+    subprocess.run(restore, check=True, capture_output=True)
+    assert VALUE.encode() in (tmp_path / "restored/member/snap/db").read_bytes()
+
+
+@pytest.mark.follows("encryption_failed", "identity_unusable")
+@pytest.mark.etcd(size=1)
+def test_bad_keys_and_files_are_refused(etcd_cluster, backups, tmp_path):
+    key, other = new_key(tmp_path / "identity"), new_key(tmp_path / "other")
+    mistyped, private = backups({"recipients": [key.recipient[:-1]]}, {"recipients": [key.secret]})
+    assert (code_of(mistyped), "recipients" in private["msg"]) == ("encryption_failed", True)
+    assert (key.secret in json.dumps(private), (tmp_path / "backups").exists()) == (False, False)
+
+    rehearsal = {"rehearse_with": str(releases.find(etcd_cluster.version).etcd)}
+    (saved,) = backups({"recipients": [key.recipient], "identity": str(other.identity), **rehearsal})
+    assert (code_of(saved), saved["rehearsed"]) == ("identity_unusable", False)
+    path = saved["snapshot"]["path"]
+    truncated, broken = shutil.copy(path, tmp_path / "truncated"), tmp_path / "broken"
+    truncated.write_bytes(truncated.read_bytes()[:-100])
+    broken.write_text(key.secret[:-1])
+    cases = [(path, None), (path, other.identity), (path, broken), (path, tmp_path / "no"), (truncated, key.identity)]
+    options = [
+        {"src": str(file), "identity": str(one or ""), **rehearsal} for file, one in [*cases, (path, key.identity)]
+    ]
+    *refused, rehearsed = backups(*options)
+    assert list(map(code_of, refused)) == [*["identity_unusable"] * 4, "snapshot_damaged"]
+    assert key.recipient in refused[0]["refusal"]["next_step"]
+    assert key.secret[20:40] not in json.dumps(refused)
+    assert (rehearsed["rehearsed"], rehearsed["snapshot"]["cluster_id"]) == (True, saved["snapshot"]["cluster_id"])

@@ -1,0 +1,97 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which WAL can continue a backup, and how far."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup import point_in_time
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups import (
+    HostBackups,
+    WalSpan,
+    backup_summary,
+    continuing,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
+
+BACKUP = point_in_time.Backup(8, "c1", frozenset(("a1", "a2", "a3")))
+
+
+def log(number, last_index, commit=0, **fields):
+    identity = {"cluster_id": "c1", "member_id": f"a{number}", "voters": ["a1", "a2", "a3"]}
+    found = {"directory": "/wal", "suffix": "", "last_term": 3, "in_use": False, **identity}
+    return {**found, "last_index": last_index, "commit": commit, **fields}
+
+
+def choose(*logs, until="end", again=False, backup=BACKUP):
+    found = point_in_time.choose(backup, [(f"h{number}", one) for number, one in enumerate(logs, 1)], until, again)
+    return found.code if isinstance(found, Refusal) else (found.last_index, [one.host for one in found.candidates])
+
+
+@pytest.mark.parametrize(
+    ("logs", "expected"),
+    [
+        pytest.param([log(1, 20, 19), log(2, 20, 19), log(3, 15, 15)], (20, ["h1", "h2"]), id="idle"),
+        pytest.param([log(1, 20, 19)], (19, ["h1"]), id="one log of three"),
+        pytest.param([log(1, 20, 19, voters=["a1"])], (20, ["h1"]), id="single member"),
+        pytest.param([log(1, 20, 19), log(1, 20, 19)], (19, ["h1", "h2"]), id="cloned host"),
+        pytest.param([log(1, 20, 19), log(4, 20, 19)], (19, ["h1", "h2"]), id="learner"),
+        pytest.param([log(1, 20, 19, voters=[]), log(2, 20, 19, voters=[])], (19, ["h1", "h2"]), id="unknown voters"),
+        pytest.param([log(1, 30, 10, last_term=2), log(2, 20, 20)], (20, ["h2"]), id="deposed leader"),
+        pytest.param([log(1, 25, 10), log(2, 20, 20, voters=[])], (20, ["h1", "h2"]), id="commit of a peer"),
+        pytest.param([log(1, 0, 22, last_term=0), log(2, 20, 20)], (22, ["h1"]), id="unreadable WAL is ahead"),
+        pytest.param([log(1, 5, 5)], (8, ["h1"]), id="behind the backup"),
+    ],
+)
+def test_end_is_the_last_entry_that_is_known_to_be_committed(logs, expected):
+    assert choose(*logs) == expected
+
+
+@pytest.mark.parametrize(
+    ("until", "expected"),
+    [("7", "invalid_variable"), ("8", (8, ["h1"])), ("19", (19, ["h1"])), ("20", "entry_not_committed")],
+)
+def test_a_target_lies_between_the_backup_and_the_commit_index(until, expected):
+    assert choose(log(1, 20, 19), until=until) == expected
+
+
+def test_only_the_wal_of_the_backups_cluster_is_used():
+    current, earlier = log(7, 99, 99, cluster_id="c2", voters=["a7"]), log(1, 20, 20, suffix="-before-restore-1")
+    assert (choose(), choose(current), choose(current, earlier)) == ("wal_incomplete", "wal_mismatch", "wal_mismatch")
+    assert choose(current, earlier, again=True) == (20, ["h2"])
+    assert choose(current, log(4, 20, 20), backup=BACKUP._replace(cluster_id=None)) == (20, ["h2"])
+
+
+def test_the_refusals_of_a_replay_have_their_codes():
+    refusals = point_in_time.incomplete(8, 20, "a gap"), point_in_time.other_history("/wal", "other writes")
+    assert [one.code for one in refusals] == ["wal_incomplete", "wal_mismatch"]
+
+
+@pytest.mark.parametrize(
+    ("key", "end", "text"),
+    [
+        (b"/a", b"", "/a"),
+        (b"/a/", b"/a0", "prefix /a/"),
+        (b"a\xff", b"b", "prefix a\\xff"),
+        (b"\0", b"\0", "all keys"),
+        (b"m", b"\0", "from m"),
+        (b"a", b"z", "a to z"),
+        ("é\x1b[2J\n".encode(), b"", "é\\x1b[2J\\n"),
+        (b"a" * 50 + b"b" * 50, b"", f"{'a' * 40}...{'b' * 40}"),
+    ],
+)
+def test_a_range_is_short_and_printable(key, end, text):
+    assert point_in_time.range_text(key, end) == text
+
+
+def test_status_says_whether_a_wal_reaches_back_to_the_newest_backup():
+    backup = HostBackups("n1", taken_at="2026-12-18T03:02:11Z", path="/b.db", cluster_id="c1", raft_index=8)
+    wals = [WalSpan("purged", "c1", 9, 20), WalSpan("restored", "c2", 0, 20), WalSpan("rebuilt", "c1", 0, 7)]
+    assert continuing(backup, [*wals, WalSpan("whole", "c1", 8, 20)]) == ["whole"]
+    verdicts = (backup_summary([backup], some)[1:] for some in ([], wals, [WalSpan("whole", "c1", 0, 8)]))
+    assert [[line.split()[0] for line in lines][:2] for lines in verdicts] == [
+        ["/b.db"],
+        ["/b.db", "No"],
+        ["/b.db", "The"],
+    ]

@@ -1,0 +1,139 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finding, fetching and decrypting the snapshot of a restore, with controller.py."""
+
+from __future__ import annotations
+
+import os
+import shutil
+from pathlib import Path
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import age
+from ansible_collections.quorum.etcd.plugins.plugin_utils import _plaintext
+from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import controller
+
+from tests.support.next_steps import arguments_in, step_of
+from tests.unit.plugins.module_utils._core.role.runs import Run
+from tests.unit.plugins.plugin_utils._steps.checked import play
+from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT
+
+ON_HOST = "/var/backups/etcd/on-a-host.db"
+RECORD = Path(f"{SNAPSHOT}.json").read_text()
+
+
+def listed(path=ON_HOST, **fields):
+    backup = {"path": path, "taken_at": "2099-01-01T00:00:00Z", "revision": 7, "key_count": None, "members": []}
+    return {"is_encrypted": False, "replay": None, **backup, **fields}
+
+
+def holding(record=RECORD, **modified):
+    """The answers of hosts that have the sample snapshot, with these times."""
+
+    def answer(call):
+        if call.args["state"] == "fetched":
+            shutil.copy(SNAPSHOT, call.args["dest"])
+        time = modified.get(call.host)
+        return {"file": time and {"size": 1, "modified": time, "record": record}}
+
+    return answer
+
+
+def verify(path, answer=None, **options):
+    return play(
+        "restore_source.verify",
+        Run("restore", restore_from=str(path), **options).context(),
+        member_backups=answer or {},
+    )
+
+
+def test_a_file_on_the_controller_wins_and_is_compared_with_its_record(tmp_path):
+    snapshot = shutil.copy(SNAPSHOT, tmp_path / "monday.db")
+    Path(f"{snapshot}.json").write_text("{")
+    step = verify(snapshot, holding(h1=1))
+    assert (step.result["snapshot"]["revision"], step.result["key_count"], len(step.warnings)) == (4, 3, 1)
+    assert (step.calls, step.result["file"]) == ([], str(snapshot))
+    snapshot.write_bytes(snapshot.read_bytes()[:-1] + b"?")
+    assert verify(snapshot).outcome == "snapshot_damaged"
+
+
+@pytest.mark.parametrize(("times", "host", "warnings"), [({"h2": 5}, "h2", 0), ({"h1": 5, "h3": 9}, "h3", 1)])
+def test_the_newest_file_on_a_host_is_fetched_with_its_record(times, host, warnings):
+    step = verify(ON_HOST, holding(**times))
+    assert (step.all("member_backups fetched")[0].host, step.result["host"], len(step.warnings)) == (
+        host,
+        host,
+        warnings,
+    )
+    assert (step.result["snapshot"]["path"], bool(step.result["snapshot"]["cluster_id"])) == (ON_HOST, True)
+
+
+def test_a_fetched_file_without_a_record_keeps_its_time():
+    assert verify(ON_HOST, holding("", h1=86400)).result["time"].startswith("1970-01-02")
+
+
+def test_a_controller_without_a_temporary_directory_is_refused(monkeypatch):
+    monkeypatch.setattr(_plaintext, "new_directory", lambda: os.mkdir("/proc/none"))
+    assert verify(ON_HOST, holding(h1=1)).outcome == "path_unusable"
+
+
+@pytest.mark.parametrize(("path", "code"), [("", "invalid_variable"), ("/mistyped.db", "snapshot_missing")])
+def test_without_a_file_the_backups_are_listed_and_the_newest_is_offered(path, code):
+    many = [listed(f"/old/{number}.db", taken_at="2001") for number in range(40)]
+    backups = {
+        "h1": many,
+        "h2": [listed(is_encrypted=True)],
+        "h3": [listed("/replayed.db", taken_at="2098", replay={"until": "9"})],
+    }
+    step = verify(path, lambda call: {"backups": backups[call.host]}, backup_dir=str(SNAPSHOT.parent))
+    assert (step.outcome, arguments_in(step_of(step.result))) == (code, ["-e", f"etcd_cluster_restore_from={ON_HOST}"])
+    row = next(line.split() for line in step.result["msg"].splitlines() if str(SNAPSHOT) in line)
+    assert (row[2:5], step.result["msg"].count("/old/")) == (["4", "3", "controller"], 27)
+
+
+@pytest.mark.parametrize(("neighbors", "is_listed"), [([], True), ([{"name": "events"}], False)])
+def test_the_backups_of_a_second_cluster_on_the_hosts_are_not_listed(neighbors, is_listed):
+    other = listed(members=[{"id": "e1", "peer_urls": ["https://10.0.0.1:2480"]}])
+    assert (ON_HOST in verify("", {"backups": [other]}, neighbors=neighbors).result["msg"]) == is_listed
+
+
+def test_the_list_precedes_the_refusal_for_an_unreachable_host_and_says_what_it_lacks():
+    run = Run("restore")
+    run.of["h1"] = {"options": {"connection_error": "no route"}}
+    step = play("controller.check", run.context(), member_backups={"problem": "/var/backups cannot be read"})
+    assert (step.outcome, [call.host for call in step.calls]) == ("invalid_variable", ["h2", "h3"])
+    assert all(words in step.result["msg"] for words in ("h1 is unreachable", "/var/backups cannot be read on h2"))
+
+
+@pytest.mark.parametrize(("identity", "outcome"), [("/key", "ok"), ("", "identity_unusable")])
+def test_an_encrypted_file_is_decrypted_into_the_temporary_directory(identity, outcome, tmp_path, monkeypatch):
+    (tmp_path / "monday.db.age").write_text("age-encryption.org/v1")
+    monkeypatch.setattr(_plaintext, "identity", lambda path, _action: _plaintext.Identity(path, str))
+    monkeypatch.setattr(age, "decrypt", lambda _source, target, _key: shutil.copy(SNAPSHOT, target))
+    step = verify(tmp_path / "monday.db.age", backup_identity=identity)
+    assert (step.outcome, "/plaintext/" in step.result.get("file", "/plaintext/")) == (outcome, True)
+
+
+def test_the_temporary_directory_is_deleted(monkeypatch):
+    calls = []
+    monkeypatch.setattr(_plaintext, "remove", lambda: calls.append("remove"))
+    assert (play("restore_source.clean_up", Run("restore").context()).outcome, bool(calls)) == ("ok", True)
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "options", "is_checked"),
+    [
+        *((name, {}, True) for name in ("backup", "restore", "recover", "upgrade", "adopt", "uninstall")),
+        ("rotate_certificates", {"rotate_ca": True}, True),
+        ("rotate_certificates", {}, False),
+        ("upgrade", {"backup_before_change": False}, False),
+        ("backup", {"rehearse_from": "/old.db"}, False),
+        ("status", {}, False),
+    ],
+)
+def test_a_run_that_will_encrypt_tries_the_recipients_first(entry_point, options, is_checked, monkeypatch):
+    checked = []
+    monkeypatch.setattr(controller, "check_recipients", checked.append)
+    play("controller.check", Run(entry_point, backup_recipients=["age1"], **options).context())
+    assert (["age1"] in checked) == is_checked
