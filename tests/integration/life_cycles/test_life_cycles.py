@@ -11,6 +11,7 @@ import pytest
 from etcd_testbed.docker.preflight import engine_for_labs
 from tests.robustness.life_cycle import search
 from tests.support.sampling import FULL, SEED
+from tests.support.tested_releases import ETCD_3_6, ETCD_3_7
 from tests.support.variants import sample
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.several_releases, pytest.mark.timeout(3600)]
@@ -23,11 +24,17 @@ SEQUENCES = (
 )
 
 
+UNDO = (
+    f"start version={ETCD_3_6}; toggle_encryption; restore backup=0; backup; change_password; deploy; "
+    f"upgrade to={ETCD_3_7}; undo backup=2 kill=12; resume"
+)
+
+
 def test_no_property_is_violated():
     """One search runs them all, so that they share the cores."""
     runs, steps = (2, 15) if os.environ.get(FULL) else (1, 8)
     generated = [f"--runs={runs}", f"--steps={steps}", f"--seed={runs * int(os.environ.get(SEED, '0'))}"]
-    replays = [f"--replay={one}" for one in sample(SEQUENCES, 2)]
+    replays = [f"--replay={one}" for one in (UNDO, *sample(SEQUENCES))]
     engine_for_labs([])
     parser = argparse.ArgumentParser()
     search.add_arguments(parser)

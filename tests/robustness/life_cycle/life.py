@@ -8,6 +8,7 @@ from __future__ import annotations
 import contextlib
 import itertools
 import shutil
+import subprocess
 import textwrap
 import time
 from collections.abc import Callable, Iterable
@@ -39,6 +40,7 @@ class Backup:
     keys: set[str]
     password: str
     version: str
+    cluster_id: int | None
 
 
 class Life:
@@ -47,6 +49,8 @@ class Life:
         self.ledger = Ledger()
         self.violations: dict[tuple[str, str], None] = {}
         self.backups: list[Backup] = []
+        self.kept_until: dict[str, set[str]] = {}
+        """The keys that had been acknowledged at each Raft index to which the operator has returned."""
         self.interrupted: Command | None = None
         self.is_edited = False
         """Whether the inventory has changes that no deployment has applied."""
@@ -124,7 +128,7 @@ class Life:
         if outcome.was_killed:
             waiting.until("the modules of the killed run to end", self._running_modules, RUN_SECONDS)
         taken = [path for path in self.site.backups(command.copy) if path not in backups]
-        self._keep_backups(taken, required)
+        self._keep_backups(taken, required, must_be_encrypted=command.copy is None)
         self._remember(outcome)
         # `recover` keeps the trial snapshot on which its plan depends.
         saved = taken if command.check or command.playbook != "recover" else []
@@ -162,21 +166,29 @@ class Life:
         """The keys that must survive a command with which the operator consents to a loss."""
         if command.check:
             return None
-        if command.playbook == "recover" and "recover_from" in command.variables:
+        until = command.variables.get("restore_until")
+        if until in self.kept_until:
+            return self.kept_until[until]
+        if until == "end" or (command.playbook == "recover" and "recover_from" in command.variables):
             held = (self.ledger.held[host] for host in self.site.group if host not in self.site.lost)
             return self.ledger.required & set().union(*held)
         paths = {str(backup.path): backup.keys for backup in self.backups}
         return paths.get(command.variables.get("restore_from", ""))
 
-    def _keep_backups(self, taken: list[Path], required: set[str]) -> None:
+    def _keep_backups(self, taken: list[Path], required: set[str], must_be_encrypted: bool) -> None:
         """Outside the controller's directory, where retention would delete them."""
         for path in taken:
             folder = self.site.folder / f"backup-{len(self.backups)}"
             folder.mkdir()
             for file in path.parent.glob(f"{path.name}*"):
                 shutil.copy2(file, folder)
-            self.backups.append(Backup(folder / path.name, required, self.password, self.site.variables["version"]))
+            origin = self.password, self.site.variables["version"], self.ledger.cluster_id
+            self.backups.append(Backup(folder / path.name, required, *origin))
             content = path.read_bytes()
+            if path.suffix == ".age":
+                content = subprocess.check_output(["age", "--decrypt", "--identity", self.site.key.identity, path])
+            elif must_be_encrypted and self.site.variables.get("backup_recipients"):
+                self.report([("backup", "a new backup is not encrypted")])
             if missing := [key for key in required if key.encode() not in content]:
                 self.report([("backup", f"a new backup lacks {len(missing)} of {len(required)} acknowledged writes")])
 

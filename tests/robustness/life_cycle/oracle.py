@@ -16,7 +16,7 @@ from .state import State
 PROPERTIES = {
     "data": "No acknowledged write is lost without consent, and the revision never falls",
     "good_copy": "No run deletes the last copy with the right value, and the next steps do not spread a wrong one",
-    "backup": "A backup has every write that was acknowledged before it began",
+    "backup": "A backup has every write that was acknowledged before it began, and is encrypted if that is set",
     "unchanged": "Check mode, a refusal before the plan, and a run that reports no change, change nothing",
     "plan": "A run changes only what its plan lists",
     "neighbor": "The second cluster is untouched",

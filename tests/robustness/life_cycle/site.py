@@ -12,10 +12,12 @@ import threading
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field
+from functools import cached_property
 from pathlib import Path
 
 from etcd_testbed.docker import ssh
 from tests.support import reboots
+from tests.support.age_keys import Key, new_key
 from tests.support.ansible_playbook import PlaybookRun, TaskEnded
 from tests.support.site import Site, hosts_with_systemd, prefixed, shared_directory
 from tests.support.tested_releases import ETCD_3_5, ETCD_3_6, ETCD_3_7
@@ -216,7 +218,11 @@ class LifeSite(Site):
         return {str(path): path.read_bytes() for path in paths if path.is_file()}
 
     def backups(self, copy: int | None = None) -> list[Path]:
-        return sorted(self.directory(copy).glob("etcd-backups/*/*.db"))
+        return sorted(path for path in self.directory(copy).glob("etcd-backups/*/*.db*") if path.suffix != ".json")
+
+    @cached_property
+    def key(self) -> Key:
+        return new_key(self.folder / "identity")
 
     def inventory_content(self) -> dict:
         variables = {"ansible_become": False, **prefixed(**dict(sorted(self.variables.items())))}

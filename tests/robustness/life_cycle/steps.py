@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
@@ -16,7 +17,7 @@ from . import (
 from .kinds import FAULT, INVENTORY, KINDS, OTHER, PLAYBOOK, Kind, only_if, reachable, serving, step
 from .life import Life
 from .operator import Operator, restore_variables
-from .site import FIRST_MEMBERS, NEIGHBORS, SCHEDULE, VERSIONS, Command, Outcome
+from .site import CLIENT, FIRST_MEMBERS, NEIGHBORS, SCHEDULE, VERSIONS, Command, Outcome
 from .state import JOBS
 
 NEEDS_THREE = "would_lose_quorum", "would_stop_writes"
@@ -185,6 +186,32 @@ def restore(life: Life, backup: str, **mode: str) -> None:
     play(life, "restore", mode, forget="etcd", restore_again=f"run{next(life.labels)}", **variables)
 
 
+def replayable(life: Life) -> list[int]:
+    return [one for one in restorable(life) if life.is_calm and life.backups[one].cluster_id == life.ledger.cluster_id]
+
+
+@step(PLAYBOOK, 2, lambda life: {"backup": replayable(life), "may_refuse": ["true"]}, changes=25)
+def undo(life: Life, backup: str, may_refuse: str = "", **mode: str) -> None:
+    """The client deletes keys by mistake, and the operator restores the state before that.
+
+    Members that have joined since the backup, or a cluster that was created again, have no WAL for it.
+    """
+    prefix, source = f"/orders/mistake{next(life.labels)}/", str(life.backups[int(backup)].path)
+    variables = {"restore_from": source, "forget": "etcd"}
+    life.site.shell(CLIENT, f"client put {prefix}key value; write; true")
+    life.observe()
+    required = life.ledger.required
+    life.site.shell(CLIENT, f"client del --prefix {prefix}")
+    excused = ["wal_incomplete", "wal_mismatch"] if may_refuse else []
+    preview = play(life, "restore", {"check": "true"}, excused, restore_until="end", **variables)
+    found = re.search(rf"prefix {prefix} +-e etcd_cluster_restore_until=(\d+)", preview.plan)
+    if preview.succeeded and not found:
+        life.report([("success", "the plan of a replay does not list the last deletion")])
+    if found:
+        life.kept_until[found[1]] = required | {f"{prefix}key"}
+        play(life, "restore", mode, restore_until=found[1], **variables)
+
+
 @step(PLAYBOOK, 0.7, lambda life: {"survivor": reachable(life)}, changes=25, modes=("check",))
 def recover(life: Life, survivor: str, **mode: str) -> None:
     play(life, "recover", mode, ["quorum_alive"], recover_from=survivor)
@@ -215,6 +242,13 @@ def toggle_corruption_check(life: Life) -> None:
 @step(INVENTORY, 1, lambda life: {"job": JOBS})
 def toggle_schedule(life: Life, job: str) -> None:
     life.site.variables[f"{job}_schedule"] = "" if life.site.variables[f"{job}_schedule"] else SCHEDULE
+
+
+@step(INVENTORY)
+def toggle_encryption(life: Life) -> None:
+    variables, key = life.site.variables, life.site.key
+    recipients = [] if variables.get("backup_recipients") else [key.recipient]
+    variables.update(backup_recipients=recipients, backup_identity=str(key.identity))
 
 
 @step(INVENTORY)

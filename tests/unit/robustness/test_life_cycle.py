@@ -122,6 +122,7 @@ def test_an_interrupted_change_covers_only_its_own_files(path, is_violation):
 
 def test_every_playbook_has_a_step():
     life = mock.MagicMock(is_calm=False)
+    life.run.return_value.plan = ""
     options = defaultdict(lambda: "0", by="itself")
     for kind in (kind for kind in steps.KINDS.values() if kind.category == steps.PLAYBOOK):
         names = kind.act.__code__.co_varnames[1 : kind.act.__code__.co_argcount]
