@@ -30,6 +30,7 @@ BENCHMARKS = (
     "role",
     "checks",
     "restore",
+    "backups",
     "clients",
     "suite",
 )
@@ -55,6 +56,7 @@ def main() -> int:
         "role": lambda: _role(arguments.rounds or 3, arguments),
         "checks": lambda: _checks(arguments.rounds or 3, arguments),
         "restore": lambda: _restore(arguments.rounds or 3, arguments),
+        "backups": lambda: _backups(arguments.rounds or 3, arguments),
         "clients": lambda: _clients(arguments.rounds or 1),
         "suite": suite.measure,
     }
@@ -79,7 +81,7 @@ def _availability(rounds: int, versions: list[str], file: Path) -> list[Target]:
 
 
 def _role(rounds: int, arguments: argparse.Namespace) -> list[Target]:
-    # Only this benchmark and the next three need the Docker library.
+    # Only this benchmark and the next four need the Docker library.
     from . import role
 
     if arguments.baseline:
@@ -97,6 +99,12 @@ def _restore(rounds: int, arguments: argparse.Namespace) -> list[Target]:
     from . import restore
 
     return restore.measure(rounds, arguments.size or snapshot.SIZES, arguments.profile)
+
+
+def _backups(rounds: int, arguments: argparse.Namespace) -> list[Target]:
+    from . import backups
+
+    return backups.measure(rounds, arguments.size or snapshot.SIZES)
 
 
 def _clients(rounds: int) -> list[Target]:
@@ -125,8 +133,8 @@ def _arguments() -> argparse.Namespace:
     parser.add_argument(
         "--rounds",
         type=int,
-        help="repetitions (default: 20 for tasks, imports and testbed, 3 for role, checks and restore, 1 for clients, "
-        "otherwise 5)",
+        help="repetitions (default: 20 for tasks, imports and testbed, 3 for role, checks, restore and backups, 1 for "
+        "clients, otherwise 5)",
     )
     parser.add_argument(
         "--release",
@@ -153,7 +161,7 @@ def _arguments() -> argparse.Namespace:
         type=_size,
         action="append",
         metavar="MIB",
-        help=f"snapshot, restore: database size in MiB, may be repeated {snapshot.SIZES}; checks uses the largest",
+        help=f"snapshot, restore, backups: database size in MiB, repeatable {snapshot.SIZES}; checks uses the largest",
     )
     parser.add_argument("--baseline", metavar="COMMIT", help="role, checks: compare with the role of this commit")
     parser.add_argument("--plot", type=Path, default=PLOT, help="availability: output file for the plot")

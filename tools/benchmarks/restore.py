@@ -84,7 +84,7 @@ def measure(rounds: int, sizes: Sequence[int], profile: bool = False) -> list[Ta
 
 def _compare(rounds: int, size: int, profile: bool) -> list[Target]:
     snapshot = current().new_directory() / "snapshot.db"
-    keys = _make_snapshot(snapshot, size)
+    keys = make_snapshot(snapshot, size)
     print(f"\netcd {releases.find(VERSION).version}, {snapshot.stat().st_size / MIB:.0f} MiB, {keys} keys", flush=True)
     samples: dict[str, list[Sample]] = {"role": [], "plain": []}
     wrong_members = 0
@@ -97,7 +97,7 @@ def _compare(rounds: int, size: int, profile: bool) -> list[Target]:
             for side, restore in sides[::-1] if number % 2 else sides:
                 sample, timing = site.sample(restore)
                 samples[side].append(sample)
-                wrong_members += sum(not _is_restored(Gateway(url), keys) for url in site.urls)
+                wrong_members += sum(not is_restored(Gateway(url), keys) for url in site.urls)
                 print(f"round {number + 1}, {side}: outage {sample.outage:.1f} s of {sample.seconds:.1f} s", flush=True)
                 if profile:
                     role.print_profile(side, [timing])
@@ -123,7 +123,7 @@ def _print_table(title: str, ours: Sequence[Sample], plain: Sequence[Sample]) ->
         print(f"{label:22}{cells}{statistics.median(sides[0]) / statistics.median(sides[1]):7.2f}")
 
 
-def _quota(size: int) -> int:
+def quota(size: int) -> int:
     return (2 * size + 64) * MIB
 
 
@@ -133,9 +133,9 @@ def _entry(number: int) -> dict[str, str]:
     return {"key": encoded(f"/bench/{number}"), "value": base64.b64encode(value).decode()}
 
 
-def _make_snapshot(path: Path, size: int) -> int:
+def make_snapshot(path: Path, size: int) -> int:
     """Returns the number of keys. One local member is faster to fill than the cluster."""
-    flags = {"quota_backend_bytes": _quota(size), "log_level": "error"}
+    flags = {"quota_backend_bytes": quota(size), "log_level": "error"}
     with Cluster(1, version=VERSION, flags=flags, timing="default") as cluster:
         gateway, keys = cluster.leader.gateway, 0
         while int(gateway.call("/maintenance/status", timeout=TIMEOUT)["dbSize"]) < size * MIB:
@@ -147,7 +147,7 @@ def _make_snapshot(path: Path, size: int) -> int:
     return keys
 
 
-def _is_restored(gateway: Gateway, keys: int) -> bool:
+def is_restored(gateway: Gateway, keys: int) -> bool:
     """The count would include `/bench/later`."""
     everything = {"key": encoded("/bench/"), "range_end": encoded("/bench0"), "count_only": True}
     if int(gateway.call("/kv/range", everything, TIMEOUT).get("count", 0)) != keys:
@@ -170,13 +170,25 @@ def _write_until(done: threading.Event, url: str) -> list[Write]:
     return writes
 
 
+def under_writes(urls: Sequence[str], restore: Callable[[], Timing]) -> tuple[Timing, float, float]:
+    """Also returns the outage, and the longest other pause."""
+    done = threading.Event()
+    with ThreadPoolExecutor() as pool:
+        writers = [pool.submit(_write_until, done, url) for url in urls]
+        try:
+            timing = restore()
+        finally:
+            done.set()
+    return (timing, *_gaps([write for writer in writers for write in writer.result()]))
+
+
 def _gaps(writes: Sequence[Write]) -> tuple[float, float]:
     """The outage, and the longest other pause."""
     outages: list[float] = []
     pauses: list[float] = []
     for before, after in itertools.pairwise(sorted(writes)):
-        gaps = pauses if before.cluster_id == after.cluster_id else outages
-        gaps.append(after.acknowledged_at - before.acknowledged_at)
+        kind = pauses if before.cluster_id == after.cluster_id else outages
+        kind.append(after.acknowledged_at - before.acknowledged_at)
     if len(outages) != 1:
         raise RuntimeError(f"the writers saw {len(outages)} changes of the cluster ID instead of one")
     return outages[0], max(pauses)
@@ -190,7 +202,7 @@ class _Site:
             **role.archive_variables(VERSION),
             "etcd_cluster_name": NAME,
             "etcd_cluster_backup_dir": str(self._backups),
-            "etcd_cluster_settings": {"quota-backend-bytes": _quota(size)},
+            "etcd_cluster_settings": {"quota-backend-bytes": quota(size)},
         }
         self.urls = [f"http://{address}:2379" for address in hosts.addresses()]
 
@@ -218,14 +230,7 @@ class _Site:
     def sample(self, restore: Callable[[], Timing]) -> tuple[Sample, Timing]:
         self._clean()
         Gateway(self.urls[0]).put("/bench/later", "not in the snapshot", TIMEOUT)
-        done = threading.Event()
-        with ThreadPoolExecutor() as pool:
-            writers = [pool.submit(_write_until, done, url) for url in self.urls]
-            try:
-                timing = restore()
-            finally:
-                done.set()
-        outage, pause = _gaps([write for writer in writers for write in writer.result()])
+        timing, outage, pause = under_writes(self.urls, restore)
         return Sample(outage, pause, timing.seconds, self._peak_mebibytes()), timing
 
     def _play(self, playbook: str, **options: str) -> Timing:
