@@ -765,6 +765,14 @@ releases:
       - modules, etcd_cluster role - promotions, removals, restarts and the fault
         tolerance take into account members that cannot reach each other. ``etcd_cluster_info``,
         ``status`` and ``check`` report them as ``peer_url_unreachable``.
+      major_changes:
+      - backup - with ``etcd_cluster_backup_recipients``, every backup on the controller
+        or off-site is encrypted with age. ``etcd_cluster_backup_identity`` decrypts
+        it on the controller. The options of ``etcd_backup`` are ``recipients`` and
+        ``identity``.
+      - restore - ``etcd_cluster_restore_until`` replays a member's WAL on the backup,
+        up to a Raft index or to the last committed write. Check mode lists the deletions
+        since the backup, each with the value that stops before it.
       minor_changes:
       - Add a systemd timer for the controller that renews due certificates and reports
         failures (``examples/renewal``).
@@ -792,6 +800,10 @@ releases:
       - etcd_cluster_plan, etcd_cluster role - an upgrade to an earlier patch release
         than 3.5.37, 3.6.18 or 3.7.5 warns that a power loss after a defragmentation
         may bring back the old database. It is not refused.
+      - restore - ``etcd_cluster_restore_from`` may be a file on a host, such as a
+        scheduled backup. Without a usable path, the refusal lists the backups.
+      - status - shows the path of the newest backup, including those on the controller,
+        and whether a WAL reaches back to it.
       - test bed - a scenario can combine ``cluster`` with systemd hosts. Idle hosts
         then have the unit ``etcd`` too, and hosts that are reached over SSH do not
         require ``community.docker``.
@@ -830,6 +842,7 @@ releases:
     fragments:
     - 0.4.0-porting.yml
     - 0.4.0.yml
+    - backups.yml
     - current-etcd.yml
     - diagnosis-evidence.yml
     - molecule-scenarios.yml
@@ -839,4 +852,11 @@ releases:
     - unloaded-variables.yml
     - usability.yml
     - verbose-output.yml
+    modules:
+    - description: 'Internal: List, fetch or add to the backups on a host'
+      name: member_backups
+      namespace: ''
+    - description: 'Internal: Apply a member''s WAL to a copy of a backup'
+      name: member_replay
+      namespace: ''
     release_date: '2026-12-30'
