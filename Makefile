@@ -52,7 +52,7 @@ drill: environment releases images ## Practice repairing three cluster failures 
 	@.venv/bin/python -m tools.drill $(ARGS)
 
 .PHONY: test
-test: environment ## Run the checks required for a change: lint, unit, module and main scenario tests [PART=unit]
+test: environment ## Run the linters, unit tests, fast module tests and main scenarios [PART=unit, or PART=rest for the rest of CI]
 	@.venv/bin/python -m tools.run_all test $(PART)
 
 .PHONY: test-all

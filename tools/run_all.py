@@ -20,7 +20,7 @@ from pathlib import Path
 
 from tools.benchmarks import suite
 from tools.benchmarks.suite import CpuTime, Part, StepRecord
-from tools.tiers import TIERS, Step
+from tools.tiers import REST, TIERS, Step, select
 
 ROOT = Path(__file__).resolve().parents[1]
 UNPRIVILEGED_MAKE = "QUORUM_ETCD_UNPRIVILEGED_MAKE"
@@ -159,11 +159,13 @@ def verdict(outcome: Outcome) -> str:
 
 
 def main(run: str = "test", *parts: str) -> int:
-    steps = {step.name: step for step in TIERS[run]}
-    if unknown := [part for part in parts if part not in steps]:
-        print(f"error: make {run} has no part {', '.join(unknown)}; use one of: {', '.join(steps)}", file=sys.stderr)
+    try:
+        steps = select(TIERS[run], parts)
+    except KeyError as unknown:
+        names = ", ".join(dict.fromkeys(step.name for step in TIERS[run]))
+        print(f"error: make {run} has no part {unknown.args[0]}; use one of: {names}", file=sys.stderr)
         return 2
-    outcomes = [run_step(steps[name]) for name in parts or steps]
+    outcomes = list(map(run_step, steps))
     records = [outcome.record for outcome in outcomes]
     suite.save(run, records)
     print(f"\n=== make {run}: summary")
@@ -176,6 +178,8 @@ def main(run: str = "test", *parts: str) -> int:
         # Repeat the failures, because CI may keep only the end of the log.
         for failure in outcome.failures if outcome.exit_code else ():
             print(f"         {failure}")
+    if not parts and any(step.deferred for step in TIERS[run]):
+        print(f"CI also runs the slower tests: make {run} PART={REST}")
     total = sum((outcome.tally for outcome in outcomes), Tally())
     broken = [outcome for outcome in outcomes if verdict(outcome).startswith("FAILED")]
     # A step can fail without a failed test (a crash, nothing collected). Count it in the last line.

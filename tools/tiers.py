@@ -5,8 +5,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from dataclasses import dataclass
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, replace
 
 
 @dataclass(frozen=True)
@@ -14,13 +14,15 @@ class Step:
     """A named part of a tier, and the arguments of `make` that run it.
 
     An `optional` step needs Docker. Without it, it reports that it was skipped, or fails if `CI` is set.
-    `.ci/run` runs an `unprivileged` step as an ordinary user.
+    `.ci/run` runs an `unprivileged` step as an ordinary user. A `deferred` step runs only if `PART` has its name or
+    `rest`, as it does in `.ci/run`.
     """
 
     name: str
     command: tuple[str, ...] = ()
     optional: bool = False
     unprivileged: bool = False
+    deferred: bool = False
 
 
 TOOLING_AND_DOCS = (
@@ -53,8 +55,8 @@ INTEGRATION = {
 }
 """The paths in tests/integration, by the part of `make test-all` that runs them."""
 
-SCENARIOS = ("default", "dead_member", "remove_leader", "role_lifecycle")
-"""The Molecule scenarios of `make test`."""
+REST = "rest"
+"""The value of `PART` for all deferred steps."""
 
 ONE_RELEASE = "RELEASES=latest"
 
@@ -69,6 +71,26 @@ def _integration(part: str, *variables: str, optional: bool = False) -> Step:
     )
 
 
+def _scenarios(*names: str) -> Step:
+    return Step("molecule", ("molecule", ONE_RELEASE, f"SCENARIO=--if-available {' '.join(names)}"), optional=True)
+
+
+def _modules(selection: str) -> Step:
+    return _integration("modules", ONE_RELEASE, "IMAGES=", f"ARGS=--one-release {selection} -m 'not expensive'")
+
+
+def _deferred(*steps: Step) -> list[Step]:
+    return [replace(step, deferred=True) for step in steps]
+
+
+def select(steps: Sequence[Step], parts: Sequence[str]) -> list[Step]:
+    """The steps of these parts in their order, or else those that are not deferred. Raises KeyError."""
+    by_part = {step.name: [one for one in steps if one.name == step.name] for step in steps}
+    by_part |= {REST: rest} if (rest := [step for step in steps if step.deferred]) else {}
+    selected = [step for part in parts for step in by_part[part]]
+    return list(dict.fromkeys(selected)) or [step for step in steps if not step.deferred]
+
+
 _COLLECTION_ONLY = _prefixed("--ignore=tests/unit/", TOOLING_AND_DOCS)
 # The rest of tools/tests runs only in `make test-all`.
 _UNIT_TESTS = "UNIT_TESTS=tests/unit tools/tests/test_lock.py tools/tests/test_tiers.py"
@@ -78,7 +100,7 @@ TIERS = {
     "quick": (
         Step("lint", ("lint", "GATE=quick")),
         Step("unit", ("unit", _UNIT_TESTS, f"ARGS=-m 'not slow' {_COLLECTION_ONLY}")),
-        _integration("modules", ONE_RELEASE, "IMAGES=", "ARGS=--one-release --quick -m 'not expensive'"),
+        _modules("--quick"),
     ),
     "test": (
         Step("lint", ("lint", "GATE=test")),
@@ -87,11 +109,15 @@ TIERS = {
             ("unit", "COVERAGE=core", _UNIT_TESTS, f"ARGS=-m 'not hypothesis' {_COLLECTION_ONLY}"),
             unprivileged=True,
         ),
-        Step("properties", ("properties", _UNIT_TESTS, f"ARGS={_COLLECTION_ONLY}")),
-        _integration("modules", ONE_RELEASE, "IMAGES=", "ARGS=--one-release -m 'not expensive'"),
-        _integration("changes", ONE_RELEASE, "ARGS=-n 0 -m 'not expensive'", optional=True),
-        _integration("origins", ONE_RELEASE, "ARGS=-n 2 --dist loadfile -m 'not expensive'", optional=True),
-        Step("molecule", ("molecule", ONE_RELEASE, f"SCENARIO=--if-available {' '.join(SCENARIOS)}"), optional=True),
+        _modules("--quick"),
+        _scenarios("default", "remove_leader"),
+        *_deferred(
+            Step("properties", ("properties", _UNIT_TESTS, f"ARGS={_COLLECTION_ONLY}")),
+            _modules("--not-quick"),
+            _integration("changes", ONE_RELEASE, "ARGS=-n 0 -m 'not expensive'", optional=True),
+            _integration("origins", ONE_RELEASE, "ARGS=-n 2 --dist loadfile -m 'not expensive'", optional=True),
+            _scenarios("dead_member", "role_lifecycle"),
+        ),
     ),
     "test-all": (
         Step("lint", ("lint", "GATE=test-all")),

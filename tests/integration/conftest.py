@@ -30,6 +30,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         action="store_true",
         help="each promise of the collection once, on the newest etcd here, without long waits",
     )
+    parser.addoption("--not-quick", action="store_true", help="exactly the tests that --quick leaves out")
 
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
@@ -39,12 +40,13 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    if not config.getoption("--quick"):
+    if not (config.getoption("--quick") or config.getoption("--not-quick")):
         return
     seen: set[str] = set()
-    left_out = [item for item in items if not is_quick(item) or not is_first_of_its_function(item, seen)]
-    config.hook.pytest_deselected(items=left_out)
-    items[:] = [item for item in items if item not in set(left_out)]
+    quick = {item for item in items if is_quick(item) and is_first_of_its_function(item, seen)}
+    selected = quick if config.getoption("--quick") else set(items) - quick
+    config.hook.pytest_deselected(items=[item for item in items if item not in selected])
+    items[:] = [item for item in items if item in selected]
 
 
 def is_quick(item: pytest.Item) -> bool:

@@ -14,7 +14,7 @@ from .figures import Target
 
 RECORD = Path("tests/output/suite.json")
 SLOWEST = 10
-TIME_BUDGETS = {"test": 900.0, "test-all": 7200.0, "quick": 120.0}
+TIME_BUDGETS = {"test": 420.0, "test-all": 10800.0, "quick": 120.0}
 """The time budget of each tier on two cores."""
 PROC_STAT = Path("/proc/stat")
 IDLE = (3, 4)

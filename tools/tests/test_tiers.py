@@ -13,7 +13,7 @@ import yaml
 from tools import run_all
 from tools.benchmarks import suite
 from tools.scenarios.catalogue import ON_REQUEST, load, resolve
-from tools.tiers import TIERS
+from tools.tiers import TIERS, select
 
 ROOT = Path(__file__).resolve().parents[2]
 
@@ -27,6 +27,18 @@ def test_every_integration_test_is_in_exactly_one_part():
     paths = [ROOT / path for path in values_of("TESTS")]
     in_parts = [file for path in paths for file in (path.rglob("test_*.py") if path.is_dir() else [path])]
     assert sorted(in_parts) == sorted((ROOT / "tests" / "integration").rglob("test_*.py"))
+
+
+def test_make_test_and_its_rest_run_every_step_once_and_a_part_runs_whole():
+    steps = TIERS["test"]
+    assert [*select(steps, []), *select(steps, ["rest"])] == list(steps)
+    assert [step.name for step in select(steps, [])] == ["lint", "unit", "modules", "molecule"]
+    assert [step.deferred for step in select(steps, ["modules", "origins"])] == [False, True, True]
+    assert "make test PART=rest" in (ROOT / ".ci" / "run").read_text()
+
+
+def test_an_unknown_part_runs_nothing():
+    assert run_all.main("test-all", "lint", "rest") == 2
 
 
 def test_the_scenarios_that_run_only_on_request_are_requested():
