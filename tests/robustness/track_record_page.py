@@ -36,6 +36,11 @@ def _reproduction(bug: Bug) -> str:
 
 
 def _spans(affected: tuple[str, ...]) -> str:
+    """For example `all 3.4, 3.5.0 to 3.5.6`, or `3.4 to 3.7` for three or more consecutive minor versions."""
+    if len(affected) > 2 and not any("-" in span for span in affected):
+        minors = [int(span.split(".")[1]) for span in affected]
+        if minors == list(range(minors[0], minors[-1] + 1)):
+            return f"{affected[0]} to {affected[-1]}"
     return ", ".join(map(_span, affected))
 
 
