@@ -13,6 +13,7 @@ from pathlib import Path
 import pytest
 
 from etcd_testbed import releases
+from tests.integration.modules.driver import run_main
 from tests.support.age_keys import new_key
 from tests.support.ansible_playbook import run
 
@@ -53,6 +54,7 @@ def test_plain_and_encrypted_backups_expire_without_the_key_and_age_alone_decryp
     assert (record["revision"], record["key_count"], record["recipients"]) == (2, 1, encrypted["recipients"])
     assert (path.stat().st_mode & 0o777, (tmp_path / "offsite").read_bytes()) == (0o600, path.read_bytes())
     assert VALUE.encode() not in path.read_bytes()
+    assert run_main("etcd_snapshot", {"dest": str(path), "state": "verified"}).refusal == "not_a_snapshot"
 
     subprocess.run(["age", "-d", "-i", second.identity, "-o", tmp_path / "plain.db", path], check=True)
     etcdutl = releases.find(etcd_cluster.version).etcd.with_name("etcdutl")

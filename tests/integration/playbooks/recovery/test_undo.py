@@ -93,6 +93,8 @@ def test_a_deletion_is_undone_from_the_backup_of_a_timer(release, tmp_path):
 
         source = arguments_in(step_of(site.failure("restore")))
         assert site.shell("n2", f"ls {BACKUPS}/*.db | tail -n 1") == source[1].partition("=")[2]
+        site.play("status")
+        assert (source[1].partition("=")[2] in site.output, "on n1, n2, n3" in site.output) == (True, True)
         pids = site.pids
         site.play("restore", "--check", *source, forget="etcd")
         (until,) = set(re.findall(r" 1[34] +app +prefix /app/ +-e etcd_cluster_restore_until=(\d+)", site.output))
