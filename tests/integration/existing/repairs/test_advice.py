@@ -189,12 +189,12 @@ def test_restore_gets_its_consents(cluster, tmp_path):
     copy, arguments = tmp_path / "db", []
     assert "etcd_cluster_restore_from" in advice(cluster, "snapshot_missing", "restore", restore_from=str(copy))
     copy.write_bytes(Path(day_two.back_up(cluster)).read_bytes()[:-32])
-    cluster.put("kept", "later")
+    cluster.put("later", "replayed")
     for code in ("snapshot_damaged", "would_replace_data"):
         arguments += arguments_in(advice(cluster, code, "restore", *arguments, restore_from=str(copy)))
     day_two.succeeds(cluster, "restore", *arguments, restore_from=str(copy), restore_until="end")
     day_two.reconnect(cluster)
-    assert cluster.get("kept") == "later"
+    assert cluster.get("later") == "replayed"
 
 
 @pytest.mark.follows("not_a_snapshot", "snapshot_too_large", "restore_interrupted", "path_unusable", foreign=True)
