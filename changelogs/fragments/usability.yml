@@ -1,6 +1,7 @@
 ---
 minor_changes:
   - Add a systemd timer for the controller that renews due certificates and reports failures (``examples/renewal``).
+  - In a checkout, ``make test`` runs only the fast tests. ``make test PART=rest`` runs the others that CI requires.
   - etcd_cluster role - the error for a cron expression in a schedule shows the systemd calendar expression.
 bugfixes:
   - etcd_cluster role - the summary of ``remove`` also names the host to take out of the group if it is unreachable, if
