@@ -60,8 +60,8 @@ def repair(site, finding):
 
 
 def test_manual_changes_are_listed_and_are_a_warning(site):
-    site.shell("n1", "; ".join(DAMAGE.values()))
     site.shell("n1", f"{ETCDCTL} role grant-permission orders read /other")
+    site.shell("n1", "; ".join(DAMAGE.values()))
     state = f"{FILES} cat /run/quorum-etcd/etcd.lease"
     before = site.shell("n1", state)
     lines, found = planned(site), reported(site.play("check"))
