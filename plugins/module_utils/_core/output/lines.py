@@ -14,10 +14,13 @@ import typing as t
 WIDTH = 79
 _COMMAND = re.compile(r"(quorum\.etcd\.\w+ )?-e etcd_cluster_\S+( -e etcd_cluster_\S+)*")
 _GLUE = "\0"
+_TABLE_ROW = re.compile(r"    \S.*  \S")
 
 
 def wrap(text: str, first: str = "", rest: str = "") -> list[str]:
-    """`first` and `rest` precede the lines. URLs, paths and commands stay whole, so that they can be copied."""
+    """`first` and `rest` precede the lines. URLs, paths, commands and the rows of a `table` stay whole."""
+    if _TABLE_ROW.match(text):
+        return [first + text]
     glued = _COMMAND.sub(lambda command: command[0].replace(" ", _GLUE), text)
     lines = textwrap.wrap(
         glued, WIDTH, initial_indent=first, subsequent_indent=rest, break_long_words=False, break_on_hyphens=False

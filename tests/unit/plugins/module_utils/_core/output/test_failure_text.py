@@ -8,6 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.controller import missing_group
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.failure_text import brief_result, failure_text
+from ansible_collections.quorum.etcd.plugins.module_utils._core.output.lines import table
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report import refusal_result
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum import Quorum
@@ -39,6 +40,11 @@ def test_a_refusal_has_the_cause_the_arithmetic_and_the_next_step_in_80_columns(
 )
 def test_no_word_of_a_message_is_lost(result):
     assert [word for word in failure_text(result).split() if word != "Next:"] == result["msg"].split()
+
+
+def test_the_rows_of_a_table_stay_whole():
+    rows = table([("Member", "URL", "Other URL"), ("n1", URL, URL)])
+    assert failure_text({"msg": "\n".join(["The members are:", *rows])}).splitlines()[1:] == rows
 
 
 def test_the_brief_result_keeps_the_code_and_the_warnings():
