@@ -101,8 +101,12 @@ def test_the_events_cluster_needs_its_own_inventory_and_gets_its_own_directories
         day_two.succeeds(cluster, "backup", service="etcd-events")
         day_two.succeeds(cluster, "adopt", service="etcd-events", accept=accept)
         for name in ("main", "second"):
-            cluster.inventory = root / name / hosts.name
+            cluster.inventory = root / name
             assert day_two.changes(day_two.succeeds(cluster, "deploy")) == []
+            # The same CAs are found. The host only records that this command loads the variables too.
+            cluster.inventory = root / name / hosts.name
+            (changed,) = (task for task in day_two.succeeds(cluster, "deploy", "--diff") if task.changed)
+            assert ".history.json" in changed.result["diff"]["after_header"]
             day_two.succeeds(cluster, "backup")
         assert backed_up_members(root) == {("etcd", "etcd1"), ("etcd@second-etcd-events", "etcd1-events")}
         assert sorted(path.parent.name for path in root.rglob("ca.key")) == ["etcd", "etcd@second-etcd-events"]
