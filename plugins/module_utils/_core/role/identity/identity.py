@@ -71,7 +71,8 @@ def variable_problems(run: Run) -> t.Iterator[Problem]:
     if not found or (run.operation.downgrades and run.options["downgrade_cancel"]):
         return
     names = sorted({name for some in found.values() for name in some})
-    invocation = t.cast(Inputs, recorded_inputs(run.of(next(iter(found)))))["invocations"][0]
+    host, *_others = found
+    invocation = t.cast(Inputs, recorded_inputs(run.of(host)))["invocations"][0]
     step = "Run this again with the same inventories and files of variables."
     if invocation["playbooks"]:
         step = (
