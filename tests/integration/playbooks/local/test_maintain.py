@@ -75,7 +75,7 @@ def test_a_full_cluster_takes_writes_again_and_has_lost_none(etcd_cluster: Clust
         assert foreseen[ROOM].changed
         assert actions(foreseen[ROOM]) == []
         assert "would compact the keyspace" in foreseen[ROOM].result["diff"]["after"]
-        assert foreseen[DEFRAGMENTATION].outcome == "skipped"
+        assert foreseen[DEFRAGMENTATION].was_skipped
         cured = maintenance.run()
         assert set(actions(cured[ROOM])) >= set(actions(foreseen[ROOM], "plan"))
         assert actions(cured[ROOM])[-1] == "disarm_nospace"
