@@ -37,6 +37,8 @@ from tests.support.site import Site
 TLS_ERROR = re.compile(r"x509: |tls: |\[X509|\[SSL(?!: UNEXPECTED_EOF)")
 """Go's and OpenSSL's errors, except that for a connection which a stopping member closed."""
 PLAINTEXT = "first record does not look like a TLS handshake"
+REPLAYED_MEMBER = "skipped attributes update of removed member"
+"""A starting member replays old membership changes, and briefly connects to the http URLs of former members."""
 DEMOTION = re.compile(r"demot(ing|ed) self", re.IGNORECASE)
 
 
@@ -103,7 +105,9 @@ class Stack(Site):
         lines = [line for host in self._machines for line in host.shell(command).splitlines()]
         with (self.folder / "journal.log").open("a") as log:
             log.writelines(f"{line}\n" for line in lines)
-        tls_errors = (line for line in lines if TLS_ERROR.search(line) and not self._is_plaintext_client(line))
+        tls_errors = [line for line in lines if TLS_ERROR.search(line) and not self._is_plaintext_client(line)]
+        if any(REPLAYED_MEMBER in line for line in lines):
+            tls_errors = [line for line in tls_errors if not (PLAINTEXT in line and "peer endpoint" in line)]
         return Report(kubernetes, postgres, tuple(filter(DEMOTION.search, lines)), tuple(tls_errors))
 
     def _is_plaintext_client(self, line: str) -> bool:
