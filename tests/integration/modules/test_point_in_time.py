@@ -176,8 +176,10 @@ def test_the_wal_of_a_cluster_that_was_created_again_is_refused(has_database, tm
 
 
 @pytest.mark.follows("wal_incomplete")
-def test_a_member_that_has_received_a_snapshot_has_a_gap(tmp_path):
-    with Cluster(3, timing="default", flags={**CATCH_UP_BY_SNAPSHOT, "snapshot_count": 50}) as cluster:
+@pytest.mark.parametrize("version", one_of_each_minor("3.6"))
+def test_a_member_that_has_received_a_snapshot_has_a_gap(version, tmp_path):
+    flags = {**CATCH_UP_BY_SNAPSHOT, "snapshot_count": 50}
+    with Cluster(3, version=version, timing="default", flags=flags) as cluster:
         cluster.put("first", "write")
         backup, lagging = save(cluster, tmp_path / "backup.db"), cluster.followers[0]
         lagging.stop()
