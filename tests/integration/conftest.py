@@ -16,7 +16,17 @@ from tests.support.differences import newest_here
 from tests.support.documentation import errors_of_result
 
 HERE = Path(__file__).parent
-NOT_QUICK = ("demo", "docs", "every_playbook", "life_cycles", "real_clients", "robustness", "testbed", "testbed_docker")
+NOT_QUICK = (
+    "demo",
+    "docs",
+    "every_playbook",
+    "life_cycles",
+    "playbooks",
+    "real_clients",
+    "robustness",
+    "testbed",
+    "testbed_docker",
+)
 """Folders that `make quick` leaves out: what is not the collection itself, or runs whole playbooks."""
 
 
@@ -35,8 +45,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
     is_listed = collection_path.parent == HERE and collection_path.name in NOT_QUICK
-    needs_hosts = collection_path.parent == HERE / "playbooks" and collection_path.name != "local"
-    return True if config.getoption("--quick") and (is_listed or needs_hosts) else None
+    return True if config.getoption("--quick") and is_listed else None
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
@@ -53,7 +62,7 @@ def is_quick(item: pytest.Item) -> bool:
     """Whether a test is one of `make quick`."""
     if HERE not in item.path.parents:
         return True
-    if item.get_closest_marker("slow"):
+    if item.get_closest_marker("slow") or item.path.relative_to(HERE).parts[0] in NOT_QUICK:
         return False
     parameters = getattr(item, "callspec", None)
     return parameters is None or parameters.params.get("version", newest_here()) in (None, newest_here())

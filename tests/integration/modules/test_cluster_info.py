@@ -319,6 +319,7 @@ def test_a_learner_that_answers_first_does_not_hide_the_quorum(cluster: Cluster)
 
 
 @pytest.mark.etcd(size=1, strict=False)
+@pytest.mark.slow
 def test_the_way_to_three_members_is_walked_as_it_was_shown(cluster: Cluster):
     hosts = [cluster["etcd1"], cluster.spare(), cluster.spare()]
     way = look_at(cluster, desired_members=desired(*hosts))

@@ -78,6 +78,7 @@ def grow_and_shrink(cluster: Cluster) -> int:
     ("version", "count"),
     [*((version, OFTEN) for version in EACH_ANSWER), *((version, SELDOM) for version in oldest_and_newest("3.4"))],
 )
+@pytest.mark.slow
 def test_a_data_directory_says_what_its_cluster_said(version, count):
     with Cluster(3, learners=1, strict=False, version=version, flags={"snapshot_count": count}) as cluster:
         removed = grow_and_shrink(cluster)

@@ -47,6 +47,7 @@ def test_a_changed_value_names_its_member_also_at_the_compacted_revision(cluster
     assert concerns(cluster)["data_differs"] == wrong.name
 
 
+@pytest.mark.slow
 def test_writes_deletions_and_compactions_cause_no_false_alarm(cluster):
     done = threading.Event()
 

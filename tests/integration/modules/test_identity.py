@@ -117,6 +117,7 @@ def test_hosts_with_default_settings_are_refused_by_every_module(cluster: Cluste
 
 @pytest.mark.etcd(size=1)
 @pytest.mark.follows("split_brain")
+@pytest.mark.slow
 def test_the_next_step_makes_one_cluster_with_the_chosen_data(cluster: Cluster):
     kept, other = cluster.spare(), cluster.spare()
     for host in (kept, other):
@@ -196,6 +197,7 @@ def test_the_join_of_a_copy_is_refused_without_a_write(cluster: Cluster):
 
 @pytest.mark.etcd(size=3, strict=False)
 @pytest.mark.follows("ambiguous_identity")
+@pytest.mark.slow
 def test_a_copy_does_not_replace_a_crashed_original_and_the_next_step_adds_both(cluster: Cluster):
     original, endpoints = cluster.followers[0], cluster.endpoints
     member_id = f"{original.member_id:x}"

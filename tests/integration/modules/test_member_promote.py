@@ -252,6 +252,7 @@ def test_a_dead_learner_is_promoted_where_the_user_accepts_it_and_the_quorum_hol
 
 
 @pytest.mark.etcd(size=1, strict=False)
+@pytest.mark.slow
 def test_every_join_of_a_growing_cluster_is_one_addition_and_one_promotion(cluster: Cluster):
     for _ in range(3):
         join(cluster)

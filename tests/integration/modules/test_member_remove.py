@@ -386,6 +386,7 @@ def test_a_host_with_a_new_disk_gets_a_new_id(cluster: Cluster):
 
 
 @pytest.mark.etcd(size=3, strict=False)
+@pytest.mark.slow
 def test_all_members_are_replaced_one_by_one(cluster: Cluster):
     cluster.put("kept", "through the rotation")
     old = list(cluster.members)
