@@ -59,9 +59,10 @@ def require_ready(version: str, publish: bool, root: Path = ROOT) -> None:
 
 
 def require_all_tests(root: Path = ROOT) -> None:
-    """Raises NotReady unless every part of `make test-all` passes. With `CI` set, a missing tool is a failure."""
-    if subprocess.run(["make", "test-all", "PART=", "CI=true"], cwd=root, check=False).returncode:
-        raise NotReady("make test-all failed; fix the failures above and run make release again")
+    """Raises NotReady unless `make test-all` and every scenario pass. With `CI` set, a missing tool is a failure."""
+    command = ["make", "test-all", "molecule", "PART=", "SCENARIO=", "CI=true"]
+    if subprocess.run(command, cwd=root, check=False).returncode:
+        raise NotReady("the tests failed; fix the failures above and run make release again")
 
 
 def write_version(version: str, root: Path = ROOT) -> None:

@@ -141,7 +141,7 @@ TIERS = {
         _integration("oldest-core", "ARGS=-n 0 --exitfirst", optional=True),
         _integration("docs", ONE_RELEASE, "IMAGES="),
         Step("targets", ("targets",)),
-        Step("molecule", ("molecule",), optional=True),
+        Step("molecule", ("molecule", "SCENARIO=--sample"), optional=True),
         Step(
             "kills",
             ("molecule", "SCENARIO=--if-available role_killed role_recover_killed", "QUORUM_ETCD_HOPS=3.6-3.7"),

@@ -58,7 +58,8 @@ jobs:
       # For Kubernetes from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
         if: matrix.part == 'origins' || matrix.part == 'repairs' || matrix.part == 'clients'
-      # Each night tests another sample.
+      # Each night tests another sample. The scenarios have a job to themselves, so all of them run.
       - run: >-
           sudo env "PATH=$PATH" "LD_LIBRARY_PATH=$LD_LIBRARY_PATH" QUORUM_ETCD_SEED=${{ github.run_number }}
+          QUORUM_ETCD_FULL=${{ matrix.part == 'molecule' && '1' || '' }}
           .ci/run test-all PART=${{ matrix.part }}

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`python -m tools.scenarios [--if-available] [NAME]...`"""
+"""`python -m tools.scenarios [--if-available] [--sample] [NAME]...`"""
 
 from __future__ import annotations
 
@@ -14,9 +14,10 @@ from etcd_testbed import releases
 from etcd_testbed.backend import BackendAbsent, BackendUnavailable
 from etcd_testbed.catalogue import numbers
 from etcd_testbed.docker import backend_class
+from tests.support.sampling import FULL
 
 from .. import ansible_startup
-from .catalogue import ON_REQUEST, ROOT, Scenario, chains_of, load, resolve
+from .catalogue import ON_REQUEST, ROOT, Scenario, chains_of, load, resolve, sampled
 from .report import Report
 from .side_by_side import run_in_parallel
 
@@ -24,10 +25,12 @@ WORKERS = -(-3 * (os.cpu_count() or 1) // 2)
 """More workers than cores, because a scenario spends half its time waiting."""
 IF_AVAILABLE = "--if-available"
 """Unless `CI` is set, skip the named scenarios that this machine cannot run, instead of failing."""
+SAMPLE = "--sample"
+"""Run only a seeded sample of the role's scenarios."""
 
 
 def main(arguments: Sequence[str]) -> int:
-    wanted = resolve(name for name in arguments if name != IF_AVAILABLE)
+    wanted = resolve(name for name in arguments if name not in (IF_AVAILABLE, SAMPLE))
     known = load()
     names = [scenario.name for scenario in known]
     unknown = sorted(set(wanted) - set(names))
@@ -38,6 +41,10 @@ def main(arguments: Sequence[str]) -> int:
     chosen = [
         scenario for scenario in known if (scenario.name in wanted if wanted else scenario.name not in ON_REQUEST)
     ]
+    if SAMPLE in arguments:
+        everything, chosen = chosen, sampled(chosen)
+        if omitted := [scenario.name for scenario in everything if scenario not in chosen]:
+            print(f"molecule: not in this sample: {', '.join(omitted)}. {FULL}=1 runs every scenario.")
     # Skipping is a failure in CI, and for scenarios that were requested by name.
     skip_exit_code = 1 if (wanted and IF_AVAILABLE not in arguments) or os.environ.get("CI") else 0
     try:

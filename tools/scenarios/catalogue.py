@@ -11,6 +11,8 @@ from pathlib import Path
 
 import yaml
 
+from tests.support.variants import sample
+
 ROOT = Path(__file__).resolve().parents[2]
 SCENARIOS = ROOT / "molecule"
 
@@ -85,6 +87,14 @@ def chains_of(scenarios: Iterable[Scenario], chains: Collection[Collection[str]]
     linked = [tuple(wanted.pop(name) for name in names if name in wanted) for names in chains]
     alone = [(scenario,) for scenario in wanted.values()]
     return sorted([chain for chain in (*linked, *alone) if chain], key=_seconds, reverse=True)
+
+
+def sampled(scenarios: Iterable[Scenario]) -> list[Scenario]:
+    """The scenarios of the modules, and half of the role's chains. The next seed takes the other half."""
+    chains = {chain[0].name: chain for chain in chains_of(scenarios)}
+    of_role = [name for name in sorted(chains) if name.startswith("role_")]
+    omitted = set(of_role) - set(sample(of_role, -(-len(of_role) // 2)))
+    return [scenario for name, chain in chains.items() if name not in omitted for scenario in chain]
 
 
 def _seconds(chain: Chain) -> float:

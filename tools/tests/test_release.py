@@ -77,10 +77,14 @@ def test_token_is_passed_in_the_environment(monkeypatch):
     assert "secret" in galaxy().values()
 
 
-def test_a_release_requires_every_part_of_test_all(tmp_path, monkeypatch):
+@pytest.mark.parametrize(("failing", "passing"), [("test-all", "molecule"), ("molecule", "test-all")])
+def test_a_release_requires_every_part_of_test_all_and_every_scenario(tmp_path, monkeypatch, failing, passing):
     monkeypatch.setenv("PART", "lint")
+    monkeypatch.setenv("SCENARIO", "default")
     monkeypatch.delenv("CI", raising=False)
-    (tmp_path / "Makefile").write_text('test-all:\n\ttest -z "$(PART)" -a -n "$$CI" -a -e green\n')
+    (tmp_path / "Makefile").write_text(
+        f'{passing}:\n{failing}:\n\ttest -z "$(PART)$(SCENARIO)" -a -n "$$CI" -a -e green\n'
+    )
     with pytest.raises(NotReady):
         require_all_tests(tmp_path)
     (tmp_path / "green").touch()

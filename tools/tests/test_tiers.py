@@ -10,9 +10,10 @@ from pathlib import Path
 import pytest
 import yaml
 
+from tests.support.sampling import FULL, SEED
 from tools import run_all
 from tools.benchmarks import suite
-from tools.scenarios.catalogue import ON_REQUEST, load, resolve
+from tools.scenarios.catalogue import CHAINS, ON_REQUEST, load, resolve, sampled
 from tools.tiers import TIERS, select
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -43,6 +44,20 @@ def test_an_unknown_part_runs_nothing():
 
 def test_the_scenarios_that_run_only_on_request_are_requested():
     assert set(ON_REQUEST) <= set(values_of("SCENARIO"))
+
+
+@pytest.mark.parametrize("seed", [0, 7])
+def test_two_consecutive_samples_have_every_scenario_and_split_no_chain(monkeypatch, seed):
+    def names(variable, value):
+        monkeypatch.setenv(variable, str(value))
+        return {scenario.name for scenario in sampled(load())}
+
+    monkeypatch.delenv(FULL, raising=False)
+    first, second = names(SEED, seed), names(SEED, seed + 1)
+    everything = {scenario.name for scenario in load()}
+    assert first != everything == first | second == names(FULL, 1)
+    assert {name for name in everything if not name.startswith("role_")} <= first & second
+    assert all(first >= set(chain) or first.isdisjoint(chain) for chain in CHAINS)
 
 
 def test_a_scenario_with_several_names_runs_once():

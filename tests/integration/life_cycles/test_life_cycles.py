@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Generated life cycles, and sequences that have found faults. QUORUM_ETCD_SEED selects both."""
+"""Generated life cycles, and known sequences. QUORUM_ETCD_SEED selects both."""
 
 import argparse
 import os
@@ -21,12 +21,8 @@ SEQUENCES = (
     "set_password_by_hand host=n1; repair; disable_authentication host=n1; add_host host=n5; repair",
     "lose_majority survivor=n1; repair; return_hosts rejoin=true; repair",
     "toggle_corruption_check; deploy; change_value host=n1 restart=n2; repair; change_value host=n3; repair",
-)
-
-
-UNDO = (
     f"start version={ETCD_3_6}; toggle_encryption; restore backup=0; backup; change_password; deploy; "
-    f"upgrade to={ETCD_3_7}; undo backup=2 kill=12; resume"
+    f"upgrade to={ETCD_3_7}; undo backup=2 kill=12; resume",
 )
 
 
@@ -34,7 +30,7 @@ def test_no_property_is_violated():
     """One search runs them all, so that they share the cores."""
     runs, steps = (2, 15) if os.environ.get(FULL) else (1, 8)
     generated = [f"--runs={runs}", f"--steps={steps}", f"--seed={runs * int(os.environ.get(SEED, '0'))}"]
-    replays = [f"--replay={one}" for one in (UNDO, *sample(SEQUENCES))]
+    replays = [f"--replay={one}" for one in sample(SEQUENCES)]
     engine_for_labs([])
     parser = argparse.ArgumentParser()
     search.add_arguments(parser)
