@@ -776,6 +776,8 @@ releases:
       minor_changes:
       - Add a systemd timer for the controller that renews due certificates and reports
         failures (``examples/renewal``).
+      - In a checkout, ``make test`` runs only the fast tests. ``make test PART=rest``
+        runs the others that CI requires.
       - etcd 3.5.37, 3.6.18 and 3.7.5 are the tested and recommended versions. The
         list of known issues includes their fixes.
       - etcd_cluster role - ``-vvv`` no longer shows the SSH command or the raw output
