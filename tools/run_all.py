@@ -8,15 +8,19 @@ Later steps still run after a failure, so that one run reports every problem.
 
 from __future__ import annotations
 
+import io
 import os
 import platform
 import re
 import subprocess
 import sys
 import time
-from dataclasses import dataclass
+from collections.abc import Sequence
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass, replace
 from importlib import metadata
 from pathlib import Path
+from typing import TextIO
 
 from tools.benchmarks import suite
 from tools.benchmarks.suite import CpuTime, Part, StepRecord
@@ -65,6 +69,8 @@ class Outcome:
     parts: tuple[Part, ...] = ()
     failures: tuple[str, ...] = ()
     """The output lines that name a failure."""
+    overlap: float = 0.0
+    """The seconds that it shared with later steps. The record omits them, so that the records add up to the run."""
 
     @property
     def record(self) -> StepRecord:
@@ -72,7 +78,7 @@ class Outcome:
         tally = self.tally
         return StepRecord(
             self.step.name,
-            self.seconds,
+            self.seconds - self.overlap,
             tally.passed,
             tally.failed,
             tally.skipped,
@@ -105,9 +111,9 @@ def parse_duration(line: str) -> Part | None:
     return None
 
 
-def run_step(step: Step) -> Outcome:
+def run_step(step: Step, output: TextIO | None = None) -> Outcome:
     """Runs a make target, streams its output, and adds up its summary lines."""
-    print(f"\n=== {step.name}", flush=True)
+    print(f"\n=== {step.name}", file=output, flush=True)
     started, processors = time.monotonic(), CpuTime.now()
     tally = Tally()
     parts = []
@@ -134,7 +140,7 @@ def run_step(step: Step) -> Outcome:
                 failures.append(line.strip())
             # The slowest tests are reported once, in the final summary.
             if not TEST_DURATION.fullmatch(line.strip()) and not DURATIONS_HEADER.fullmatch(line.strip()):
-                print(line, end="", flush=True)
+                print(line, end="", file=output, flush=True)
             tally += parse_summary(line) or Tally()
     return Outcome(
         step,
@@ -145,6 +151,25 @@ def run_step(step: Step) -> Outcome:
         tuple(parts),
         tuple(failures),
     )
+
+
+def run_steps(steps: Sequence[Step]) -> list[Outcome]:
+    """Runs the steps in order. The output of a background step follows that of the later ones."""
+    outcomes: list[Outcome] = []
+    for done, step in enumerate(steps, start=1):
+        if step.background and steps[done:]:
+            print(f"\n=== {step.name} runs in the background", flush=True)
+            with ThreadPoolExecutor() as pool, io.StringIO() as output:
+                running = pool.submit(run_step, step, output)
+                later = run_steps(steps[done:])
+                if running.running():
+                    print(f"\nWaiting for {step.name}.", flush=True)
+                outcome = running.result()
+                print(output.getvalue(), end="")
+            overlap = min(outcome.seconds, sum(one.record.seconds for one in later))
+            return [*outcomes, replace(outcome, overlap=overlap), *later]
+        outcomes.append(run_step(step))
+    return outcomes
 
 
 def verdict(outcome: Outcome) -> str:
@@ -165,7 +190,7 @@ def main(run: str = "test", *parts: str) -> int:
         names = ", ".join(dict.fromkeys(step.name for step in TIERS[run]))
         print(f"error: make {run} has no part {unknown.args[0]}; use one of: {names}", file=sys.stderr)
         return 2
-    outcomes = list(map(run_step, steps))
+    outcomes = run_steps(steps)
     records = [outcome.record for outcome in outcomes]
     suite.save(run, records)
     print(f"\n=== make {run}: summary")

@@ -15,7 +15,7 @@ class Step:
 
     An `optional` step needs Docker. Without it, it reports that it was skipped, or fails if `CI` is set.
     `.ci/run` runs an `unprivileged` step as an ordinary user. A `deferred` step runs only if `PART` has its name or
-    `rest`, as it does in `.ci/run`.
+    `rest`, as it does in `.ci/run`. A `background` step waits much of the time, so the later steps run beside it.
     """
 
     name: str
@@ -23,6 +23,7 @@ class Step:
     optional: bool = False
     unprivileged: bool = False
     deferred: bool = False
+    background: bool = False
 
 
 TOOLING_AND_DOCS = (
@@ -104,13 +105,13 @@ TIERS = {
     ),
     "test": (
         Step("lint", ("lint", "GATE=test")),
+        replace(_scenarios("default", "remove_leader"), background=True),
         Step(
             "unit",
             ("unit", "COVERAGE=core", _UNIT_TESTS, f"ARGS=-m 'not hypothesis' {_COLLECTION_ONLY}"),
             unprivileged=True,
         ),
         _modules("--quick"),
-        _scenarios("default", "remove_leader"),
         *_deferred(
             Step("properties", ("properties", _UNIT_TESTS, f"ARGS={_COLLECTION_ONLY}")),
             _modules("--not-quick"),
@@ -122,7 +123,6 @@ TIERS = {
     "test-all": (
         Step("lint", ("lint", "GATE=test-all")),
         Step("unit", ("unit", "COVERAGE=core", "ARGS=-m 'not hypothesis'"), unprivileged=True),
-        Step("properties", ("properties", "SEED=random", "CORE_EXAMPLES=300")),
         _integration("modules", "IMAGES="),
         _integration("testbed"),
         _integration("docker", "ARGS=-n 3", optional=True),
@@ -134,13 +134,9 @@ TIERS = {
             _integration(part, ONE_RELEASE, "ARGS=-n 3 --dist loadfile", optional=True)
             for part in ("origins", "adoption", "repairs")
         ),
-        _integration("clients", "ARGS=-n 0", optional=True),
         _integration("robustness"),
         _integration("life-cycles", "ARGS=-n 0", optional=True),
-        _integration("ecosystem", "ARGS=-n 3"),
-        _integration("oldest-core", "ARGS=-n 0 --exitfirst", optional=True),
         _integration("docs", ONE_RELEASE, "IMAGES="),
-        Step("targets", ("targets",)),
         Step("molecule", ("molecule", "SCENARIO=--sample"), optional=True),
         Step(
             "kills",
@@ -148,5 +144,11 @@ TIERS = {
             optional=True,
         ),
         Step("bare", ("bare",), optional=True),
+        # Each of these leaves a core idle for much of its time.
+        replace(_integration("clients", "ARGS=-n 0", optional=True), background=True),
+        _integration("oldest-core", "ARGS=-n 0 --exitfirst", optional=True),
+        Step("properties", ("properties", "SEED=random", "CORE_EXAMPLES=300")),
+        Step("targets", ("targets",)),
+        _integration("ecosystem", "ARGS=-n 3"),
     ),
 }

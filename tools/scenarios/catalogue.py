@@ -90,10 +90,10 @@ def chains_of(scenarios: Iterable[Scenario], chains: Collection[Collection[str]]
 
 
 def sampled(scenarios: Iterable[Scenario]) -> list[Scenario]:
-    """The scenarios of the modules, and half of the role's chains. The next seed takes the other half."""
+    """The scenarios of the modules, and a third of the role's chains. Three consecutive seeds reach them all."""
     chains = {chain[0].name: chain for chain in chains_of(scenarios)}
     of_role = [name for name in sorted(chains) if name.startswith("role_")]
-    omitted = set(of_role) - set(sample(of_role, -(-len(of_role) // 2)))
+    omitted = set(of_role) - set(sample(of_role, -(-len(of_role) // 3)))
     return [scenario for name, chain in chains.items() if name not in omitted for scenario in chain]
 
 

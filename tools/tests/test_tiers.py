@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import threading
 from pathlib import Path
 
 import pytest
@@ -14,7 +15,7 @@ from tests.support.sampling import FULL, SEED
 from tools import run_all
 from tools.benchmarks import suite
 from tools.scenarios.catalogue import CHAINS, ON_REQUEST, load, resolve, sampled
-from tools.tiers import TIERS, select
+from tools.tiers import TIERS, Step, select
 
 ROOT = Path(__file__).resolve().parents[2]
 
@@ -33,7 +34,7 @@ def test_every_integration_test_is_in_exactly_one_part():
 def test_make_test_and_its_rest_run_every_step_once_and_a_part_runs_whole():
     steps = TIERS["test"]
     assert [*select(steps, []), *select(steps, ["rest"])] == list(steps)
-    assert [step.name for step in select(steps, [])] == ["lint", "unit", "modules", "molecule"]
+    assert [step.name for step in select(steps, [])] == ["lint", "molecule", "unit", "modules"]
     assert [step.deferred for step in select(steps, ["modules", "origins"])] == [False, True, True]
     assert "make test PART=rest" in (ROOT / ".ci" / "run").read_text()
 
@@ -47,16 +48,16 @@ def test_the_scenarios_that_run_only_on_request_are_requested():
 
 
 @pytest.mark.parametrize("seed", [0, 7])
-def test_two_consecutive_samples_have_every_scenario_and_split_no_chain(monkeypatch, seed):
+def test_three_consecutive_samples_have_every_scenario_and_split_no_chain(monkeypatch, seed):
     def names(variable, value):
         monkeypatch.setenv(variable, str(value))
         return {scenario.name for scenario in sampled(load())}
 
     monkeypatch.delenv(FULL, raising=False)
-    first, second = names(SEED, seed), names(SEED, seed + 1)
+    first, second, third = (names(SEED, seed + later) for later in range(3))
     everything = {scenario.name for scenario in load()}
-    assert first != everything == first | second == names(FULL, 1)
-    assert {name for name in everything if not name.startswith("role_")} <= first & second
+    assert first != everything == first | second | third == names(FULL, 1)
+    assert {name for name in everything if not name.startswith("role_")} <= first & second & third
     assert all(first >= set(chain) or first.isdisjoint(chain) for chain in CHAINS)
 
 
@@ -77,3 +78,21 @@ def test_a_step_that_fails_or_runs_no_test_fails_the_run(monkeypatch, tmp_path, 
     monkeypatch.setattr(run_all, "run_step", lambda step: run_all.Outcome(step, exit_code, run_all.Tally(passed), 1.0))
     monkeypatch.setattr(suite, "RECORD", tmp_path / "suite.json")
     assert run_all.main("test", "unit") == expected
+
+
+def test_a_background_step_runs_beside_the_later_ones_and_its_failure_counts(monkeypatch, tmp_path, capsys):
+    both_run = threading.Barrier(2, timeout=60)
+
+    def run_step(step, output=None):
+        if step.name != "first":
+            both_run.wait()
+        print(f"output of {step.name}", file=output)
+        return run_all.Outcome(step, int(step.background), run_all.Tally(1), 5.0 if step.background else 2.0)
+
+    monkeypatch.setattr(run_all, "run_step", run_step)
+    monkeypatch.setattr(suite, "RECORD", tmp_path / "suite.json")
+    monkeypatch.setitem(TIERS, "test", (Step("first"), Step("slow", background=True), Step("last")))
+    assert run_all.main("test") == 1
+    assert [(one.step, one.seconds) for one in suite.load()[1]] == [("first", 2), ("slow", 3), ("last", 2)]
+    output = [line.split()[-1] for line in capsys.readouterr().out.splitlines() if line.startswith("output of")]
+    assert output == ["first", "last", "slow"]

@@ -21,8 +21,10 @@ SEQUENCES = (
     "set_password_by_hand host=n1; repair; disable_authentication host=n1; add_host host=n5; repair",
     "lose_majority survivor=n1; repair; return_hosts rejoin=true; repair",
     "toggle_corruption_check; deploy; change_value host=n1 restart=n2; repair; change_value host=n3; repair",
-    f"start version={ETCD_3_6}; toggle_encryption; restore backup=0; backup; change_password; deploy; "
-    f"upgrade to={ETCD_3_7}; undo backup=2 kill=12; resume",
+    (
+        f"start version={ETCD_3_6}; toggle_encryption; restore backup=0; backup; change_password; deploy; "
+        f"upgrade to={ETCD_3_7}; undo backup=2 kill=12; resume"
+    ),
 )
 
 
