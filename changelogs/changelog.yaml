@@ -802,6 +802,9 @@ releases:
       - etcd_cluster_plan, etcd_cluster role - an upgrade to an earlier patch release
         than 3.5.37, 3.6.18 or 3.7.5 warns that a power loss after a defragmentation
         may bring back the old database. It is not refused.
+      - etcd_member - a promotion observes the voters' connections to the learner
+        for some seconds, also in check mode, because etcd's metrics show a fault
+        up to 5 s late.
       - restore - ``etcd_cluster_restore_from`` may be a file on a host, such as a
         scheduled backup. Without a usable path, the refusal lists the backups.
       - status - shows the path of the newest backup, including those on the controller,
@@ -861,4 +864,4 @@ releases:
     - description: 'Internal: Apply a member''s WAL to a copy of a backup'
       name: member_replay
       namespace: ''
-    release_date: '2026-12-30'
+    release_date: '2026-12-31'

@@ -1,4 +1,7 @@
 ---
+minor_changes:
+  - etcd_member - a promotion observes the voters' connections to the learner for some seconds, also in check mode,
+    because etcd's metrics show a fault up to 5 s late.
 bugfixes:
   - modules, etcd_cluster role - promotions, removals, restarts and the fault tolerance take into account members that
     cannot reach each other. ``etcd_cluster_info``, ``status`` and ``check`` report them as ``peer_url_unreachable``.

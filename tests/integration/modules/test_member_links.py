@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import socket
+
 import pytest
 
 from etcd_testbed import Cluster, Member, certificates, waiting
@@ -131,19 +133,27 @@ def test_a_learner_that_cannot_receive_its_snapshot_is_told_to_join_again(cluste
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("restart", [False, True], ids=["running", "restarted"])
 @pytest.mark.etcd(size=1, timing="default")
-def test_a_peer_url_that_was_changed_after_the_learner_had_joined_is_not_trusted(cluster: Cluster):
-    """The old connection stays open, and the round-trip times of the old URL stay in the metrics."""
+def test_a_peer_url_that_was_changed_after_the_learner_had_joined_is_not_trusted(cluster: Cluster, restart: bool):
+    """The round-trip times of the old URL stay in the metrics, and the leader shows the learner as active.
+
+    Without a restart, the old connection stays open. After one, the learner is active until the leader's next attempt
+    fails, which takes 5 s at a port that does not respond.
+    """
     if cluster.minor in ("3.3", "3.4"):
         pytest.skip("an update turns a learner into a voter")
     host = cluster.spare()
     register_and_start(cluster, host.peer_url, host)
     assert ensure(cluster, host, state="promoted", check_mode=True).planned == ["promote"]
-    wrong = cluster.spare().peer_url
-    assert ensure(cluster, name=host.name, peer_urls=[wrong], accept=["peer_url_unreachable", "version_bug"]).changed
-    host.restart()
 
-    assert ensure(cluster, name=host.name, **REFUSED).refusal == "peer_url_unreachable"
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        cluster.leader.gateway.member_update(host.member_id, [f"http://127.0.0.1:{silent.getsockname()[1]}"])
+        if restart:
+            host.restart()
+        run = ensure(cluster, name=host.name, **REFUSED)
+
+    assert run.refusal == "peer_url_unreachable", run
 
 
 @pytest.mark.slow

@@ -9,7 +9,8 @@ Every member connects to every other, and receives that member's raft messages o
 stream to write to posts its messages instead, so a pair works as long as either can connect. No single metric shows a
 broken link (etcd 3.4 to 3.7, server/etcdserver/api/rafthttp):
 
-- `active_peers` falls to 0 when a connection fails, but stays 1 if a web server such as the client port responds.
+- `active_peers` falls to 0 when a connection fails, but stays 1 if a web server such as the client port responds. The
+  target's own connection also sets it to 1 until the next attempt fails, which takes up to 5 s.
 - The round-trip time is 0 until a probe has succeeded. It then keeps its value, and any etcd answers the probe.
 - The target writes a heartbeat to the stream every 1.7 s. Its byte count also includes its messages to the leader.
 """
@@ -144,11 +145,12 @@ def _probe_state(series: History, source: int, target: int) -> str:
     first, last = series[0].of(source, target), series[-1].of(source, target)
     if not last.probe_seconds:
         return SUSPECT if last.samples else UNTESTED
-    if last.probe_seconds != first.probe_seconds or not last.has_zero_samples:
+    if not first.probe_seconds:
         return WORKING
-    # The zeros are from before the target started, or from after its peer URL was changed. Only the latter continue.
-    if last.samples != first.samples:
+    # A changed peer URL resets the probe, which then records zeros until it succeeds.
+    if last.samples != first.samples and last.probe_seconds == first.probe_seconds:
         return SUSPECT
+    # A success from before the first reading may be outdated. A fault shows in the metrics within this time.
     return WORKING if _seconds(series) >= _SAMPLE_SECONDS else UNTESTED
 
 

@@ -62,6 +62,7 @@ def late_start(now):
 FROM_THE_LEADER = {
     "fresh": (lambda now: probed() if now >= 5 else never_probed(now), {0: UNTESTED, 4.5: UNTESTED, 5: WORKING}),
     "late start": (late_start, {5: SUSPECT, 9.5: SUSPECT, 10: WORKING, 30: WORKING}),
+    "established": (lambda now: probed(), {0: UNTESTED, 5: UNTESTED, 5.5: WORKING, 30: WORKING}),
     "earlier late start": (lambda now: probed(has_zero_samples=True), {5: UNTESTED, 5.5: WORKING, 30: WORKING}),
     "client port": (never_probed, {4: UNTESTED, 10.5: SUSPECT, 11: BROKEN, 60: BROKEN}),
     "closed port": (lambda now: never_probed(now, is_active=False), {3.5: SUSPECT, 4: BROKEN}),
@@ -70,9 +71,20 @@ FROM_THE_LEADER = {
         lambda now: probed(samples=4 + samples(now), has_zero_samples=True),
         {4.5: UNTESTED, 5: SUSPECT, 11: BROKEN, 60: BROKEN},
     ),
-    "blip": (lambda now: probed(is_active=not 20 <= now < 23), {19: WORKING, 22.5: SUSPECT, 23: WORKING}),
+    "URL changed just now": (
+        lambda now: probed(samples=2 + samples(now), has_zero_samples=now >= 5),
+        {0: UNTESTED, 4.5: UNTESTED, 5: SUSPECT, 11: BROKEN},
+    ),
+    "restarted behind a filtered port": (
+        lambda now: probed(is_active=now < 5, samples=2 if now < 1 else 4, probe_seconds=0.001 if now < 1 else 0.002),
+        {0: UNTESTED, 1: UNTESTED, 4.5: UNTESTED, 5: SUSPECT, 9: BROKEN},
+    ),
+    "blip": (
+        lambda now: probed(is_active=not 20 <= now < 23),
+        {19: WORKING, 22.5: SUSPECT, 23: UNTESTED, 28.5: WORKING},
+    ),
     "breaks later": (lambda now: probed(is_active=now < 20), {23.5: SUSPECT, 24: BROKEN}),
-    "repaired": (lambda now: probed(is_active=now >= 20), {19: BROKEN, 20: WORKING}),
+    "repaired": (lambda now: probed(is_active=now >= 20), {19: BROKEN, 20: UNTESTED, 25.5: WORKING}),
     "no probes": (lambda now: PeerCounters(is_active=True), {10.5: UNTESTED, 11: UNKNOWN}),
 }
 
@@ -89,7 +101,7 @@ def test_link_from_the_leader(counters, states):
 
 BETWEEN_FOLLOWERS = {
     "fresh": (never_probed, heartbeats, {1.5: UNTESTED, 2: WORKING, 30: WORKING}),
-    "established": (lambda now: probed(), lambda now: 600 + heartbeats(now), {0: WORKING, 30: WORKING}),
+    "established": (lambda now: probed(), lambda now: 600 + heartbeats(now), {0: UNTESTED, 2: WORKING, 30: WORKING}),
     "client port": (never_probed, lambda now: 0, {3.5: UNTESTED, 4: BROKEN}),
     "changed URL, restarted": (lambda now: probed(has_zero_samples=True), lambda now: 0, {0: SUSPECT, 4: BROKEN}),
     "stream ends": (lambda now: probed(), lambda now: heartbeats(min(now, 20)), {20: WORKING, 24: BROKEN}),

@@ -13,7 +13,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.identity import Identity
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import ABSENT, PRESENT, PROMOTED, Goal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.server import login_unavailable
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm, EndpointHealth, Member
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import (
+    Alarm,
+    EndpointHealth,
+    Member,
+    PeerCounters,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import ApplyFailed, Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.member import apply as apply_module
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.member import retries
@@ -72,7 +77,14 @@ class Case:
     learners: int = 0
 
     def cluster(self) -> ScriptedCluster:
-        return ScriptedCluster(self.voters, self.learners, **{self.call: list(self.responses)})
+        cluster = ScriptedCluster(self.voters, self.learners)
+
+        def first() -> str:
+            cluster.clock.pauses.clear()
+            return self.responses[0]
+
+        cluster.script(self.call, first, *self.responses[1:])
+        return cluster
 
 
 def repeated(code: str, *after: str) -> tuple[str, ...]:
@@ -170,7 +182,8 @@ def check(case: Case) -> None:
     assert result.end == case.end, result
     assert result.done == (done if case.end == "done" else ())
     assert cluster.count(case.call) == case.requests
-    assert result.waits == case.waits
+    link_evidence = ("cluster_unsettled",) if case.goal == PROMOTE else ()
+    assert result.waits == (*link_evidence, *case.waits)
     if not case.waits:
         assert [pause for pause in cluster.clock.pauses if pause != 0.02] == list(case.pauses)
     if case.end != "done":
@@ -500,6 +513,15 @@ def test_a_promotion_waits_for_the_evidence_beyond_its_timeout():
 
     assert run(cluster, PROMOTE, wait_timeout=0) == Result("done", ("promote",), ("cluster_unsettled",))
     assert cluster.count("probe") == 0
+
+
+def test_a_learner_is_not_promoted_on_metrics_that_do_not_show_the_fault_yet():
+    cluster = ScriptedCluster(1, learners=1)
+    shows_at = cluster.clock.now + 5
+    cluster.link = lambda _source, _target: PeerCounters(cluster.clock.now < shows_at, 2, 0.001)
+
+    assert run(cluster, Goal(PROMOTED, Identity("m2"))).end == "peer_url_unreachable"
+    assert cluster.count("promote") == 0
 
 
 @pytest.mark.parametrize(("seconds", "end", "probes"), [(20, "done", 0), (50, "peer_url_unreachable", 1)])
