@@ -85,11 +85,22 @@ def _deferred(*steps: Step) -> list[Step]:
 
 
 def select(steps: Sequence[Step], parts: Sequence[str]) -> list[Step]:
-    """The steps of these parts in their order, or else those that are not deferred. Raises KeyError."""
+    """The steps of these parts in their order, or else those that are not deferred. Raises KeyError.
+
+    A step runs in the background only beside the steps that follow it in the tier, because others may need both cores.
+    """
     by_part = {step.name: [one for one in steps if one.name == step.name] for step in steps}
     by_part |= {REST: rest} if (rest := [step for step in steps if step.deferred]) else {}
     selected = [step for part in parts for step in by_part[part]]
-    return list(dict.fromkeys(selected)) or [step for step in steps if not step.deferred]
+    selected = list(dict.fromkeys(selected)) or [step for step in steps if not step.deferred]
+    return [
+        step if _starts_with(steps[steps.index(step) :], selected[index:]) else replace(step, background=False)
+        for index, step in enumerate(selected)
+    ]
+
+
+def _starts_with(steps: Sequence[Step], first: list[Step]) -> bool:
+    return list(steps[: len(first)]) == first
 
 
 _COLLECTION_ONLY = _prefixed("--ignore=tests/unit/", TOOLING_AND_DOCS)

@@ -39,6 +39,20 @@ def test_make_test_and_its_rest_run_every_step_once_and_a_part_runs_whole():
     assert "make test PART=rest" in (ROOT / ".ci" / "run").read_text()
 
 
+@pytest.mark.parametrize(
+    ("tier", "parts", "background"),
+    [
+        ("test", [], ["molecule"]),
+        ("test", ["molecule", "modules"], []),
+        ("test-all", [], ["clients"]),
+        ("test-all", ["lint", "clients", "oldest-core", "properties"], ["clients"]),
+        ("test-all", ["clients", "molecule"], []),
+    ],
+)
+def test_a_background_step_runs_only_beside_its_successors_in_the_tier(tier, parts, background):
+    assert [step.name for step in select(TIERS[tier], parts) if step.background] == background
+
+
 def test_an_unknown_part_runs_nothing():
     assert run_all.main("test-all", "lint", "rest") == 2
 
