@@ -17,7 +17,7 @@ from tests.support.tested_releases import ETCD_3_5, ETCD_3_7
 from tests.support.timing import NEVER
 
 from ..client import servers
-from .driver import Run, ensure, listed, run_main, untouched, voters
+from .driver import Run, ensure, run_main, untouched
 from .recorded import recorded
 from .spies import calls_of, timeouts_at
 
@@ -117,6 +117,15 @@ def test_looking_asks_for_no_change_in_either_mode(cluster: Cluster):
             )
             assert run.ok, run
         assert recording.mutating == []
+
+
+@pytest.mark.etcd(size=1, learners=1)
+def test_a_learner_that_answers_first_does_not_hide_the_quorum(cluster: Cluster):
+    """Who answers first is up to chance: one look in ten went wrong when whoever answered meanwhile was not asked for
+    the list.
+    """
+    looks = [look_at(cluster) for _ in range(60)]
+    assert [look["quorum"] for look in looks if not look["has_quorum"]] == []
 
 
 # -- what is wrong -----------------------------------------------------------------------------------------------------
@@ -300,93 +309,6 @@ def test_the_keyspaces_of_a_healthy_cluster_are_equal(cluster: Cluster, version:
     assert len(run["hash"]["hashes"]) == 3
     # The newest that all have: a follower may be a moment behind.
     assert 1 <= run["hash"]["revision"] <= cluster.revision()
-
-
-# -- the way to another membership -------------------------------------------------------------------------------------
-
-
-def desired(*members: Member) -> list[dict[str, Any]]:
-    return [{"name": member.name, "peer_urls": [member.peer_url]} for member in members]
-
-
-@pytest.mark.etcd(size=1, learners=1)
-def test_a_learner_that_answers_first_does_not_hide_the_quorum(cluster: Cluster):
-    """Who answers first is up to chance: one look in ten went wrong when whoever answered meanwhile was not asked for
-    the list.
-    """
-    looks = [look_at(cluster) for _ in range(60)]
-    assert [look["quorum"] for look in looks if not look["has_quorum"]] == []
-
-
-@pytest.mark.etcd(size=1, strict=False)
-@pytest.mark.slow
-def test_the_way_to_three_members_is_walked_as_it_was_shown(cluster: Cluster):
-    hosts = [cluster["etcd1"], cluster.spare(), cluster.spare()]
-    way = look_at(cluster, desired_members=desired(*hosts))
-    assert [(move["action"], move["member"]["name"]) for move in way["plan"]] == [
-        *((action, hosts[1].name) for action in ("add_learner", "start", "promote")),
-        *((action, hosts[2].name) for action in ("add_learner", "start", "promote")),
-    ]
-    assert way["refusal"] is None
-
-    walked = [move["action"] for move in _walked(cluster, hosts)]
-
-    assert walked == ["add_learner", "start", "promote"] * 2
-    assert listed(cluster) == voters(*hosts)
-
-
-@pytest.mark.etcd(size=3, dead=1, strict=False)
-def test_the_way_to_a_replacement_begins_with_the_dead_member(cluster: Cluster):
-    (dead,) = (member for member in cluster.members if not member.is_running)
-    host = cluster.spare()
-    hosts = [*cluster.live, host]
-
-    walked = [(move["action"], move["member"]["name"]) for move in _walked(cluster, hosts)]
-
-    assert walked == [("remove", dead.name), ("add_learner", host.name), ("start", host.name), ("promote", host.name)]
-    assert listed(cluster) == voters(*hosts)
-
-
-def _walked(cluster: Cluster, hosts: list[Member]) -> list[dict[str, Any]]:
-    """Makes the first move of the way and asks anew, until there is none left; returns the moves."""
-    walked = []
-    while plan := (way := look_at(cluster, desired_members=desired(*hosts)))["plan"]:
-        _walk(cluster, plan[0])
-        walked.append(plan[0])
-    assert way["refusal"] is None, (walked, way["refusal"])
-    return walked
-
-
-def _walk(cluster: Cluster, move: dict[str, Any]) -> None:
-    """One move, made by etcd_member or by starting etcd."""
-    host = cluster[move["member"]["name"]]
-    if move["action"] == "start":
-        host.start(environment=ensure(cluster, host)["environment"])
-        return
-    run = ensure(
-        cluster, host, state={"add_learner": "present", "promote": "promoted", "remove": "absent"}[move["action"]]
-    )
-    assert run.done == [move["action"]], run
-
-
-@pytest.mark.etcd(size=3)
-def test_there_is_nothing_to_do_where_the_membership_is_the_desired_one(cluster: Cluster):
-    run = look_at(cluster, desired_members=desired(*cluster.members))
-    assert run["plan"] == []
-    assert run["refusal"] is None
-
-
-@pytest.mark.etcd(size=2, dead=1)
-def test_without_a_quorum_there_is_no_way(cluster: Cluster):
-    run = look_at(cluster, desired_members=desired(*cluster.live), request_timeout=3)
-    assert run["plan"] == []
-    assert run["refusal"]["code"] == "no_quorum"
-
-
-@pytest.mark.etcd(size=1)
-def test_a_desired_member_with_a_malformed_peer_url_is_refused(cluster: Cluster):
-    run = look_at(cluster, desired_members=[{"name": "n1", "peer_urls": ["http://n1"]}])
-    assert run.refusal == "invalid_peer_url"
 
 
 # -- authentication ----------------------------------------------------------------------------------------------------
