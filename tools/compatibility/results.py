@@ -9,7 +9,7 @@ import json
 from pathlib import Path
 from typing import TypedDict
 
-from etcd_testbed.releases import numbers
+from etcd_testbed.catalogue import minor, numbers
 from tools.docs.sections import DOCS, table
 
 from . import pythons
@@ -60,11 +60,20 @@ def write(results: Results) -> None:
 
 
 def render_page(results: Results) -> str:
-    rows = [_row(release, results[release]) for release in sorted(results, key=numbers)]
-    header = ("etcd", "Result", *(f"{title}, last run" for title in PARTS.values()))
-    return f"{HEAD}\n{table(header, rows)}\n{ORIGINS}{pythons.section()}"
+    header = ("etcd", *(f"{title}, last run" for title in PARTS.values()))
+    return f"{HEAD}\n{table(header, rows(results))}\n{ORIGINS}{pythons.section()}"
 
 
-def _row(release: str, parts: dict[str, Result]) -> tuple[str, ...]:
-    verdict = "passed" if all(result["passed"] for result in parts.values()) else "**failed**"
-    return (release, verdict, *(parts[part]["date"] if part in parts else "never" for part in PARTS))
+def rows(results: Results) -> list[tuple[str, ...]]:
+    """One row for each minor version, with the latest run of each part."""
+    series = sorted({minor(release) for release in results}, key=numbers)
+    return [(one, *(_last_run(results, one, part) for part in PARTS)) for one in series]
+
+
+def _last_run(results: Results, series: str, part: str) -> str:
+    tested = [release for release in results if minor(release) == series and part in results[release]]
+    if not tested:
+        return "never"
+    release = max(tested, key=lambda one: (results[one][part]["date"], numbers(one)))
+    result = results[release][part]
+    return f"{release} {'passed' if result['passed'] else '**failed**'} on {result['date']}"

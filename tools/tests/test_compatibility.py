@@ -1,0 +1,25 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The compatibility page."""
+
+from __future__ import annotations
+
+from tools.compatibility import results
+
+
+def test_each_part_shows_its_latest_run_within_the_minor_version():
+    recorded = {
+        "3.10.0": {"molecule": {"date": "2026-01-01", "passed": True}},
+        "3.5.9": {"molecule": {"date": "2026-03-01", "passed": False}},
+        "3.5.30": {part: {"date": "2026-02-01", "passed": True} for part in results.PARTS},
+    }
+
+    assert results.rows(recorded) == [
+        ("3.5", "3.5.30 passed on 2026-02-01", "3.5.9 **failed** on 2026-03-01"),
+        ("3.10", "never", "3.10.0 passed on 2026-01-01"),
+    ]
+
+
+def test_the_page_matches_the_recorded_results():
+    assert results.PAGE.read_text() == results.render_page(results.read())
