@@ -23,9 +23,11 @@ options:
 options:
   stall_timeout:
     description:
-      - Time in seconds after which the module fails if a learner's Raft index has not advanced, even if O(wait_timeout)
-        has not expired. It also limits the wait for a learner to which the voting members cannot connect.
-      - Until the learner has received the database, this timeout is extended by one second per 10 MiB of database size.
+      - Time in seconds after which the module fails if a learner makes no progress, even if O(wait_timeout) has not
+        expired. It also limits the wait for a learner to which the voting members cannot connect.
+      - A learner makes progress while it is receiving a snapshot from the leader, or while its Raft index advances.
+      - While a learner may be loading the database, or if the leader serves no metrics, this timeout is extended by one
+        second per 10 MiB of database size.
     type: float
     default: 60
 """

@@ -93,7 +93,8 @@ EXAMPLES = r"""
 
 RETURN = r"""
 healthy:
-  description: Whether there is a quorum, the cluster is not split, and all members are healthy and connected.
+  description: Whether there is a quorum, the cluster is not split, no alarm is active, and all members are healthy and
+    connected.
   type: bool
   returned: success
   sample: true
@@ -147,7 +148,7 @@ quorum:
   sample: &quorum {voters: 3, size: 2, healthy: 3, fault_tolerance: 1}
   contains:
     voters:
-      description: Number of voting members.
+      description: Number of voting members. A member that Raft treats as a learner does not count.
       type: int
       returned: always
       sample: 3
@@ -208,6 +209,7 @@ members:
       raft_applied_index: 48211
       raft_lag: 0
       progress: null
+      receiving_snapshot: false
       revision: 40312
       db_size: 25190400
       db_size_in_use: 20180992
@@ -317,6 +319,13 @@ members:
       type: int
       returned: always
       sample: 97
+    receiving_snapshot:
+      description: Whether the leader's metrics show that the member is receiving a snapshot. Meanwhile, it may not
+        respond.
+      type: bool
+      returned: always
+      sample: false
+      version_added: 0.5.0
     revision:
       description: The member's current keyspace revision. V(null) if the member did not respond.
       type: int
@@ -368,7 +377,7 @@ concerns:
         - One of V(cluster_id_mismatch), V(split_brain), V(removed_member_answers), V(no_quorum), V(too_few_healthy),
           V(no_fault_tolerance), V(even_size), V(alarm), V(member_unstarted), V(member_unhealthy), V(learner_waiting),
           V(duplicate_name), V(version_skew), V(downgrade), V(quota), V(fragmented), V(lag), V(certificate_expires),
-          V(peer_url_unreachable), V(data_differs) and V(data_not_compared).
+          V(peer_url_unreachable), V(receiving_snapshot), V(vote_lost), V(data_differs) and V(data_not_compared).
         - With O(hash=true), also V(hash_failed).
       type: str
       returned: always
@@ -381,7 +390,9 @@ concerns:
 findings:
   description:
     - The problems in RV(concerns), in the same order, with their parts as separate values.
-    - They are followed by those in etcd's metrics, which cover the time since each member started and are not shown as
+    - V(links_unverified) follows, and is also shown as a warning, if the fault tolerance depends on connections between
+      members that serve no metrics at their client URLs.
+    - The last are those in etcd's metrics, which cover the time since each member started and are not shown as
       warnings.
   type: list
   elements: dict

@@ -221,7 +221,7 @@ member:
       sample: true
     healthy:
       description: Whether the member is healthy. A healthy member has started, responds to requests, is connected to
-        the leader in both directions, does not lag far behind, and has no active alarm.
+        the leader in both directions, does not lag far behind, has no active alarm, and has not lost its vote.
       type: bool
       returned: always
       sample: true
@@ -255,7 +255,7 @@ quorum:
   sample: {voters: 3, size: 2, healthy: 3, fault_tolerance: 1}
   contains: &quorum_keys
     voters:
-      description: Number of voting members.
+      description: Number of voting members. A member that Raft treats as a learner does not count.
       type: int
       returned: always
       sample: 3
@@ -402,9 +402,10 @@ refusal:
         - How far the learner has caught up, as its C(raft_index), the C(leader_raft_index) and their ratio in
           C(percent).
         - C(raft_index) and C(percent) are V(null) if the learner does not respond.
+        - C(receiving_snapshot) is V(true) while the leader is sending it a snapshot.
       type: dict
       returned: when the promotion of a learner is refused
-      sample: {raft_index: 500, leader_raft_index: 9000, percent: 5}
+      sample: {raft_index: 500, leader_raft_index: 9000, percent: 5, receiving_snapshot: false}
 error:
   description: Details of a connection or server error.
   type: dict

@@ -316,7 +316,7 @@ APPLY_LOOP = (
     ),
     in_waiting(
         "a learner without progress is waited for to the end",
-        "        if stalled < self._stall_timeout + self._transfer_seconds(cluster):\n",
+        "        if not stall.is_stalled(watch, cluster, learner_id, now, self._stall_timeout):\n",
         "        if True:\n",
     ),
 )

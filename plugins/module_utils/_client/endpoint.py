@@ -33,6 +33,8 @@ class Connection:
     request_timeout: float = 5.0
     # Tried if etcd rejects `password`.
     previous_password: str | None = None
+    # The members that have lost their vote according to the databases, which only the role can read.
+    lost_vote_ids: tuple[int, ...] = ()
 
     @property
     def default_scheme(self) -> str:

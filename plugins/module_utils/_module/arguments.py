@@ -16,6 +16,7 @@ from .._client.auth.password_file import root_login
 from .._client.endpoint import Connection
 from .._client.net.addresses import InvalidEndpoint
 from .._core.refusals.refusal import ACCEPTABLE
+from .._core.state.votes import LOST_VOTES_VARIABLE
 from .etcd_module import KEEP_EMPTY
 
 
@@ -155,7 +156,8 @@ def connection_of(params: t.Mapping[str, t.Any]) -> Connection:
 
         if requires_tls(os.environ):
             options["endpoints"] = tuple(url if "://" in url else f"https://{url}" for url in options["endpoints"])
-    return Connection(**options)
+    lost_vote_ids = tuple(int(member_id, 16) for member_id in os.environ.get(LOST_VOTES_VARIABLE, "").split())
+    return Connection(**options, lost_vote_ids=lost_vote_ids)
 
 
 def environment_warnings(params: t.Mapping[str, t.Any]) -> list[str]:

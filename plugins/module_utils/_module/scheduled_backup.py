@@ -13,6 +13,7 @@ import typing as t
 
 from .._core.backup.backups import backup_seconds, offsite_seconds
 from .._core.backup.snapshots import Retention, Snapshot
+from .._core.state.sizes import SLOWEST_BYTES_PER_SECOND
 from .._operations.backup.backups import rehearsal_status, remove_outdated, staging_path, store_snapshot
 from .._operations.backup.encrypted import store_encrypted
 from .._operations.backup.offsite import copy_offsite
@@ -21,7 +22,6 @@ from .._operations.backup.snapshot_records import snapshot_data
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import Refused
 from .._operations.cluster.observe import observe
-from .._operations.cluster.waiting import SLOWEST_BYTES_PER_SECOND
 from .._operations.restore.rehearsal import rehearse
 from .job import Job, error_text, job_connection
 

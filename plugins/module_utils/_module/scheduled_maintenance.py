@@ -17,13 +17,13 @@ from .._core.health.unattended import SKIPPED_CODES, TURN_SECONDS, check_no_run,
 from .._core.member.plan import Verdict
 from .._core.refusals.refusal import Refusal
 from .._core.state.model import Cluster
+from .._core.state.sizes import SLOWEST_BYTES_PER_SECOND
 from .._core.state.steps import DEFRAGMENT, Step
 from .._operations.admin.maintenance import maintain
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import ApplyFailed, Refused
 from .._operations.cluster.observe import observe
 from .._operations.cluster.unauthenticated import with_metrics
-from .._operations.cluster.waiting import SLOWEST_BYTES_PER_SECOND
 from .._operations.data.key_usage import usage_reader
 from .._operations.host.disks import find_disks
 from .._operations.lease import lease_file

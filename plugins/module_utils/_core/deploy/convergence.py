@@ -180,7 +180,9 @@ def _pending_joins(
             return (_Attempt(REMOVE, member, misplaced.get(member.member_id)),)
         one = kept.get(member.member_id)
         if one:
-            return (_Attempt(PROMOTE if cluster.status_of(member.member_id) else START, member, one),)
+            is_running = cluster.status_of(member.member_id) is not None
+            is_catching_up = member.is_learner and cluster.is_receiving_snapshot(member.member_id)
+            return (_Attempt(PROMOTE if is_running or is_catching_up else START, member, one),)
     return ()
 
 
@@ -328,6 +330,8 @@ _STATES: t.Mapping[str, str] = {UPDATE_PEER_URLS: PRESENT, PROMOTE: PROMOTED, RE
 def _assume_ready(cluster: Cluster, attempt: _Attempt) -> Cluster:
     """Assumes that the learner has caught up, or that the member listens on its new address."""
     if attempt.action == PROMOTE and attempt.member:
+        if cluster.status_of(attempt.member.member_id) is None:
+            cluster = _assume_started(cluster, attempt.step)
         return _assume_caught_up(cluster, attempt.member)
     if attempt.action == UPDATE_PEER_URLS and attempt.member and cluster.status_of(attempt.member.member_id):
         tried = {probe.url for probe in cluster.probes}
@@ -349,6 +353,7 @@ def _assume_caught_up(cluster: Cluster, learner: Member) -> Cluster:
         live_learner_ids=(*cluster.live_learner_ids, learner.member_id),
         # The run may still open a port or install a certificate. The promotion itself checks the links.
         links=tuple(link for link in cluster.links if link.target_id != learner.member_id),
+        transfers=tuple(transfer for transfer in cluster.transfers if transfer.member_id != learner.member_id),
     )
 
 
@@ -372,6 +377,7 @@ def _assume_started(cluster: Cluster, step: Step) -> Cluster:
         ),
         statuses=(*cluster.statuses, status),
         status_errors=tuple(error for error in cluster.status_errors if error.member_id != step.member_id),
+        transfers=tuple(transfer for transfer in cluster.transfers if transfer.member_id != step.member_id),
     )
     return running if cluster.has_quorum and cluster.leader_id else _assume_elected(running)
 

@@ -9,20 +9,21 @@ from __future__ import annotations
 
 import typing as t
 
-from ..refusals import terms
+from ..refusals import alarms, terms
 from ..refusals.advice import Advice, Text, advise
 from ..refusals.duplicates import check_endpoints_distinct
 from ..refusals.peer_urls import describe_unreachable, unreachable_remedy
-from ..refusals.quorum import describe_disconnected
+from ..refusals.quorum import describe_disconnected, vote_remedy
 from ..refusals.refusal import Refusal
 from ..state.finding import Finding
-from ..state.model import BROKEN, NOSPACE, REJECTIONS, Cluster, Member, Status, hex_id
+from ..state.model import BROKEN, NOSPACE, REJECTIONS, UNKNOWN, Cluster, Member, Status, hex_id
 from ..state.quorum import (
     ALARMED,
     FOREIGN,
     LAG_LIMIT,
     LAGGING,
     NOT_FOLLOWING,
+    VOTE_LOST,
     alarms_of,
     diagnosis,
     has_unreachable_live_voters,
@@ -40,10 +41,10 @@ FRAGMENTED_BYTES = 100 * 1024 * 1024
 
 _REPAIR_MEMBERS = "Repair the unhealthy members before you stop any other."
 _REPAIR_LINKS = "Repair the connections between the members before you stop the leader."
+_AWAIT_SNAPSHOT = "Wait for the transfer to finish. Do not restart the member, because the transfer would start over."
 _CATCH_UP = "Wait for it to catch up. If it does not, check its disk and its network."
 _COMPARE = "Compare the members' hashes ({}). That keeps the alarm, and names the member to remove."
 _RENEW = "Renew it, or run quorum.etcd.rotate_certificates if the role has issued it."
-_FREE_SPACE = Advice("etcd_alarm with state: absent, compact: true", terms.playbook("maintain"))
 
 
 def concerns(cluster: Cluster, expiring: t.Iterable[Expiring] = ()) -> tuple[Finding, ...]:
@@ -64,6 +65,21 @@ def known_faults(versions: t.Sequence[str]) -> t.Iterator[Finding]:
         if found:
             upgrade = advise("Upgrade to {} or newer ({}).", rule.fixed_versions, terms.upgrade())
             yield Finding("version_bug", f"On etcd {found} {rule.summary}.", upgrade)
+
+
+def unverified_links(cluster: Cluster) -> t.Iterator[Finding]:
+    """Reports a fault tolerance that rests on the assumption that the followers can reach each other."""
+    followers = {voter.member_id for voter in cluster.voters} - {cluster.leader_id}
+    unknown = {(link.source_id, link.target_id) for link in cluster.links if link.state == UNKNOWN}
+    member_ids = {source for source, target in unknown if (target, source) in unknown and {source, target} <= followers}
+    if member_ids and quorum_of(cluster).fault_tolerance:
+        names = " and ".join(sorted(name_of(cluster, member_id) for member_id in member_ids))
+        yield Finding(
+            "links_unverified",
+            f"The connections between {names} are unverified, because /metrics at their client URLs does not show "
+            "them. The cluster may tolerate fewer failures than reported.",
+            advise("Test each peer URL from the other members' hosts ({}).", terms.playbook("status")),
+        )
 
 
 def name_of(cluster: Cluster, member_id: int) -> str:
@@ -112,7 +128,7 @@ def _quorum(cluster: Cluster) -> t.Iterator[Finding]:
         yield Finding("too_few_healthy", message, "Check the network to their client URLs.", evidence=evidence)
     elif not quorum.holds:
         yield Finding("too_few_healthy", f"Only {quorum}.", _REPAIR_MEMBERS, evidence=evidence)
-    elif quorum.fault_tolerance == 0 and quorum.voters > 2:
+    elif quorum.fault_tolerance == 0 and len(cluster.voters) > 2:
         message = f"One more failure stops all writes: {quorum}."
         yield Finding(
             "no_fault_tolerance",
@@ -120,7 +136,7 @@ def _quorum(cluster: Cluster) -> t.Iterator[Finding]:
             _REPAIR_LINKS if cluster.disconnected_pairs else _REPAIR_MEMBERS,
             evidence=evidence,
         )
-    if quorum.voters % 2 == 0:
+    if quorum.voters % 2 == 0 and quorum.voters == len(cluster.voters):
         yield Finding(
             "even_size",
             f"{quorum.voters} voters tolerate no more failures than {quorum.voters - 1} would.",
@@ -131,7 +147,12 @@ def _quorum(cluster: Cluster) -> t.Iterator[Finding]:
 def _members(cluster: Cluster) -> t.Iterator[Finding]:
     for member in cluster.members:
         found = diagnosis(cluster, member)
-        if not member.is_started:
+        if found and cluster.is_receiving_snapshot(member.member_id):
+            message = f"{member.label} {found.description}."
+            yield Finding("receiving_snapshot", message, _AWAIT_SNAPSHOT, name_of(cluster, member.member_id))
+        elif found and found.kind == VOTE_LOST:
+            yield Finding("vote_lost", f"{member.label} {found.description}.", vote_remedy(member), member.name)
+        elif not member.is_started:
             yield Finding(
                 "member_unstarted",
                 f"The {member.label} is registered, but has not started.",
@@ -209,15 +230,19 @@ def _sizes(cluster: Cluster, status: Status) -> str:
 
 
 def _alarms(cluster: Cluster) -> t.Iterator[Finding]:
-    alarms = alarms_of(cluster)
-    for kind in sorted({alarm.kind for alarm in alarms}):
-        ids = {alarm.member_id for alarm in alarms if alarm.kind == kind}
-        names = sorted(name_of(cluster, number) for number in ids)
-        message = f"The {kind} alarm is active on {', '.join(names)} and blocks writes."
+    active = alarms_of(cluster)
+    for kind in sorted({alarm.kind for alarm in active}):
+        ids = {alarm.member_id for alarm in active if alarm.kind == kind}
+        names = sorted(name_of(cluster, number) for number in ids if number)
+        message = f"The {kind} alarm is active on {', '.join(names) or 'the cluster'} and blocks writes."
         member = names[0] if len(names) == 1 else ""
         if kind == NOSPACE:
             sizes = tuple(_sizes(cluster, status) for status in cluster.statuses if status.member_id in ids)
-            yield Finding("alarm", message, advise("Free space and disarm it ({}).", _FREE_SPACE), member, sizes)
+            yield Finding("alarm", message, alarms.disarm_step(kind), member, sizes)
+        elif alarms.has_outlived_members(cluster):
+            yield Finding(
+                "alarm", message, alarms.disarm_step(kind), member, ("the cluster no longer lists the member",)
+            )
         else:
             # The alarm is no proof against its member: a leader with the wrong data raises it for the others.
             yield Finding("alarm", message, advise(_COMPARE, terms.DISARM), member)
@@ -245,7 +270,9 @@ def _databases(cluster: Cluster) -> t.Iterator[Finding]:
         name, lag = name_of(cluster, status.member_id), lag_of(cluster, status)
         if status.db_size_quota > 0 and 100 * status.db_size >= QUOTA_LIMIT_PERCENT * status.db_size_quota:
             message = f"{name} uses {100 * status.db_size // status.db_size_quota}% of its database quota."
-            yield Finding("quota", message, advise("Free space ({}).", _FREE_SPACE), name, (_sizes(cluster, status),))
+            yield Finding(
+                "quota", message, advise("Free space ({}).", alarms.FREE_SPACE), name, (_sizes(cluster, status),)
+            )
         if status.db_size >= FRAGMENTED_BYTES and status.db_size_in_use < status.db_size // 2:
             yield Finding(
                 "fragmented",

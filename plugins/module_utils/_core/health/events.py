@@ -127,7 +127,7 @@ def _quorum(cluster: Cluster) -> t.Iterator[Event]:
     quorum = quorum_of(cluster)
     if not cluster.has_quorum:
         yield Event(QUORUM_LOST, message=f"The cluster cannot accept writes: {quorum}.")
-    elif quorum.fault_tolerance == 0 and quorum.voters > 2:
+    elif quorum.fault_tolerance == 0 and len(cluster.voters) > 2:
         risk = "One more failure stops all writes" if quorum.holds else "Too few members can be reached from here"
         yield Event(QUORUM_AT_RISK, message=f"{risk}: {quorum}.")
 

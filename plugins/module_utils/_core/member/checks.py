@@ -9,11 +9,11 @@ from __future__ import annotations
 
 import typing as t
 
+from ..refusals import alarms, terms
 from ..refusals import refusal as codes
-from ..refusals import terms
 from ..refusals.advice import Advice, advise
 from ..refusals.peer_urls import move_remedy, occupied_remedy, replaced_remedy
-from ..refusals.quorum import endpoints_remedy, labels, unhealthy_voters, would_lose_quorum
+from ..refusals.quorum import endpoints_remedy, labels, snapshot_remedy, unhealthy_voters, would_lose_quorum
 from ..refusals.refusal import Refusal
 from ..state import versions
 from ..state.model import CORRUPT, Cluster, Member, hex_id
@@ -34,7 +34,9 @@ from ..state.quorum import (
     lag_of,
     leader_raft_index,
     quorum_of,
+    without_vote,
 )
+from ..state.sizes import size_text
 from ..state.steps import ADD_LEARNER, Step
 from .identity import Identity, address_owner
 from .leadership import without_nospace
@@ -229,7 +231,9 @@ def no_corrupt_alarm(cluster: Cluster, step: Step) -> MaybeRefusal:
     return Refusal(
         codes.REMOVE_UNHEALTHY_FIRST,
         f"cannot {step} while the CORRUPT alarm on {members} is active: the new member might copy corrupt data",
-        advise(
+        alarms.disarm_step(CORRUPT)
+        if alarms.has_outlived_members(cluster)
+        else advise(
             "Clear the alarm first ({}). That compares the members' data, and names the member to remove.", terms.DISARM
         ),
         before=before,
@@ -338,6 +342,19 @@ def voter_started(cluster: Cluster, target: Member) -> MaybeRefusal:
     )
 
 
+def snapshot_received(cluster: Cluster, target: Member) -> MaybeRefusal:
+    if not cluster.is_receiving_snapshot(target.member_id):
+        return None
+    size = size_text(max(status.db_size for status in cluster.statuses))
+    return Refusal(
+        codes.LEARNER_NOT_READY,
+        f"cannot promote {target.label}: it is receiving a snapshot of about {size} from the leader",
+        snapshot_remedy(cluster, [target]),
+        before=quorum_of(cluster),
+        binding=True,
+    )
+
+
 def learner_started(cluster: Cluster, target: Member) -> MaybeRefusal:
     if target.is_started:
         return None
@@ -363,13 +380,37 @@ def learner_live(cluster: Cluster, target: Member) -> MaybeRefusal:
         f"cannot promote {target.label}: it {description}",
         replaced_remedy(cluster, target)
         or endpoints_remedy(cluster, [target])
-        or advise(
-            "Check its log and the network to its peer URLs {}. If it is still receiving the database, raise {}; "
-            "a restart would start the transfer over. Otherwise, restart it.",
-            ", ".join(target.peer_urls),
-            terms.option("wait_timeout"),
-        ),
+        or _silent_learner_remedy(cluster, target),
         before=quorum_of(cluster),
+    )
+
+
+def _silent_learner_remedy(cluster: Cluster, learner: Member) -> Advice:
+    """The next step for a learner that is not known to be receiving a snapshot."""
+    transfer = cluster.transfer_to(learner.member_id)
+    urls = ", ".join(learner.peer_urls)
+    if transfer is not None and not transfer.is_connected:
+        return advise("The leader has no connection to it. Check its log and the network to {}, and restart it.", urls)
+    if transfer is not None and transfer.failures:
+        situation = (
+            f"The leader has failed to send it a snapshot {transfer.failures} times. Check its log, its free disk "
+            f"space and the network to {urls}. If it is loading the database"
+        )
+    elif transfer is not None:
+        situation = (
+            "It is connected to the leader, which is not sending it a snapshot. Check its log and the network to its "
+            "client URL. If it is loading the database"
+        )
+    else:
+        situation = (
+            f"Check its log and the network to {urls}. Without the leader's /metrics, a snapshot transfer cannot be "
+            "observed. If member/snap in its data directory is growing"
+        )
+    return advise(
+        "{}, do not restart it, and run this again with a higher {} and {}.",
+        situation,
+        terms.option("stall_timeout"),
+        terms.option("wait_timeout"),
     )
 
 
@@ -429,7 +470,8 @@ def promotion_keeps_quorum(cluster: Cluster, step: Step, target: Member) -> Mayb
 
 
 def not_last_voter(cluster: Cluster, target: Member) -> MaybeRefusal:
-    if target.is_learner or len(cluster.voters) > 1:
+    remaining = set(cluster.voters) - {target, *without_vote(cluster)}
+    if target.is_learner or remaining:
         return None
     return Refusal(
         codes.LAST_MEMBER,

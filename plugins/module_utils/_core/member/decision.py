@@ -17,7 +17,7 @@ from ..refusals.preconditions import check_changeable
 from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member
 from ..state.peer_urls import comparable
-from ..state.quorum import READY_LAG, lag_of
+from ..state.quorum import READY_LAG, has_lost_vote, lag_of
 from .identity import find
 from .masking import check_join_settings_unmasked
 from .plan import PRESENT, PROMOTED, Goal, Plan, Verdict
@@ -43,7 +43,7 @@ def plan(cluster: Cluster, goal: Goal) -> Verdict:
     masked = _check_masking(cluster, goal, target)
     if masked:
         return masked
-    if target is not None and _is_reached(goal, target):
+    if target is not None and _is_reached(cluster, goal, target):
         return Plan(target=target, warnings=_warnings(cluster, target))
     # Imported lazily: most tasks change nothing, and each import slows down every task.
     from .planner import PLANNERS  # pylint: disable=import-outside-toplevel
@@ -67,10 +67,10 @@ def _warnings(cluster: Cluster, target: Member) -> tuple[str, ...]:
     return unresponsive_warnings(cluster, target)
 
 
-def _is_reached(goal: Goal, target: Member) -> bool:
+def _is_reached(cluster: Cluster, goal: Goal, target: Member) -> bool:
     if goal.state == PRESENT:
         return has_peer_urls(target, goal) and not checks_release(goal, target)
-    return goal.state == PROMOTED and target.is_voter and target.is_started
+    return goal.state == PROMOTED and target.is_voter and target.is_started and not has_lost_vote(cluster, target)
 
 
 def checks_release(goal: Goal, target: Member) -> bool:

@@ -12,10 +12,17 @@ from dataclasses import replace
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import advise
-from ..refusals.quorum import describe_unhealthy, endpoints_remedy, links_remedy
+from ..refusals.quorum import (
+    describe_unhealthy,
+    endpoints_remedy,
+    links_remedy,
+    snapshot_remedy,
+    vote_lost,
+    vote_remedy,
+)
 from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member, hex_id
-from ..state.quorum import quorum_of, unhealthy_reason
+from ..state.quorum import has_lost_vote, quorum_of, unhealthy_reason, without_vote
 from .identity import Identity
 from .suggestions import suggestion
 
@@ -37,7 +44,7 @@ def runs_on_host(cluster: Cluster, member: Member, local_member_id: int) -> Refu
 def may_stop(cluster: Cluster, member: Member) -> Refusal | None:
     """Refuses if stopping the member would lose quorum. The only voting member can always be stopped."""
     before = quorum_of(cluster)
-    if member.is_learner or before.voters == 1:
+    if member.is_learner or len(cluster.voters) == 1:
         return None
     after = quorum_of(cluster, stopped_id=member.member_id)
     if after.holds:
@@ -46,7 +53,7 @@ def may_stop(cluster: Cluster, member: Member) -> Refusal | None:
         f"cannot stop {member.label}: {after.healthy} of {after.voters} voters would be healthy and {after.size} are "
         "needed"
     )
-    if before.voters == 2:
+    if len(cluster.voters) == 2:
         return Refusal(
             codes.WOULD_LOSE_QUORUM,
             message,
@@ -63,10 +70,22 @@ def may_stop(cluster: Cluster, member: Member) -> Refusal | None:
     unhealthy = describe_unhealthy(
         replace(cluster, members=tuple(other for other in cluster.members if other.member_id != member.member_id))
     )
+    voteless = [other for other in without_vote(cluster) if other.member_id != member.member_id]
+    if voteless and before.healthy == before.voters:
+        return Refusal(
+            codes.WOULD_LOSE_QUORUM,
+            f"{message} ({unhealthy})",
+            vote_remedy(voteless[0]),
+            before=before,
+            after=after,
+            final=True,
+            binding=True,
+        )
     return Refusal(
         codes.WOULD_LOSE_QUORUM,
         f"{message} ({unhealthy})",
-        endpoints_remedy(cluster, cluster.voters)
+        snapshot_remedy(cluster, cluster.voters)
+        or endpoints_remedy(cluster, cluster.voters)
         or links_remedy(cluster)
         or advise("Bring the other members back first ({}).", terms.START),
         before=before,
@@ -79,12 +98,18 @@ def may_stop(cluster: Cluster, member: Member) -> Refusal | None:
 def all_healthy(cluster: Cluster, members: tuple[Member, ...], as_voters: bool = True) -> Refusal | None:
     """Requires the members to be healthy and, with `as_voters`, promoted. A newly started member needs a moment."""
     for member in members:
+        if has_lost_vote(cluster, member):
+            if as_voters:
+                return vote_lost(cluster, member)
+            continue
         why = unhealthy_reason(cluster, member) or ("is a learner" if as_voters and member.is_learner else "")
         if why:
             return Refusal(
                 codes.CLUSTER_UNSETTLED,
                 f"{member.label} {why}",
-                endpoints_remedy(cluster, [member]) or "Check its log and the network between the peer URLs.",
+                snapshot_remedy(cluster, [member])
+                or endpoints_remedy(cluster, [member])
+                or "Check its log and the network between the peer URLs.",
                 before=quorum_of(cluster),
             )
     return None

@@ -12,7 +12,7 @@ from dataclasses import replace
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import advise
-from ..refusals.quorum import endpoints_remedy, labels, links_remedy
+from ..refusals.quorum import endpoints_remedy, labels, links_remedy, snapshot_remedy, vote_lost
 from ..refusals.refusal import Refusal
 from ..state.model import NOSPACE, Cluster, Member
 from ..state.quorum import READY_LAG, alarms_of, lag_of, most_caught_up, quorum_of, unhealthy_reason
@@ -103,11 +103,12 @@ def _check_can_lead(cluster: Cluster, member: Member) -> Refusal | None:
     why = not_ready_reason(cluster, member)
     if not why:
         return None
-    return Refusal(
+    return vote_lost(cluster, member, f"{attempt}: ") or Refusal(
         codes.MEMBER_UNHEALTHY,
         f"{attempt}: it {why}; {before}",
         endpoints_remedy(cluster, [member])
         or links_remedy(cluster)
+        or snapshot_remedy(cluster, [member])
         or f"Bring {member.label} back first, or choose a healthy voting member.",
         before=before,
         passing=is_catching_up(cluster, member),
@@ -125,8 +126,8 @@ def not_ready_reason(cluster: Cluster, member: Member) -> str:
 
 
 def is_catching_up(cluster: Cluster, member: Member) -> bool:
-    """Whether the member responds but lags by more than READY_LAG, which is a transient state."""
-    return _lag(cluster, member) > READY_LAG
+    """Whether the member is receiving a snapshot, or responds but lags by more than READY_LAG. Both are transient."""
+    return cluster.is_receiving_snapshot(member.member_id) or _lag(cluster, member) > READY_LAG
 
 
 def _lag(cluster: Cluster, member: Member) -> int:

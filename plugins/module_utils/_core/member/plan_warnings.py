@@ -9,12 +9,12 @@ from __future__ import annotations
 
 import typing as t
 
-from ..refusals import terms
+from ..refusals import alarms, terms
 from ..refusals.advice import Advice, Text, advise
 from ..state import versions
 from ..state.model import Cluster, Member, hex_id
 from ..state.projection import project
-from ..state.quorum import quorum_of, unhealthy_reason
+from ..state.quorum import alarms_of, quorum_of, unhealthy_reason
 from ..state.steps import Step
 from .identity import Identity
 from .suggestions import suggestion
@@ -71,6 +71,15 @@ def removal_warnings(cluster: Cluster, step: Step, target: Member) -> tuple[str,
     return (f"Without {target.label} the cluster tolerates no failure: {after}.",)
 
 
+def alarm_warnings(cluster: Cluster) -> tuple[Text, ...]:
+    """Names the step that is left after a removal, because etcd keeps the alarms of a removed member."""
+    kinds = sorted({alarm.kind for alarm in alarms_of(cluster)})
+    return tuple(
+        advise("The {} alarm stays active after the removal, and blocks writes. {}", kind, alarms.disarm_step(kind))
+        for kind in kinds
+    )
+
+
 def unresponsive_warnings(cluster: Cluster, target: Member) -> tuple[str, ...]:
     """Warns about a voting member that matches the goal but does not respond.
 
@@ -79,6 +88,8 @@ def unresponsive_warnings(cluster: Cluster, target: Member) -> tuple[str, ...]:
     if not target.is_started or target.is_learner or cluster.status_of(target.member_id):
         return ()
     why = unhealthy_reason(cluster, target)
+    if cluster.is_receiving_snapshot(target.member_id):
+        return (f"{target.label} is a voting member and {why}.",)
     return (f"{target.label} is a voting member and {why}. If its data is lost, remove the member before starting it.",)
 
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from ..deploy.move import START
+from ..refusals.quorum import vote_lost
 from ..refusals.refusal import Check, Refusal, run_checks
 from ..state.model import Cluster, Member
 from ..state.quorum import most_caught_up, progress_of
@@ -93,13 +94,18 @@ def _plan_promoted(cluster: Cluster, goal: Goal, target: Member | None) -> Verdi
     if target is None:
         return checks.promote_target_not_found(cluster, goal.identity)
     if target.is_voter:
-        return _checked_plan(goal, Plan(target=target), (lambda: checks.voter_started(cluster, target),))
+        return _checked_plan(
+            goal,
+            Plan(target=target),
+            (lambda: checks.voter_started(cluster, target), lambda: vote_lost(cluster, target)),
+        )
     step = Step(PROMOTE, target.member_id, target.name or goal.identity.name, target.peer_urls)
     warnings = (*plan_warnings.promotion_warnings(cluster.versions), *reachability.unverified_warnings(cluster, target))
     verdict = _checked_plan(
         goal,
         Plan((step,), target, warnings),
         (
+            lambda: checks.snapshot_received(cluster, target),
             lambda: reachability.snapshot_can_arrive(cluster, target),
             lambda: checks.learner_started(cluster, target),
             lambda: checks.learner_live(cluster, target),
@@ -115,10 +121,12 @@ def _plan_promoted(cluster: Cluster, goal: Goal, target: Member | None) -> Verdi
 
 def _plan_absent(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict:
     if target is None:
-        return Plan(warnings=plan_warnings.absence_warnings(cluster, goal.identity))
+        warnings = (*plan_warnings.absence_warnings(cluster, goal.identity), *plan_warnings.alarm_warnings(cluster))
+        return Plan(warnings=warnings)
     remove = Step(REMOVE, target.member_id, target.name, target.peer_urls)
     warnings = (
         *plan_warnings.removal_warnings(cluster, remove, target),
+        *plan_warnings.alarm_warnings(cluster),
         *(plan_warnings.leadership_warnings(cluster, target) if goal.move_leader else ()),
     )
     return _checked_plan(

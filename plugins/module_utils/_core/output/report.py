@@ -12,7 +12,7 @@ import typing as t
 from ..member.join import EXISTING, environment, initial_cluster, initial_cluster_names
 from ..refusals.refusal import Refusal, sentence
 from ..state.model import Cluster, EndpointHealth, Member, Status, hex_id
-from ..state.quorum import Quorum, alarms_of, lag_of, progress_of, quorum_of, unhealthy_reason
+from ..state.quorum import Progress, Quorum, alarms_of, lag_of, progress_of, quorum_of, unhealthy_reason
 from ..state.steps import Step
 
 if t.TYPE_CHECKING:
@@ -68,6 +68,7 @@ def member_status_data(cluster: Cluster, member: Member) -> Data:
         raft_applied_index=status.raft_applied_index if status else None,
         raft_lag=lag_of(cluster, status) if status else None,
         progress=progress_of(cluster, member).percent if member.is_learner else None,
+        receiving_snapshot=cluster.is_receiving_snapshot(member.member_id),
         revision=status.revision if status else None,
         db_size=status.db_size if status else None,
         db_size_in_use=status.db_size_in_use if status else None,
@@ -143,7 +144,16 @@ def refusal_data(refusal: Refusal) -> Data:
             "after": quorum_data(refusal.after) if refusal.after else None,
         },
         "next_step": refusal.next_step,
-        **({"progress": {**progress._asdict(), "percent": progress.percent}} if progress else {}),
+        **({"progress": _progress_data(progress)} if progress else {}),
+    }
+
+
+def _progress_data(progress: Progress) -> Data:
+    return {
+        "raft_index": progress.raft_index,
+        "leader_raft_index": progress.leader_raft_index,
+        "percent": progress.percent,
+        "receiving_snapshot": progress.is_receiving_snapshot,
     }
 
 

@@ -136,6 +136,8 @@ def _row(member: Found) -> Row:
 
 
 def _state(member: Found) -> str:
+    if member.get("receiving_snapshot"):
+        return "receiving snapshot"
     if not member["started"]:
         return "not started"
     if not member["reachable"]:

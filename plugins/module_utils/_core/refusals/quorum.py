@@ -19,16 +19,19 @@ from ..state.quorum import (
     NOT_FOLLOWING,
     UNRESPONSIVE,
     UNSTARTED,
+    VOTE_LOST,
     Diagnosis,
     Quorum,
     diagnosis,
+    has_lost_vote,
     has_unreachable_live_voters,
     quorum_of,
+    unhealthy_reason,
 )
 from ..state.steps import REMOVE, Step
 from . import terms
 from .advice import Advice, Text, advise, joined
-from .refusal import WOULD_LOSE_QUORUM, Refusal
+from .refusal import NOT_A_VOTER, WOULD_LOSE_QUORUM, Refusal
 
 _WILDCARD = re.compile(r"://(0\.0\.0\.0|\[[0:]+\])?:")
 
@@ -81,8 +84,34 @@ def _remedy(cluster: Cluster, kind: str, voters: t.Sequence[Member]) -> Text:
         NOT_FOLLOWING: f"Check the network between {names} and the leader.",
         ALARMED: advise("Fix the cause of the alarm on {} first, then disarm it ({}).", names, terms.DISARM),
         LAGGING: f"Wait until {names} has caught up.",
+        VOTE_LOST: vote_remedy(voters[0]),
     }
     return remedies[kind]
+
+
+def snapshot_remedy(cluster: Cluster, members: t.Sequence[Member]) -> Text:
+    """The next step after a wait, if some of the members are receiving a snapshot; otherwise empty."""
+    receiving = [member for member in members if cluster.is_receiving_snapshot(member.member_id)]
+    if not receiving:
+        return ""
+    return advise(
+        "The transfer continues. Run this again, or raise {}. Do not restart {}, or the transfer starts over.",
+        terms.option("wait_timeout"),
+        labels(receiving),
+    )
+
+
+def vote_remedy(member: Member) -> Text:
+    """The next step for a member that has lost its vote. etcd refuses to promote it again."""
+    return advise("Rebuild {} from the other members ({}).", member.label, terms.rebuild(member.name))
+
+
+def vote_lost(cluster: Cluster, member: Member, attempt: str = "") -> Refusal | None:
+    """Refuses if the member has lost its vote. `attempt` begins the message."""
+    if not has_lost_vote(cluster, member):
+        return None
+    message = f"{attempt}{member.label} {unhealthy_reason(cluster, member)}"
+    return Refusal(NOT_A_VOTER, message, vote_remedy(member), before=quorum_of(cluster))
 
 
 def endpoints_remedy(cluster: Cluster, members: t.Sequence[Member]) -> Text:

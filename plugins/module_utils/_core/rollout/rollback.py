@@ -12,7 +12,7 @@ import typing as t
 from ..deploy.storage_version import UNKNOWN, minor_of
 from ..state.model import Cluster
 from ..state.peer_urls import comparable
-from ..state.quorum import LAGGING, diagnosis
+from ..state.quorum import LAGGING, VOTE_LOST, diagnosis
 from ..state.versions import format_minor
 
 Settings = t.Mapping[str, str]
@@ -38,10 +38,10 @@ def is_isolated(log: t.Iterable[str], idle_seconds: float) -> bool:
     return idle_seconds >= _IDLE_SECONDS and any(text in line for line in log for text in _CANNOT_PUBLISH)
 
 
-def is_catching_up(cluster: Cluster, member_id: int) -> bool:
-    """Whether a member is healthy except that it is behind the leader."""
+def works_with_change(cluster: Cluster, member_id: int) -> bool:
+    """Whether an unhealthy member only lags behind the leader, or has lost its vote. A rollback helps with neither."""
     found = (diagnosis(cluster, member) for member in cluster.members if member.member_id == member_id)
-    return any(one is not None and one.kind == LAGGING for one in found)
+    return any(one is not None and one.kind in (LAGGING, VOTE_LOST) for one in found)
 
 
 def urls_to_verify(before: Settings, after: Settings) -> list[list[str]]:

@@ -10,7 +10,8 @@ stream to write to posts its messages instead, so a pair works as long as either
 broken link (etcd 3.4 to 3.7, server/etcdserver/api/rafthttp):
 
 - `active_peers` falls to 0 when a connection fails, but stays 1 if a web server such as the client port responds. The
-  target's own connection also sets it to 1 until the next attempt fails, which takes up to 5 s.
+  target's own connection also sets it to 1 until the next attempt fails, which takes up to 5 s. After a late
+  failure of an old connection, it can stay 0 although all streams work. The received `heartbeats` then outweigh it.
 - The round-trip time is 0 until a probe has succeeded. It then keeps its value, and any etcd answers the probe.
 - The target writes a heartbeat to the stream every 1.7 s. Its byte count also includes its messages to the leader.
 """
@@ -20,6 +21,7 @@ from __future__ import annotations
 import itertools
 import typing as t
 
+from . import heartbeats
 from .model import BROKEN, SUSPECT, UNKNOWN, UNTESTED, WORKING, Cluster, Link, PeerCounters
 
 # More than two heartbeats of a stream. A failed connection is retried every 0.1 s.
@@ -63,20 +65,24 @@ def extended(history: History, reading: Reading) -> History:
     if history and (history[-1].peer_urls != reading.peer_urls or reading.began - history[-1].ended > PROBE_SECONDS):
         history = ()
     history = _last((*history, reading), PROBE_SECONDS)
-    heard = {
+    heard = {peer_id for member_id in reading.counters for peer_id in heard_from(history, member_id)}
+    return (*history[:-1], reading._replace(running=reading.running | heard))
+
+
+def heard_from(history: History, member_id: int) -> set[int]:
+    """Returns the IDs of the peers whose messages have recently reached a member that is in the latest reading."""
+    return {
         peer_id
         for earlier in _last(history, STREAM_SECONDS)
-        for member_id, peers in reading.counters.items()
-        for peer_id, counters in peers.items()
+        for peer_id, counters in history[-1].counters[member_id].items()
         if member_id in earlier.counters and counters.received_bytes > earlier.of(member_id, peer_id).received_bytes
     }
-    return (*history[:-1], reading._replace(running=reading.running | heard))
 
 
 def links_between(cluster: Cluster, history: History, member_ids: t.Sequence[int]) -> tuple[Link, ...]:
     """The links from those members that follow the leader, to those that run."""
     return tuple(
-        _link(history, source, target, cluster.leader_id in (source, target))
+        _link(cluster, history, source, target)
         for source, target in itertools.permutations(member_ids, 2)
         if source in cluster.connected_ids and target in history[-1].running
     )
@@ -97,17 +103,18 @@ def may_hide_disconnected_pair(cluster: Cluster) -> bool:
     return any(pair in inactive and link.state in (SUSPECT, UNTESTED) for pair, link in links)
 
 
-def _link(history: History, source: int, target: int, has_leader: bool) -> Link:
+def _link(cluster: Cluster, history: History, source: int, target: int) -> Link:
     """One failed request for the metrics does not discard the earlier readings."""
     series = _current_series(history, source, target)
     if not series:
         is_awaited = source in history[-1].late and _seconds(history) < STREAM_SECONDS
         return Link(source, target, UNTESTED, is_active=False) if is_awaited else Link(source, target, UNKNOWN)
     latest = series[-1].of(source, target)
+    has_leader = cluster.leader_id in (source, target)
     of_stream = () if has_leader else _last(tuple(one for one in series if target in one.counters), STREAM_SECONDS)
     written = {one.of(target, source).sent_bytes for one in of_stream}
     if not latest.is_active:
-        state = BROKEN if _seconds(series) >= STREAM_SECONDS else SUSPECT
+        state = _inactive_state(cluster, series, source)
     else:
         state = _stream_state(latest, written, _seconds(of_stream)) or _probe_state(series, source, target)
     if state in (SUSPECT, UNTESTED) and _seconds(series) >= PROBE_SECONDS:
@@ -116,7 +123,7 @@ def _link(history: History, source: int, target: int, has_leader: bool) -> Link:
         source,
         target,
         state,
-        is_active=latest.is_active,
+        is_active=latest.is_active or state == WORKING,
         has_connected=latest.probe_seconds > 0,
         loses_messages=state == BROKEN and len(written) > 1,
     )
@@ -128,6 +135,34 @@ def _current_series(history: History, source: int, target: int) -> History:
     readings = (one for one in since_start if source in one.counters)
     runs = itertools.groupby(readings, key=lambda one: one.of(source, target).is_active)
     return next((tuple(run)[::-1] for _is_active, run in runs), ())
+
+
+def _inactive_state(cluster: Cluster, series: History, source: int) -> str:
+    """Decides a link that has been inactive in all of these readings. It works if the source hears all of its peers."""
+    if _seconds(series) < STREAM_SECONDS:
+        return SUSPECT
+    size = heartbeats.size_for(cluster.versions)
+    if not size:
+        return BROKEN
+    latest = series[-1]
+    peers = sum(
+        member.member_id in latest.running or latest.of(source, member.member_id).is_active
+        for member in cluster.members
+        if member.member_id != source
+    )
+
+    def received_since(reading: Reading) -> float:
+        before = reading.of(source, heartbeats.SENDER_ID).received_bytes
+        return (latest.of(source, heartbeats.SENDER_ID).received_bytes - before) / size
+
+    recent = _last(series, STREAM_SECONDS)
+    if received_since(recent[0]) < heartbeats.fewest(peers, _seconds(recent)):
+        return BROKEN
+    for reading in series[: series.index(recent[0]) + 1]:
+        if received_since(reading) > heartbeats.most(peers - 1, latest.ended - reading.began):
+            return WORKING
+    # The more peers there are, the longer it takes to show that none is missing.
+    return SUSPECT
 
 
 def _stream_state(latest: PeerCounters, written: set[float], seconds: float) -> str:

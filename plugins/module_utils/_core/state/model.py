@@ -191,6 +191,29 @@ class PeerCounters(t.NamedTuple):
     has_zero_samples: bool = False
     sent_bytes: float = 0.0
     received_bytes: float = 0.0
+    is_sending_snapshot: bool = False
+    failed_snapshots: int = 0
+
+
+class RaftMetrics(t.NamedTuple):
+    """A member's counters by peer ID, and whether its metrics call it a learner. Empty if it serves no metrics."""
+
+    peers: t.Mapping[int, PeerCounters] = {}
+    is_learner: bool = False
+
+
+class Transfer(t.NamedTuple):
+    """What the leader's metrics show about the transfer of its data to one member.
+
+    is_connected: the member exchanges messages with the leader.
+    is_receiving: it does, and a snapshot is on its way to it.
+    failures: the number of snapshots that this leader has failed to send to it.
+    """
+
+    member_id: int
+    is_connected: bool = False
+    is_receiving: bool = False
+    failures: int = 0
 
 
 # Link states. More readings decide a suspect link, which shows a symptom, and an untested one, which shows nothing yet.
@@ -252,7 +275,10 @@ class Cluster:
     peer_views: empty unless a member is added or its peer URLs change.
     live_learner_ids: learners that replicated a raft entry written during the liveness check.
     one_way_partitioned_ids: voting members that follow the leader but whose own requests do not reach it.
-    links: those between all members if there is a learner, or on request; between the followers if one may be broken.
+    links: those between all members if one is a learner or unhealthy, or on request; between the followers if one may
+        be broken.
+    transfers: empty unless the links include those of the leader, and it serves metrics.
+    lost_vote_ids: members that are listed as voting members, but that Raft treats as learners.
     disconnected_pairs: the IDs of members that both follow the leader, but cannot reach each other.
     removed_ids: members that respond but are no longer in the member list.
     cluster_version, feature_gates, metrics (by member ID): empty unless requested. The version has the form 3.6.0.
@@ -275,6 +301,8 @@ class Cluster:
     one_way_partitioned_ids: tuple[int, ...] = ()
     links: tuple[Link, ...] = ()
     disconnected_pairs: tuple[tuple[int, int], ...] = ()
+    transfers: tuple[Transfer, ...] = ()
+    lost_vote_ids: tuple[int, ...] = ()
     removed_ids: tuple[int, ...] = ()
     authenticated: bool = False
     cluster_version: str = ""
@@ -323,6 +351,14 @@ class Cluster:
 
     def status_of(self, member_id: int) -> Status | None:
         return next((status for status in self.statuses if status.member_id == member_id), None)
+
+    def transfer_to(self, member_id: int) -> Transfer | None:
+        """None if unknown."""
+        return next((transfer for transfer in self.transfers if transfer.member_id == member_id), None)
+
+    def is_receiving_snapshot(self, member_id: int) -> bool:
+        transfer = self.transfer_to(member_id)
+        return transfer is not None and transfer.is_receiving
 
     def feature_gates_of(self, member_id: int) -> tuple[str, ...] | None:
         """None if unknown."""

@@ -21,7 +21,8 @@ LAG_LIMIT = 5000
 # rule (server.go isLearnerReady: 90% of the leader's index) accepts a learner that lacks most of a small log.
 READY_LAG = 1000
 
-_ALARM = re.compile(r"memberID:(\d+)\s+alarm:(NOSPACE|CORRUPT)")
+# etcd omits the ID 0, which it uses if it cannot tell which member is corrupt.
+_ALARM = re.compile(r"(?:memberID:(\d+)\s+)?alarm:(NOSPACE|CORRUPT)")
 
 
 class Quorum(t.NamedTuple):
@@ -57,16 +58,20 @@ def quorum_of(cluster: Cluster, stopped_id: int | None = None) -> Quorum:
 
     The leader needs a majority that can reach it. Without it, only members that can all reach each other are sure to
     elect another: one with more connections may have a shorter log.
+
+    A member that has lost its vote does not count while it works. Otherwise it counts as a voting member that is down,
+    because the members that have not restarted since may still need its vote.
     """
     healthy = [one.member_id for one in cluster.voters if is_healthy(cluster, one) and one.member_id != stopped_id]
+    voters = len(cluster.voters) - sum(member.member_id != stopped_id for member in without_vote(cluster))
     if not cluster.disconnected_pairs:
-        return Quorum(len(cluster.voters), len(healthy))
+        return Quorum(voters, len(healthy))
     if cluster.leader_id in healthy:
         unreached = {voter.member_id for voter in cluster.disconnected_from(cluster.leader_id)}
         count = len(set(healthy) - unreached)
     else:
         count = max(size for size in range(len(healthy) + 1) if _has_connected_group(cluster, healthy, size))
-    quorum = Quorum(len(cluster.voters), count)
+    quorum = Quorum(voters, count)
     for failures in range(1, quorum.fault_tolerance + 1):
         survivors = itertools.combinations(healthy, len(healthy) - failures)
         if not all(_has_connected_group(cluster, some, quorum.size) for some in survivors):
@@ -86,11 +91,26 @@ def is_healthy(cluster: Cluster, member: Member) -> bool:
     return diagnosis(cluster, member) is None
 
 
+def without_vote(cluster: Cluster) -> list[Member]:
+    """Returns the members whose only fault is that they have lost their vote."""
+    return [voter for voter in cluster.voters if has_lost_vote(cluster, voter)]
+
+
+def has_lost_vote(cluster: Cluster, member: Member) -> bool:
+    """Whether that is the member's only fault."""
+    found = diagnosis(cluster, member) if member.member_id in cluster.lost_vote_ids else None
+    return found is not None and found.kind == VOTE_LOST
+
+
 def is_healthy_cluster(cluster: Cluster) -> bool:
-    """Whether the cluster has quorum, is not split, and every member, including learners, is healthy."""
+    """Whether the cluster has quorum, is not split, and every member, including learners, is healthy.
+
+    Any alarm blocks writes, even one that outlives its member.
+    """
     return (
         cluster.has_quorum
         and not cluster.is_split
+        and not alarms_of(cluster)
         and quorum_of(cluster).holds
         and all(is_healthy(cluster, member) for member in cluster.members)
     )
@@ -114,6 +134,7 @@ FOREIGN = "foreign"
 NOT_FOLLOWING = "not_following"
 ALARMED = "alarmed"
 LAGGING = "lagging"
+VOTE_LOST = "vote_lost"
 
 
 class Diagnosis(t.NamedTuple):
@@ -127,7 +148,10 @@ def diagnosis(cluster: Cluster, member: Member) -> Diagnosis | None:
     """Returns None for a healthy member.
 
     A healthy member has started, responds, follows the leader and can reach it, has no alarm and is within LAG_LIMIT.
+    A member that is receiving a snapshot only lags, although it may serve no request until it has all of it.
     """
+    if cluster.is_receiving_snapshot(member.member_id):
+        return Diagnosis(LAGGING, "is receiving a snapshot from the leader")
     if not member.is_started:
         return Diagnosis(UNSTARTED, "never started")
     status = cluster.status_of(member.member_id)
@@ -142,11 +166,22 @@ def diagnosis(cluster: Cluster, member: Member) -> Diagnosis | None:
         return Diagnosis(NOT_FOLLOWING, f"follows another leader ({status.leader_id:x})")
     if member.member_id in cluster.one_way_partitioned_ids:
         return Diagnosis(NOT_FOLLOWING, "follows the leader but cannot send requests to it")
+    return _diagnosis_if_connected(cluster, member, status)
+
+
+def _diagnosis_if_connected(cluster: Cluster, member: Member, status: Status) -> Diagnosis | None:
+    """Diagnoses a member that is connected to the leader, or is the leader."""
     kinds = [alarm.kind for alarm in alarms_of(cluster) if alarm.member_id == member.member_id]
     if kinds:
         return Diagnosis(ALARMED, "raised the alarm {}".format(" and ".join(kinds)))
     lag = lag_of(cluster, status)
-    return Diagnosis(LAGGING, f"is {lag} raft entries behind the leader") if lag > LAG_LIMIT else None
+    if lag > LAG_LIMIT:
+        return Diagnosis(LAGGING, f"is {lag} raft entries behind the leader")
+    if member.member_id in cluster.lost_vote_ids:
+        return Diagnosis(
+            VOTE_LOST, "has lost its vote: etcd lists it as a voting member, but Raft treats it as a learner"
+        )
+    return None
 
 
 def unhealthy_reason(cluster: Cluster, member: Member) -> str:
@@ -169,7 +204,7 @@ def alarms_of(cluster: Cluster) -> tuple[Alarm, ...]:
     found = set(cluster.alarms)
     for status in cluster.statuses:
         for text in status.errors:
-            found.update(Alarm(int(number), kind) for number, kind in _ALARM.findall(text))
+            found.update(Alarm(int(number or 0), kind) for number, kind in _ALARM.findall(text))
     return tuple(sorted(found, key=lambda alarm: (alarm.member_id, alarm.kind)))
 
 
@@ -195,6 +230,7 @@ class Progress(t.NamedTuple):
 
     raft_index: int | None
     leader_raft_index: int
+    is_receiving_snapshot: bool = False
 
     @property
     def percent(self) -> int | None:
@@ -205,7 +241,8 @@ class Progress(t.NamedTuple):
 
 def progress_of(cluster: Cluster, member: Member) -> Progress:
     status = cluster.status_of(member.member_id)
-    return Progress(status.raft_index if status else None, leader_raft_index(cluster))
+    raft_index = status.raft_index if status else None
+    return Progress(raft_index, leader_raft_index(cluster), cluster.is_receiving_snapshot(member.member_id))
 
 
 def most_caught_up(cluster: Cluster, candidates: tuple[Member, ...]) -> Member | None:

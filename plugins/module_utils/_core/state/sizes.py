@@ -3,11 +3,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Formats and parses sizes."""
+"""Formats and parses sizes, and states how long work on a database may take."""
 
 from __future__ import annotations
 
 import re
+
+# The assumed throughput of a slow disk or network, for work whose progress cannot be observed.
+SLOWEST_BYTES_PER_SECOND = 10 << 20
 
 _UNITS = ("B", "kB", "MB", "GB", "TB")
 

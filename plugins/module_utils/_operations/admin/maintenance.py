@@ -23,12 +23,13 @@ from ..._core.refusals.advice import Text
 from ..._core.refusals.refusal import Refusal
 from ..._core.state import steps
 from ..._core.state.model import Alarm, Cluster
+from ..._core.state.sizes import SLOWEST_BYTES_PER_SECOND
 from ..._core.state.steps import Step
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import ApplyFailed, DefragResult, Refused, Wait
 from ..cluster.lock import MembershipLock
 from ..cluster.observe import observe
-from ..cluster.waiting import ELECTION_WAIT_SECONDS, SLOWEST_BYTES_PER_SECOND, UNKNOWN_CLUSTER, Clock, Waiter
+from ..cluster.waiting import ELECTION_WAIT_SECONDS, UNKNOWN_CLUSTER, Clock, Waiter
 from ..member.request import endpoint_for, request, wait_for_propagation
 
 if t.TYPE_CHECKING:

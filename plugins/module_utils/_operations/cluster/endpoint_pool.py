@@ -20,11 +20,12 @@ from ..._client.errors import TIMEOUT, EtcdError
 from ..._client.net.addresses import parse_endpoint
 from ..._client.open_endpoint import open_endpoint
 from ..._client.parallel import in_parallel
+from ..._core.state.model import RaftMetrics
 
 if t.TYPE_CHECKING:
     from ..._client.endpoint import Connection, Endpoint
     from ..._core.state.link_evidence import History
-    from ..._core.state.model import Cluster, Member, PeerCounters, Probe, Status
+    from ..._core.state.model import Cluster, Member, Probe, Status
     from .waiting import Clock
 
 # The shorter timeout for an endpoint that has already timed out.
@@ -104,21 +105,21 @@ class EndpointPool:
 
         return probe_peer_url(url, self.connection, cluster_id, timeout)
 
-    def read_peer_counters(self, member_ids: t.Sequence[int]) -> dict[int, dict[int, PeerCounters]]:
+    def read_raft_metrics(self, member_ids: t.Sequence[int]) -> dict[int, RaftMetrics]:
         """The metrics of these responding members, within one request timeout. Late ones are missing."""
         urls, limit = self.url_of, self.connection.request_timeout
-        found = in_parallel(member_ids, lambda member_id: self.peer_counters(urls[member_id], member_id), limit)
-        return {member_id: peers for member_id, peers in found.items() if peers is not None}
+        found = in_parallel(member_ids, lambda member_id: self.raft_metrics(urls[member_id], member_id), limit)
+        return {member_id: metrics for member_id, metrics in found.items() if metrics is not None}
 
-    def peer_counters(self, url: str, member_id: int) -> dict[int, PeerCounters] | None:
-        """The member's metrics for each peer ID. Empty if it serves none, and None after a timeout."""
-        # Imported lazily: a cluster with fewer than three members does not need it.
-        from ..._client.gateway.peer_metrics import fetch_peer_counters  # pylint: disable=import-outside-toplevel
+    def raft_metrics(self, url: str, member_id: int) -> RaftMetrics | None:
+        """The member's metrics. Empty if it serves none, and None after a timeout."""
+        # Imported lazily: a single member does not need it.
+        from ..._client.gateway.peer_metrics import fetch_raft_metrics  # pylint: disable=import-outside-toplevel
 
         try:
-            return fetch_peer_counters(url, self.connection, member_id, self.connection.request_timeout)
+            return fetch_raft_metrics(url, self.connection, member_id, self.connection.request_timeout)
         except EtcdError as error:
-            return None if error.code == TIMEOUT else {}
+            return None if error.code == TIMEOUT else RaftMetrics()
 
     def separate_cluster_id(self, url: str, timeout: float) -> int:
         """The cluster ID that the endpoint gives after a login of its own, or 0. It is asked once."""

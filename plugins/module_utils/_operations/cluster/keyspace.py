@@ -18,8 +18,8 @@ from ..._client import errors
 from ..._client.endpoint import KeyspaceHash
 from ..._client.errors import EtcdError
 from ..._core.state.model import Cluster, Status
+from ..._core.state.sizes import SLOWEST_BYTES_PER_SECOND
 from .endpoint_pool import EndpointPool
-from .waiting import SLOWEST_BYTES_PER_SECOND
 
 _ROUNDS = 4
 _PAUSE_SECONDS = 0.1

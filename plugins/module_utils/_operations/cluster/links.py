@@ -11,6 +11,8 @@ from dataclasses import replace
 
 from ..._core.state import link_evidence
 from ..._core.state.model import SUSPECT, Cluster
+from ..._core.state.transfers import transfers_of
+from ..._core.state.votes import lost_votes
 from .endpoint_pool import EndpointPool
 
 POLL_SECONDS = 0.2
@@ -24,21 +26,27 @@ def is_undecided(cluster: Cluster, all_links: bool) -> bool:
 
 
 def with_links(pool: EndpointPool, cluster: Cluster, member_ids: tuple[int, ...]) -> Cluster:
-    """Adds the links between these members. Takes at most one request timeout.
+    """Adds the links between these members, the transfers to them and their lost votes.
 
-    It can take several readings to decide a link, so the pool keeps them.
+    Takes at most one request timeout. It can take several readings to decide a link, so the pool keeps them.
     """
     asked = [one for one in member_ids if one in cluster.connected_ids]
     began = pool.clock.monotonic()
-    found = pool.read_peer_counters(asked)
+    found = pool.read_raft_metrics(asked)
     reading = link_evidence.Reading(
         began,
         pool.clock.monotonic(),
-        {member_id: peers for member_id, peers in found.items() if peers},
+        {member_id: metrics.peers for member_id, metrics in found.items() if metrics.peers},
         frozenset(cluster.connected_ids),
         frozenset(url for member in cluster.members for url in member.peer_urls),
         late=frozenset(asked).difference(found),
     )
     pool.readings = link_evidence.extended(pool.readings, reading)
     links = link_evidence.links_between(cluster, pool.readings, member_ids)
-    return replace(cluster, links=links, disconnected_pairs=link_evidence.disconnected_pairs(cluster, links))
+    return replace(
+        cluster,
+        links=links,
+        disconnected_pairs=link_evidence.disconnected_pairs(cluster, links),
+        transfers=transfers_of(cluster, pool.readings),
+        lost_vote_ids=lost_votes(cluster, found, pool.connection.lost_vote_ids),
+    )

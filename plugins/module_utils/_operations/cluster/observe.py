@@ -15,8 +15,9 @@ from ..._client import errors
 from ..._client.errors import EtcdError
 from ..._client.net.addresses import InvalidEndpoint, parse_endpoint
 from ..._client.parallel import in_parallel
-from ..._core.state.model import Cluster, Duplicate, Member, MemberList, Status, StatusError
+from ..._core.state.model import Cluster, Duplicate, Member, MemberList, RaftMetrics, Status, StatusError
 from ..._core.state.quorum import is_healthy
+from ..._core.state.votes import lost_votes, metric_shows_votes
 from .endpoint_pool import SHORT_TIMEOUT_SECONDS, EndpointPool, StatusQuery
 from .exceptions import Refused
 from .query_errors import CLIENT_ERRORS, combined_error, only_learners_error, peer_port_errors
@@ -39,8 +40,12 @@ def observe(pool: EndpointPool, all_links: bool = False, on_wait: t.Callable[[Cl
     """
     cluster = _observe_members(pool)
     member_ids = _linked_ids(cluster, all_links)
-    if len(member_ids) < 2 or (not (all_links or cluster.learners or pool.readings) and _are_active(pool, member_ids)):
-        return cluster
+    if not member_ids:
+        return replace(cluster, lost_vote_ids=lost_votes(cluster, {}, pool.connection.lost_vote_ids))
+    if cluster.leader_id not in member_ids and not pool.readings:
+        metrics = pool.read_raft_metrics(member_ids)
+        if _are_active(metrics, member_ids):
+            return replace(cluster, lost_vote_ids=lost_votes(cluster, metrics, pool.connection.lost_vote_ids))
     # Imported lazily: most observations find all followers connected.
     from . import links  # pylint: disable=import-outside-toplevel
 
@@ -56,18 +61,27 @@ def observe(pool: EndpointPool, all_links: bool = False, on_wait: t.Callable[[Cl
 
 
 def _linked_ids(cluster: Cluster, all_links: bool) -> tuple[int, ...]:
-    """The members whose links matter. Those of the leader do not affect the quorum, because the others follow it."""
-    if not cluster.has_quorum or cluster.is_split:
+    """The members whose metrics matter.
+
+    The links of the leader do not affect the quorum, because the others follow it. Its metrics show only whether a
+    learner can be reached, and whether an unhealthy member is receiving a snapshot.
+    """
+    if not cluster.has_quorum or cluster.is_split or len(cluster.members) < 2:
         return ()
-    if all_links or cluster.learners:
+    if all_links or cluster.learners or not all(is_healthy(cluster, member) for member in cluster.members):
         return tuple(member.member_id for member in cluster.members)
-    return tuple(one for one in cluster.connected_ids if one != cluster.leader_id)
+    followers = tuple(member_id for member_id in cluster.connected_ids if member_id != cluster.leader_id)
+    return followers if len(followers) > 1 or metric_shows_votes(cluster) else ()
 
 
-def _are_active(pool: EndpointPool, member_ids: tuple[int, ...]) -> bool:
+def _are_active(metrics: t.Mapping[int, RaftMetrics], member_ids: tuple[int, ...]) -> bool:
     """Whether each of the members has all others as active peers, which rules out a disconnected pair."""
-    found = pool.read_peer_counters(member_ids)
-    active = {(one, peer) for one, peers in found.items() for peer, counters in peers.items() if counters.is_active}
+    active = {
+        (member_id, peer_id)
+        for member_id, found in metrics.items()
+        for peer_id, counters in found.peers.items()
+        if counters.is_active
+    }
     return active.issuperset(itertools.permutations(member_ids, 2))
 
 

@@ -15,13 +15,14 @@ from ..._core.state.model import Cluster
 from ..._core.state.quorum import is_settled
 from .exceptions import Refused, Wait
 
+if t.TYPE_CHECKING:
+    from ..._core.member.stall import Watch
+
 # Three default election timeouts plus a margin, which is enough for any election that can succeed.
 ELECTION_WAIT_SECONDS = 5.0
 # etcd rejects changes until its peer streams are 5 s old (etcdserver.HealthInterval). After three times that, the
 # condition is not transient.
 SETTLE_TIMEOUT_SECONDS = 15.0
-# The assumed throughput of a slow disk or network.
-SLOWEST_BYTES_PER_SECOND = 10 << 20
 # A placeholder until the cluster has been observed.
 UNKNOWN_CLUSTER = Cluster(0, ())
 _FIRST_PAUSE = 0.05
@@ -53,8 +54,7 @@ class Waiter:
         self._code = ""
         self._code_since = self._started
         self._pause = _FIRST_PAUSE
-        self._raft_index = -1
-        self._progress_at = self._started
+        self._watch: Watch | None = None
         self.waits: list[Wait] = []
 
     def wait_out(self, refusal: Refusal, cluster: Cluster, learner_id: int = 0, limit: float | None = None) -> None:
@@ -96,39 +96,23 @@ class Waiter:
     def _record_wait(self, refusal: Refusal, now: float) -> None:
         if refusal.code != self._code:
             if self._code not in _LEARNER_CODES:
-                self._progress_at = now
+                self._watch = None
             self._code, self._code_since, self._pause = refusal.code, now, _FIRST_PAUSE
             self.waits.append(Wait(refusal.code, refusal.message, 0.0))
         self.waits[-1] = Wait(refusal.code, refusal.message, round(now - self._code_since, 2))
 
     def _watch_progress(self, refusal: Refusal, cluster: Cluster, learner_id: int, now: float) -> None:
-        status = cluster.status_of(learner_id)
-        if status is not None and status.raft_index > self._raft_index:
-            self._raft_index, self._progress_at = status.raft_index, now
-        stalled = now - self._progress_at
-        if stalled < self._stall_timeout + self._transfer_seconds(cluster):
+        """Raises Refused if the learner has stalled. One that has never started may still be started."""
+        # Imported lazily: only a promotion needs it.
+        from ..._core.member import stall  # pylint: disable=import-outside-toplevel
+
+        watch = stall.updated(self._watch or stall.Watch(now), cluster, learner_id, now)
+        self._watch = watch
+        if not stall.is_stalled(watch, cluster, learner_id, now, self._stall_timeout):
             return
-        if refusal.code == codes.LEARNER_NOT_READY:
-            raise Refused(
-                refusal._replace(
-                    code=codes.LEARNER_STALLED,
-                    message=f"{refusal.message}; its raft index has been {self._raft_index} for {stalled:.0f} s",
-                    next_step="Check the learner's log and the connectivity to its peer URLs. "
-                    "If it remains stalled, remove it and add it again with an empty data directory.",
-                )
-            )
-        if refusal.code == codes.LEARNER_NOT_LIVE:
-            raise Refused(self._with_duration(refusal, now - self._code_since))
-
-    def _transfer_seconds(self, cluster: Cluster) -> float:
-        """The time allowed for the initial database transfer.
-
-        Until it completes, the learner does not respond and its raft index does not advance (etcd
-        server/etcdserver/api/rafthttp/http.go, snapshotHandler).
-        """
-        if self._raft_index > 0:
-            return 0.0
-        return max((status.db_size for status in cluster.statuses), default=0) / SLOWEST_BYTES_PER_SECOND
+        if refusal.code != codes.LEARNER_NOT_STARTED:
+            stalled = stall.stalled_refusal(refusal, watch, cluster, learner_id, now)
+            raise Refused(self._with_duration(stalled, now - self._code_since))
 
     @staticmethod
     def _with_duration(refusal: Refusal, seconds: float) -> Refusal:

@@ -16,7 +16,7 @@ import typing as t
 from ..._client.errors import RESTART_FAILED, EtcdError
 from ..._core.deploy.move import RESTART
 from ..._core.member.plan import RUNNING, STARTED, Goal
-from ..._core.rollout.rollback import is_catching_up
+from ..._core.rollout.rollback import works_with_change
 from ..._core.state.steps import Step
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import ApplyFailed, Refused
@@ -144,7 +144,7 @@ def roll_back(
     if (
         failure.cluster
         and isinstance(failure.cause, Refused)
-        and is_catching_up(failure.cluster, failure.done[-1].member_id)
+        and works_with_change(failure.cluster, failure.done[-1].member_id)
     ):
         return failure.cause
     try:

@@ -182,3 +182,7 @@ def test_expiring_certificates_are_listed_below_the_table():
     hosts = [{"host": {"name": name}, "expiring": [expiring]} for name in ("n1", "n2")]
     assert status_table(HEALTHY, hosts).endswith("\n\n! The CA orders ca in ca.crt on n1, n2 expires in 12 days.\n")
     assert status_table(HEALTHY, [{"host": {"name": "n1"}, "expiring": []}]) == status_table(HEALTHY)
+
+
+def test_a_member_that_is_receiving_a_snapshot_is_not_down():
+    assert row(with_member(**SILENT, receiving_snapshot=True)).endswith("receiving snapshot")

@@ -17,7 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway.http_e
     fetch_health,
     fetch_metrics,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway.peer_metrics import fetch_peer_counters
+from ansible_collections.quorum.etcd.plugins.module_utils._client.gateway.peer_metrics import fetch_raft_metrics
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import (
     EndpointHealth,
     EndpointMetrics,
@@ -156,14 +156,19 @@ etcd_network_peer_round_trip_time_seconds_sum{To="c3"} 0
 etcd_network_peer_round_trip_time_seconds_count{To="c3"} 4
 etcd_network_peer_sent_bytes_total{To="c3"} 360
 etcd_network_peer_sent_bytes_total{To="b2"} NaN
+etcd_network_snapshot_send_failures{To="c3"} 2
+etcd_network_snapshot_send_inflights_total{To="b2"} 1
+etcd_network_snapshot_send_inflights_total{To="c3"} 0
+etcd_server_is_learner 1
 """
 
 
 def test_peer_counters_are_those_of_the_expected_member():
     with serving({"/metrics": (200, PEER_METRICS)}) as url:
-        own, other = (fetch_peer_counters(url, Connection(), member_id, 60) for member_id in (0xA1, 0xB2))
-    assert own == {
-        0xB2: PeerCounters(True, 2, 9.5e-05, received_bytes=12345678),
-        0xC3: PeerCounters(False, 4, 0, has_zero_samples=True, sent_bytes=360),
+        own, other = (fetch_raft_metrics(url, Connection(), member_id, 60) for member_id in (0xA1, 0xB2))
+    assert own.is_learner
+    assert own.peers == {
+        0xB2: PeerCounters(True, 2, 9.5e-05, received_bytes=12345678, is_sending_snapshot=True),
+        0xC3: PeerCounters(False, 4, 0, has_zero_samples=True, sent_bytes=360, failed_snapshots=2),
     }
-    assert other == {}
+    assert other == ({}, False)

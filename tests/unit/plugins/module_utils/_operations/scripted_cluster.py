@@ -21,6 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model impo
     MemberList,
     PeerCounters,
     Probe,
+    RaftMetrics,
     Status,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.endpoint_pool import EndpointPool
@@ -62,8 +63,11 @@ class ScriptedPool(EndpointPool):
         self.clock = cluster.clock
         self._cluster = cluster
 
-    def peer_counters(self, url: str, member_id: int) -> dict[int, PeerCounters]:
-        return {one: self._cluster.link(member_id, one) for one in self._cluster.members if one != member_id}
+    def raft_metrics(self, url: str, member_id: int) -> RaftMetrics:
+        if not self._cluster.serves_metrics:
+            return RaftMetrics()
+        peers = {one: self._cluster.link(member_id, one) for one in self._cluster.members if one != member_id}
+        return RaftMetrics(peers, is_learner=member_id in self._cluster.raft_learners)
 
     def probe_peer_url(self, url: str, cluster_id: int, timeout: float) -> Probe:
         self._cluster.calls.append("probe")
@@ -109,6 +113,11 @@ class ScriptedCluster:
         self.behind: dict[int, tuple[Member, ...]] = {}
         self.up_at: dict[tuple[int, int], float] = {}
         """The time from which the first member can connect to the second; by default it always could."""
+        self.serves_metrics = True
+        self.raft_learners: set[int] = set()
+        self.snapshot_until: dict[int, float] = {}
+        """By member ID, the time until which the leader sends it a snapshot. Meanwhile it serves no clients."""
+        self.snapshot_failures: Callable[[float], int] = lambda _now: 0
         self.probes: dict[str, Probe] = {}
         self._script = {call: list(responses) for call, responses in script.items()}
 
@@ -120,7 +129,17 @@ class ScriptedCluster:
         """The source's metrics. A stream's heartbeats are counted by the member that has accepted it."""
         is_up = self.up_at.get((source, target), 0) <= self.clock.now
         streamed = max(self.clock.now - self.up_at.get((target, source), 0), 0)
-        return PeerCounters(is_up, 2, 0.001 if is_up else 0, sent_bytes=streamed)
+        return PeerCounters(
+            is_up,
+            2,
+            0.001 if is_up else 0,
+            sent_bytes=streamed,
+            is_sending_snapshot=source == self.leader and self.awaits_snapshot(target),
+            failed_snapshots=self.snapshot_failures(self.clock.now),
+        )
+
+    def awaits_snapshot(self, member_id: int) -> bool:
+        return self.clock.now < self.snapshot_until.get(member_id, 0)
 
     def script(self, call: str, *responses: Any) -> None:
         self._script.setdefault(call, []).extend(responses)
@@ -183,6 +202,8 @@ class ScriptedEndpoint(Endpoint):
             self._cluster.queried_non_members.append(self._number)
         if self._cluster.is_silent or self._number not in self._cluster.members:
             raise EtcdError(errors.CONNECTION_REFUSED, "connection refused", self.url, sent=False)
+        if self._cluster.awaits_snapshot(self._number):
+            raise EtcdError(errors.TIMEOUT, "timed out", self.url, sent=False)
         is_learner = self._cluster.members[self._number].is_learner
         index = self._cluster.raft_indexes.get(self._number, 50)
         return Status(

@@ -50,6 +50,7 @@ STATUS_KEYS = MEMBER_KEYS | {
     "raft_index",
     "raft_applied_index",
     "raft_lag",
+    "receiving_snapshot",
     "progress",
     "revision",
     "db_size",

@@ -33,7 +33,7 @@ def test_a_member_that_loads_or_receives_data_is_not_isolated(log, idle, isolate
 def test_a_member_that_lags_is_only_slow(third, slow):
     observed = cluster(healthy("m1"), healthy("m2"), third)
     (member,) = (one for one in observed.members if one.name == "m3")
-    assert rollback.is_catching_up(observed, member.member_id) is slow
+    assert rollback.works_with_change(observed, member.member_id) is slow
 
 
 @pytest.mark.parametrize(

@@ -197,3 +197,58 @@ def test_one_direction_is_enough_unless_messages_go_to_a_lost_stream():
 )
 def test_only_an_inactive_pair_of_followers_delays_the_quorum(links, expected):
     assert evidence.may_hide_disconnected_pair(cluster(*voters(3), links=tuple(links))) is expected
+
+
+def received_heartbeats(now, phases):
+    """The bytes from peers whose two streams tick at these offsets, on etcd 3.6."""
+    return sum(40 * int((now + phase) * 0.6) for phase in phases)
+
+
+def with_stuck_gauge(size, seconds, phases_at, version="3.6.18"):
+    """The cluster and its links, if A reports all peers as inactive and B keeps writing to it."""
+    observed = cluster(*voters(size), version=version)
+    member_ids = [member.member_id for member in observed.members]
+
+    def counters(now):
+        own = {peer: probed(is_active=False, sent_bytes=heartbeats(now)) for peer in member_ids if peer != A}
+        own[0] = PeerCounters(received_bytes=phases_at(now))
+        return {A: own, B: {A: probed(sent_bytes=heartbeats(now))}}
+
+    found = history(seconds, counters, running=lambda _now: member_ids)
+    return observed, evidence.links_between(observed, found, (LEADER, A, B))
+
+
+PHASES = [(0, 0, 0, 0, 0, 0), (0.1, 0.4, 0.7, 1.0, 1.3, 1.6), (0.9, 1.0, 1.1, 0.9, 1.0, 1.1), (1.6, 0, 1.6, 0, 1.6, 0)]
+
+
+@pytest.mark.parametrize("phases", PHASES)
+@pytest.mark.parametrize(("size", "seconds"), [(3, 4), (3, 30), (5, 11), (5, 30), (7, 11)])
+def test_heartbeats_from_every_peer_outweigh_the_gauge(size, seconds, phases):
+    observed, links = with_stuck_gauge(size, seconds, lambda now: received_heartbeats(now, phases[: size - 1]))
+    assert {(one.state, one.is_active) for one in links if one.source_id == A} == {(WORKING, True)}
+    assert evidence.disconnected_pairs(observed, links) == ()
+
+
+@pytest.mark.parametrize("phases", PHASES)
+@pytest.mark.parametrize("size", [3, 5, 7])
+def test_bytes_that_one_peer_writes_but_that_never_arrive_do_not(size, phases):
+    def state_after(seconds):
+        observed, links = with_stuck_gauge(size, seconds, lambda now: received_heartbeats(now, phases[: size - 2]))
+        state = next(one.state for one in links if (one.source_id, one.target_id) == (A, B))
+        return state, bool(evidence.disconnected_pairs(observed, links))
+
+    assert WORKING not in {state_after(step / 2)[0] for step in range(30)}
+    assert state_after(11) == (BROKEN, True)
+
+
+def test_a_stream_that_ends_later_is_noticed():
+    def received(now):
+        return received_heartbeats(now, (0,)) + received_heartbeats(min(now, 20), (0,))
+
+    assert evidence.disconnected_pairs(*with_stuck_gauge(3, 20, received)) == ()
+    assert evidence.disconnected_pairs(*with_stuck_gauge(3, 24, received))
+
+
+def test_the_gauge_decides_on_a_version_with_unknown_heartbeats():
+    found = with_stuck_gauge(3, 5, lambda now: received_heartbeats(now, (0, 0)), version="3.99.0")
+    assert evidence.disconnected_pairs(*found)

@@ -1,0 +1,33 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The next steps for an active alarm."""
+
+from __future__ import annotations
+
+from ..state.model import CORRUPT, NOSPACE, Cluster
+from ..state.quorum import alarms_of
+from . import terms
+from .advice import Advice, advise
+from .refusal import CORRUPTION_PASSED
+
+FREE_SPACE = Advice("etcd_alarm with state: absent, compact: true", terms.playbook("maintain"))
+_DISARM_CORRUPT = Advice(
+    advise("etcd_alarm with state: absent, {}", terms.accept(CORRUPTION_PASSED)),
+    terms.playbook("maintain", accept=CORRUPTION_PASSED),
+)
+
+
+def disarm_step(kind: str) -> Advice:
+    """The next step once a member has been removed. Both commands first verify that the cause is gone."""
+    if kind == NOSPACE:
+        return advise("Free space and disarm it ({}).", FREE_SPACE)
+    return advise("Compare the remaining members, and disarm it if their data is equal ({}).", _DISARM_CORRUPT)
+
+
+def has_outlived_members(cluster: Cluster) -> bool:
+    """Whether the CORRUPT alarm is active only for members that have been removed. The ID 0 stands for any member."""
+    member_ids = [alarm.member_id for alarm in alarms_of(cluster) if alarm.kind == CORRUPT]
+    return all(member_id and cluster.member(member_id) is None for member_id in member_ids)

@@ -1,0 +1,43 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Decides from the heartbeats that a member has received whether all of its peer streams work.
+
+A member opens two streams to each peer, which writes a heartbeat to both at a fixed interval. A heartbeat names no
+sender, so `etcd_network_peer_received_bytes_total` counts those of all peers under the ID 0 (etcd 3.4 to 3.7,
+server/etcdserver/api/rafthttp/stream.go). The sender's count is no evidence, because it also grows while a firewall
+drops the packets.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from .versions import minor_of
+
+SENDER_ID = 0
+
+_INTERVAL_SECONDS = 5 / 3
+_STREAMS_PER_PEER = 2
+# How much later than another one heartbeat may arrive.
+_JITTER_SECONDS = 0.5
+# The encoded size of a heartbeat, by minor version.
+_BYTES = {(3, 4): 30, (3, 5): 30, (3, 6): 20, (3, 7): 2}
+
+
+def size_for(versions: t.Iterable[str]) -> int:
+    """Returns the largest size of a heartbeat between these versions, in bytes; 0 if that of one is unknown."""
+    sizes = [_BYTES.get(minor_of(version) or (0, 0), 0) for version in versions]
+    return max(sizes) if sizes and all(sizes) else 0
+
+
+def fewest(peers: int, seconds: float) -> int:
+    """Returns the number of heartbeats that so many peers send at least within this time."""
+    return peers * _STREAMS_PER_PEER * int((seconds - _JITTER_SECONDS) / _INTERVAL_SECONDS)
+
+
+def most(peers: int, seconds: float) -> int:
+    """Returns the number of heartbeats that so many peers send at most within this time."""
+    return peers * _STREAMS_PER_PEER * (int((seconds + _JITTER_SECONDS) / _INTERVAL_SECONDS) + 1)

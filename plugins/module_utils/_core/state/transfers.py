@@ -1,0 +1,38 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Decides from the leader's metrics which members are receiving a snapshot.
+
+Until a member has the whole snapshot, its Raft index does not advance, and a starting member serves no clients. etcd
+counts the bytes only at the end, so the evidence is `etcd_network_snapshot_send_inflights_total`. That gauge alone is
+not enough (etcd 3.6.14 server/etcdserver/api/rafthttp/snapshot_sender.go):
+
+- The sender has no timeout, so the gauge stays at 1 if the receiver freezes or its host is lost.
+- It is also 1 during each attempt to connect to a filtered port. Those attempts count as failures.
+"""
+
+from __future__ import annotations
+
+from .link_evidence import History, heard_from
+from .model import Cluster, Transfer
+
+
+def transfers_of(cluster: Cluster, history: History) -> tuple[Transfer, ...]:
+    """Returns the state of the transfer to each member but the leader. Empty without the leader's metrics."""
+    leader_id = cluster.leader_id
+    if leader_id not in history[-1].counters:
+        return ()
+    first = next(reading for reading in history if leader_id in reading.counters)
+    heard = heard_from(history, leader_id)
+    transfers = []
+    for member in cluster.members:
+        if member.member_id == leader_id:
+            continue
+        counters = history[-1].of(leader_id, member.member_id)
+        is_connected = counters.is_active or member.member_id in heard
+        has_just_failed = counters.failed_snapshots > first.of(leader_id, member.member_id).failed_snapshots
+        is_receiving = counters.is_sending_snapshot and is_connected and not has_just_failed
+        transfers.append(Transfer(member.member_id, is_connected, is_receiving, counters.failed_snapshots))
+    return tuple(transfers)

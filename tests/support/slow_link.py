@@ -1,0 +1,66 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A TCP relay on loopback that limits the rate at which it forwards data to its target."""
+
+from __future__ import annotations
+
+import contextlib
+import socket
+import threading
+import time
+from urllib.parse import urlsplit
+
+CHUNK_BYTES = 8192
+
+
+class SlowLink:
+    """Listens at `url`. The rate applies to each connection. A connection ends after `reset_after` bytes."""
+
+    def __init__(self, target_url: str, bytes_per_second: float, reset_after: float = float("inf")) -> None:
+        target = urlsplit(target_url)
+        self._target = (target.hostname, target.port)
+        self.bytes_per_second = bytes_per_second
+        self._reset_after = reset_after
+        self._server = socket.create_server(("127.0.0.1", 0))
+        self._connections: list[socket.socket] = []
+        self.url = f"{target.scheme}://127.0.0.1:{self._server.getsockname()[1]}"
+
+    def __enter__(self) -> SlowLink:
+        threading.Thread(target=self._accept, daemon=True).start()
+        return self
+
+    def __exit__(self, *_reason: object) -> None:
+        _close(self._server, *self._connections)
+
+    def _accept(self) -> None:
+        while True:
+            try:
+                caller, _address = self._server.accept()
+            except OSError:
+                return
+            try:
+                target = socket.create_connection(self._target)
+            except OSError:
+                caller.close()
+                continue
+            self._connections += [caller, target]
+            threading.Thread(target=self._forward, args=(caller, target, True), daemon=True).start()
+            threading.Thread(target=self._forward, args=(target, caller, False), daemon=True).start()
+
+    def _forward(self, source: socket.socket, destination: socket.socket, is_limited: bool) -> None:
+        forwarded = 0
+        with contextlib.suppress(OSError):
+            while forwarded < self._reset_after and (chunk := source.recv(CHUNK_BYTES)):
+                destination.sendall(chunk)
+                if is_limited:
+                    forwarded += len(chunk)
+                    time.sleep(len(chunk) / self.bytes_per_second)
+        _close(source, destination)
+
+
+def _close(*sockets: socket.socket) -> None:
+    for each in sockets:
+        with contextlib.suppress(OSError):
+            each.shutdown(socket.SHUT_RDWR)
+        each.close()
