@@ -12,7 +12,7 @@ import typing as t
 
 from .._client.errors import EtcdError
 from .._core.health import consistency
-from .._core.health.concerns import concerns, name_of
+from .._core.health.concerns import concerns, name_of, unverified_links
 from .._core.health.performance import performance_findings
 from .._core.member.join import EXISTING, initial_cluster, initial_cluster_names
 from .._core.output.report import cluster_data, member_status_data, sorted_members
@@ -92,6 +92,8 @@ def _key_count(pool: EndpointPool, cluster: Cluster) -> int | None:
 
 def _cluster_state(cluster: Cluster, found: t.Sequence[Finding]) -> Result:
     context = advice_context()
+    # Not a concern, because nothing is known to be wrong.
+    warned = (*found, *unverified_links(cluster))
     return {
         **cluster_data(cluster),
         "members": [member_status_data(cluster, member) for member in sorted_members(cluster)],
@@ -99,9 +101,9 @@ def _cluster_state(cluster: Cluster, found: t.Sequence[Finding]) -> Result:
         **versions_data(cluster),
         "healthy": is_healthy_cluster(cluster) and not cluster.disconnected_pairs,
         "concerns": [{"code": concern.code, "message": concern.text(context)} for concern in found],
-        "findings": [one.data(context) for one in (*found, *performance_findings(cluster, time.time()))],
+        "findings": [one.data(context) for one in (*warned, *performance_findings(cluster, time.time()))],
         # The role reports them itself.
-        "warnings": [concern.text(context) for concern in found if context == MODULE],
+        "warnings": [concern.text(context) for concern in warned if context == MODULE],
         "initial_cluster": initial_cluster(cluster, initial_cluster_names(cluster)),
         "initial_cluster_state": EXISTING,
     }

@@ -12,11 +12,13 @@ such members cannot reach each other.
 from __future__ import annotations
 
 from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import advise
 from ..refusals.peer_urls import describe_unreachable, has_client_url_as_peer_url, unreachable_remedy
 from ..refusals.quorum import labels
 from ..refusals.refusal import Refusal
 from ..state.link_evidence import PROBE_SECONDS
-from ..state.model import BROKEN, SUSPECT, UNKNOWN, UNTESTED, Cluster, Link, Member
+from ..state.model import BROKEN, SUSPECT, UNKNOWN, UNTESTED, WORKING, Cluster, Link, Member
 from ..state.quorum import quorum_of
 
 
@@ -46,6 +48,8 @@ def voters_can_connect(cluster: Cluster, learner: Member) -> Refusal | None:
     broken = _links_to(cluster, learner, BROKEN)
     if not broken and has_client_url_as_peer_url(learner):
         broken = _links_to(cluster, learner, UNKNOWN)
+    if not broken and _fails_probe(cluster, learner):
+        return _probe_failed(cluster, learner)
     undecided = _links_to(cluster, learner, SUSPECT, UNTESTED)
     if not undecided:
         return _unreachable(cluster, learner, broken) if broken else None
@@ -56,6 +60,43 @@ def voters_can_connect(cluster: Cluster, learner: Member) -> Refusal | None:
         "Check the network to that URL for interruptions, then run this again.",
         before=quorum_of(cluster),
         min_wait=2 * PROBE_SECONDS,
+    )
+
+
+def members_to_probe(cluster: Cluster, learner: Member) -> tuple[Member, ...]:
+    """Returns the members whose peer URLs this host must test, because no metrics show the links to the learner."""
+    unknown = _links_to(cluster, learner, UNKNOWN)
+    if not unknown or _links_to(cluster, learner, WORKING):
+        return ()
+    return (learner, *(voter for voter in cluster.voters if cluster.status_of(voter.member_id)))
+
+
+def _fails_probe(cluster: Cluster, learner: Member) -> bool:
+    """Whether this host reaches a voting member's peer port, but none of the learner's.
+
+    A host that reaches no peer port may just be outside the firewall.
+    """
+    if not members_to_probe(cluster, learner):
+        return False
+    reached = {probe.url for probe in cluster.probes if probe.reachable}
+    failed = {probe.url for probe in cluster.probes if not probe.reachable}
+    return failed.issuperset(learner.peer_urls) and any(
+        reached.intersection(voter.peer_urls) for voter in cluster.voters
+    )
+
+
+def _probe_failed(cluster: Cluster, learner: Member) -> Refusal:
+    return Refusal(
+        codes.PEER_URL_UNREACHABLE,
+        f"cannot promote {learner.label}: this host reaches the peer port of a voting member, but not "
+        f"{', '.join(learner.peer_urls)}, and no /metrics shows that the voting members can",
+        advise(
+            "{} If only this host is barred from that port, use {}.",
+            unreachable_remedy(cluster, learner),
+            terms.accept(codes.PEER_URL_UNREACHABLE),
+        ),
+        before=quorum_of(cluster),
+        passing=True,
     )
 
 

@@ -10,6 +10,7 @@ from __future__ import annotations
 import contextlib
 import socket
 import time
+import typing as t
 from dataclasses import replace
 
 from ..._client.endpoint import Endpoint
@@ -53,7 +54,11 @@ def with_probes(
 def with_broken_links_probed(pool: EndpointPool, cluster: Cluster) -> Cluster:
     """Adds probes of the peer URLs to which a member cannot connect. Takes at most one request timeout."""
     ids = {link.target_id for link in cluster.links if link.state == BROKEN}
-    members = [member for member in cluster.members if member.member_id in ids]
+    return with_members_probed(pool, cluster, [member for member in cluster.members if member.member_id in ids])
+
+
+def with_members_probed(pool: EndpointPool, cluster: Cluster, members: t.Sequence[Member]) -> Cluster:
+    """Adds probes of these members' peer URLs. Takes at most one request timeout."""
     limit = pool.connection.request_timeout + SHORT_TIMEOUT_SECONDS
     found = in_parallel(members, lambda one: with_probes(pool, cluster, one.peer_urls, one.member_id).probes, limit)
     return replace(cluster, probes=tuple(probe for probes in found.values() for probe in probes))

@@ -38,7 +38,7 @@ from ..._core.state.projection import project_all
 from ..._core.state.steps import Step
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import ApplyFailed, Refused, Wait
-from ..cluster.liveness import advance_log, with_live_learner, with_peer_views, with_probes
+from ..cluster.liveness import advance_log, with_live_learner, with_members_probed, with_peer_views, with_probes
 from ..cluster.observe import observe
 from ..cluster.waiting import ELECTION_WAIT_SECONDS, UNKNOWN_CLUSTER, Clock, Waiter
 
@@ -192,7 +192,14 @@ class _Loop:
         member_id = target.member_id if target else 0
         to_compare = baseline_peer_url(cluster, member_id, peer_urls)
         cluster = with_probes(self._pool, cluster, peer_urls, member_id, to_compare)
-        return with_live_learner(self._pool, cluster, learner, self._check_mode) if learner else cluster
+        return self._with_learner_verified(cluster, learner) if learner else cluster
+
+    def _with_learner_verified(self, cluster: Cluster, learner: Member) -> Cluster:
+        # Imported lazily: only a promotion needs it.
+        from ..._core.member.reachability import members_to_probe  # pylint: disable=import-outside-toplevel
+
+        cluster = with_members_probed(self._pool, cluster, members_to_probe(cluster, learner))
+        return with_live_learner(self._pool, cluster, learner, self._check_mode)
 
     # -- execution -----------------------------------------------------------------------------------------------------
 

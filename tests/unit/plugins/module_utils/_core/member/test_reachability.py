@@ -12,9 +12,10 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.convergence import DesiredMember, moves
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.deployment import Deployment
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.move import Move
-from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import concerns
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import concerns, unverified_links
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.decision import peer_urls_to_explain
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import FOLLOWER, LEADER, STOPPABLE, Goal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.reachability import members_to_probe
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.deployment_text import plan_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import CONTEXTS, MODULE, wording
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state import model
@@ -42,7 +43,9 @@ from tests.unit.plugins.module_utils._core.clusters import (
     learner,
     present,
     promoted,
+    reached,
     refusal,
+    unreached,
     unstarted,
     unstarted_learner,
     url,
@@ -306,3 +309,43 @@ def test_the_next_step_for_a_new_peer_url(old, new, listener, expected):
     assert found.code == "peer_url_unreachable"
     assert expected in wording(found.next_step, MODULE)
     assert all(wording(found.next_step, context) for context in CONTEXTS)
+
+
+def without_metrics(states=(UNKNOWN, UNKNOWN), **facts):
+    links = tuple(Link(id_of(name), id_of("m4"), state) for name, state in zip(("m1", "m2"), states, strict=True))
+    return cluster(*voters(2), learner("m4", peer_urls=[url(4), url(44)]), links=links, **facts)
+
+
+@pytest.mark.parametrize(
+    ("probes", "expected"),
+    [
+        ((*reached(url(1), url(2)), *unreached(url(4), url(44))), "peer_url_unreachable"),
+        ((*reached(url(1)), *unreached(url(2), url(4), url(44))), "peer_url_unreachable"),
+        (unreached(url(1), url(2), url(4), url(44)), "promote m4"),
+        ((*reached(url(1), url(2), url(44)), *unreached(url(4))), "promote m4"),
+        (reached(url(1), url(2)), "promote m4"),
+    ],
+    ids=["closed", "a voter is closed too", "all are closed to this host", "one URL works", "no result"],
+)
+def test_without_metrics_the_probes_of_this_host_decide(probes, expected):
+    observed = without_metrics(probes=probes)
+    assert verdict(observed, promoted("m4")) == expected
+    assert any(url(4) in warning for warning in warnings(observed, promoted("m4", accept=("peer_url_unreachable",))))
+
+
+def test_a_voter_that_connects_outweighs_the_probe():
+    observed = without_metrics((WORKING, UNKNOWN), probes=(*reached(url(1)), *unreached(url(4), url(44))))
+    assert (verdict(observed, promoted("m4")), members_to_probe(observed, observed.learners[0])) == ("promote m4", ())
+
+
+@pytest.mark.parametrize(
+    ("hosts", "silent", "expected"),
+    [(voters(3), "m2 m3", ["links_unverified"]), (voters(3), "m1 m2", []), (voters(4, 1), "m2 m3", [])],
+    ids=["followers", "one follower has metrics", "no tolerance"],
+)
+def test_a_fault_tolerance_that_rests_on_unknown_links_is_reported(hosts, silent, expected):
+    pairs = itertools.permutations(("m1", "m2", "m3"), 2)
+    links = tuple(
+        Link(id_of(source), id_of(target), UNKNOWN if source in silent else WORKING) for source, target in pairs
+    )
+    assert [finding.code for finding in unverified_links(cluster(*hosts, links=links))] == expected

@@ -18,6 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model impo
     EndpointHealth,
     Member,
     PeerCounters,
+    Probe,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import ApplyFailed, Refused
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.member import apply as apply_module
@@ -433,8 +434,48 @@ def test_stalled_learner_fails_before_the_wait_timeout():
     assert 130 < cluster.clock.now < 135
 
 
-def test_a_learner_has_time_to_receive_a_large_database():
-    """Its raft index stays 0 during the transfer, which may take five minutes for 3 GiB."""
+def test_a_learner_has_as_long_as_its_snapshot_takes():
+    cluster = ScriptedCluster(3, 1)
+    cluster.snapshot_until = {4: cluster.clock.now + 300}
+    assert run(cluster, PROMOTE, wait_timeout=900.0).done == ("promote",)
+
+
+@pytest.mark.parametrize(
+    ("fault", "end", "seconds"),
+    [
+        ({}, "learner_not_ready", 600),
+        ({"up_at": {(1, 4): float("inf")}}, "learner_not_live", 30),
+        ({"snapshot_failures": lambda now: int((now - 100) / 20)}, "learner_stalled", 90),
+        ({"serves_metrics": False}, "learner_not_live", 30 + 102),
+    ],
+    ids=["slow", "dead", "starts over", "no metrics"],
+)
+def test_the_wait_for_a_snapshot_of_1_gib_ends(fault, end, seconds):
+    cluster = ScriptedCluster(3, 1)
+    cluster.sizes = {1: 1 << 30}
+    cluster.snapshot_until = {4: float("inf")}
+    vars(cluster).update(fault)
+    result = run(cluster, PROMOTE, wait_timeout=600.0)
+    assert (result.end, cluster.clock.now - 100) == (end, pytest.approx(seconds, abs=2))
+
+
+def test_without_metrics_the_peer_urls_are_probed():
+    cluster = ScriptedCluster(3, 1)
+    cluster.serves_metrics = False
+    cluster.probes = {peer_url(1): Probe(peer_url(1), True)}
+    assert run(cluster, PROMOTE).end == "peer_url_unreachable"
+
+
+@pytest.mark.parametrize("voters", [2, 3])
+def test_a_task_without_changes_reads_the_lost_votes(voters):
+    cluster = ScriptedCluster(voters)
+    cluster.version = "3.6.18"
+    cluster.raft_learners = {2}
+    assert run(cluster, Goal(PROMOTED, Identity("m2"))).end == "not_a_voter"
+
+
+def test_a_learner_has_time_to_load_a_large_database():
+    """Its raft index stays 0 meanwhile, which may take five minutes for 3 GiB."""
     cluster = ScriptedCluster(3, 1)
     cluster.sizes = {1: 3 << 30}
     cluster.raft_indexes = {1: 9000, 4: 0}
