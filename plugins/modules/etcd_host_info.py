@@ -781,7 +781,7 @@ history:
   description: What the host remembers about its cluster. V(null) without O(history_file).
   type: dict
   returned: success
-  sample: {record: null, error: null, unit_name: orders, set_aside_ids: [], revision: 42}
+  sample: {record: null, error: null, unit_name: orders, set_aside_ids: [], revision: 42, lost_votes: []}
   version_added: 0.3.0
   contains:
     record:
@@ -853,6 +853,14 @@ history:
       type: int
       returned: success
       sample: 42
+    lost_votes:
+      description: The IDs of the members that the database lists as voting members, but as learners in Raft's
+        configuration. etcd 3.7 does not keep that configuration up to date.
+      type: list
+      elements: str
+      returned: success
+      sample: []
+      version_added: 0.5.0
 set_aside:
   description: The directories in which restores have kept the previous data.
   type: list

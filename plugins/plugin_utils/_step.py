@@ -16,8 +16,9 @@ from ..module_utils._client.errors import EtcdError
 from ..module_utils._core.output.report import refusal_result
 from ..module_utils._core.refusals.failure import Failure
 from ..module_utils._core.refusals.refusal import Refusal, combined
-from ..module_utils._core.role.run.group import connection
+from ..module_utils._core.role.run.group import connection, lost_vote_ids
 from ..module_utils._core.role.run.state import Run
+from ..module_utils._core.state.votes import LOST_VOTES_VARIABLE
 from ..module_utils._module.results import failure as error_result
 from ..module_utils._operations.backup.encrypted import Identity
 from . import _plaintext
@@ -221,7 +222,7 @@ class Step:
         else:
             target = self._action.target(self.host, self._place.is_ca_host)
         host = target.variables["inventory_hostname"]
-        with progress(lambda: f"{self.task.name}: in progress on {host}"):
+        with progress(lambda: f"{self.task.name}: in progress on {host}"), self._sharing_lost_votes(call):
             result = target.run(_full_name(call.module), self._arguments(call), check_mode)
         # Ansible attributes the result and its facts to the task's host.
         if target.connection is self._action._connection:
@@ -229,6 +230,13 @@ class Step:
         elif not call.host:
             self._notes["ran_on"] = host
         return result
+
+    def _sharing_lost_votes(self, call: Call) -> t.ContextManager[None]:
+        """A module that queries the cluster cannot read the members' databases itself."""
+        member_ids = lost_vote_ids(self.run) if "endpoints" in call.args else []
+        if not member_ids:
+            return contextlib.nullcontext()
+        return self.environment(**{LOST_VOTES_VARIABLE: " ".join(member_ids)})
 
     def _collect(self, result: Result, required: bool = True) -> Result:
         result.pop("invocation", None)

@@ -229,7 +229,11 @@ def _hardening(params: t.Mapping[str, t.Any]) -> Result:
 def _history(params: t.Mapping[str, t.Any]) -> Result:
     found = read_history(params["history_file"], _unit_file(params), params["data_dir"], params["wal_dir"] or "")
     database = read_database(params["data_dir"])
-    return {**found, "revision": database.revision if database else None}
+    return {
+        **found,
+        "revision": database.revision if database else None,
+        "lost_votes": [hex_id(member_id) for member_id in database.lost_votes] if database else [],
+    }
 
 
 def _service(params: t.Mapping[str, t.Any], run: Runner) -> Service:

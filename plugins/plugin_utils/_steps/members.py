@@ -229,6 +229,8 @@ def promote(step: Step) -> Result:
     def left() -> float:
         return float(options["wait_timeout"] - (time.monotonic() - began))
 
+    if options["wait_timeout"] <= 2 * INTERVAL_SECONDS:
+        return step.call(attempt(options["wait_timeout"]))
     positions: list[int | None] = []
     while left() > 2 * INTERVAL_SECONDS and len(positions) == len(set(positions)):
         started = time.monotonic()
@@ -241,13 +243,16 @@ def promote(step: Step) -> Result:
             return step.call(attempt(max(left(), 1)))
         position = refusal.get("progress", {})
         report(learner_progress(position))
-        positions.append(position.get("raft_index"))
-    return step.call(attempt(max(left(), 1) if positions else options["wait_timeout"]))
+        if not position.get("receiving_snapshot"):
+            positions.append(position.get("raft_index"))
+    return step.call(attempt(max(left(), 1)))
 
 
 def learner_progress(position: Result) -> str:
     if not position:
         return "The learner is not ready"
+    if position.get("receiving_snapshot"):
+        return "The learner is receiving a snapshot from the leader"
     if position["raft_index"] is None:
         return "The learner does not respond yet"
     return "The learner has {raft_index} of {leader_raft_index} raft entries ({percent}%)".format(**position)

@@ -25,7 +25,10 @@ from .offers import offer_of, without_refused
 from .stored_data import MOVED
 
 # These say only that a member does not work.
-_OF_MEMBER = ("member_unhealthy", "member_unstarted", "removed_member_answers", "not_a_member", "peer_urls_differ")
+_OF_MEMBER = (
+    *("member_unhealthy", "member_unstarted", "vote_lost"),
+    *("removed_member_answers", "not_a_member", "peer_urls_differ"),
+)
 # These state the effect on the cluster. Their own next steps are guesses.
 _OF_CLUSTER = ("no_quorum", "too_few_healthy", "no_fault_tolerance", "query_failed")
 # These affect connections, and so other members than their own.
@@ -117,6 +120,9 @@ def _symptoms(seen: Observation, causes: t.Sequence[Finding]) -> t.Iterator[Find
         if one.code in compared or (one.code == "hash_failed" and one.member in explained):
             continue
         if one.code in [other.code for other in seen.identity] or (one.code in _OF_MEMBER and one.member in explained):
+            continue
+        # Each inspected host has tested the peer URLs of the others itself.
+        if one.code == "links_unverified" and seen.hosts and not seen.unseen:
             continue
         if one.code == "peer_url_unreachable" and any(_explains_link(cause, one.member) for cause in causes):
             continue

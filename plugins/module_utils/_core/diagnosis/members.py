@@ -47,9 +47,18 @@ def member_findings(seen: Observation) -> tuple[list[Finding], Repairs]:
         if cause and host.name not in wrong:
             step = joined(" ", (cause.next_step, _repair(repairs, host, cause)))
             found.append(cause._replace(member=host.name, next_step=step))
+        found += _lost_vote(repairs, host)
         found += (one for one in disk_findings(host.name, host.observed) if one != cause)
         found += () if cause and not seen.responds(host) else _crashes(repairs, host)
     return found, repairs
+
+
+def _lost_vote(repairs: Repairs, host: MemberHost) -> t.Iterator[Finding]:
+    """The cluster's own finding, with the command that fits this host."""
+    member = repairs.seen.member_of(host)
+    for reported in repairs.seen.cluster.get("findings", ()):
+        if member and (reported["code"], reported["member"]) == ("vote_lost", member["name"]):
+            yield Finding("vote_lost", reported["message"], repairs.restore_vote(host), host.name)
 
 
 def _repair(repairs: Repairs, host: MemberHost, cause: Finding) -> Text:

@@ -94,6 +94,12 @@ class Repairs(t.NamedTuple):
             return f"The member can be rebuilt from the others once they all work. {LATER}"
         return self._rebuild_command(host)
 
+    def restore_vote(self, host: MemberHost) -> Text:
+        """For a running member that has lost its vote, and so is not needed for the quorum."""
+        if self.seen.unseen or self.lost or self.blocked:
+            return f"The member can be rebuilt from the others once they all work. {LATER}"
+        return self._replace(lost=[host])._rebuild_command(host)
+
     def resolve(self, wrong: t.Container[str]) -> Text:
         """For the members whose data differs from that of the right side. A rebuild sets their data aside."""
         hosts = [one for one in self.lost if one.name in wrong]

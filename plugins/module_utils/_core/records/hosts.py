@@ -153,6 +153,7 @@ class HostHistory(t.TypedDict):
     unit_name: str | None
     set_aside_ids: list[str]
     revision: int | None
+    lost_votes: list[str]
 
 
 class Observed(t.TypedDict):

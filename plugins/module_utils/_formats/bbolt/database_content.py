@@ -36,7 +36,8 @@ class DatabaseContent:
     """The metadata of a database. A field is None if it is absent or unreadable.
 
     `problems` lists what is unreadable, and why. `alarms` holds (member ID, alarm) pairs. `size` is the total size of
-    all pages, and `transaction` is the ID of the last transaction.
+    all pages, and `transaction` is the ID of the last transaction. `raft_learners` are the IDs of the learners in
+    Raft's own configuration, which etcd stores from 3.5.
     """
 
     transaction: int
@@ -56,6 +57,13 @@ class DatabaseContent:
     roles: tuple[str, ...] | None
     alarms: tuple[tuple[int, str], ...] | None
     problems: tuple[str, ...] = ()
+    raft_learners: tuple[int, ...] | None = None
+
+    @property
+    def lost_votes(self) -> tuple[int, ...]:
+        """The IDs of the members that are stored as voting members, but as learners in Raft's configuration."""
+        voters = {member.member_id for member in self.members or () if not member.is_learner}
+        return tuple(member_id for member_id in self.raft_learners or () if member_id in voters)
 
     @property
     def known_members(self) -> Members | None:
@@ -119,6 +127,7 @@ def read_content(read_at: ReadAt) -> DatabaseContent:
         users=reader.part("bucket authUsers", lambda: _names(database, b"authUsers")),
         roles=reader.part("bucket authRoles", lambda: _names(database, b"authRoles")),
         alarms=reader.part("bucket alarm", lambda: tuple(_alarms(database))),
+        raft_learners=_raft_learners((meta or {}).get(b"confState", b"")),
         problems=tuple(reader.problems),
     )
 
@@ -169,6 +178,14 @@ def _downgrade_target(value: bytes) -> str | None:
         return str(fields["target-version"]) if fields["enabled"] else None
     except (ValueError, LookupError, TypeError, RecursionError) as error:
         raise _InvalidValue("it is not a downgrade record") from error
+
+
+def _raft_learners(value: bytes) -> tuple[int, ...] | None:
+    """None if the value is unreadable. That is no damage, because etcd starts with the configuration in its WAL."""
+    try:
+        return tuple(int(member_id) for member_id in json.loads(value).get("learners") or ())
+    except (ValueError, AttributeError, TypeError, OverflowError, RecursionError):
+        return None
 
 
 def _members(database: Database) -> t.Iterator[StoredMember]:

@@ -76,6 +76,15 @@ def connection(run: Run, host: str) -> Data:
     return {**stored_connection(run, host), **previous}
 
 
+def lost_vote_ids(run: Run) -> list[str]:
+    """The members that have lost their vote according to the database of a running member.
+
+    The database of a stopped one may date from the middle of a replay, before a promotion.
+    """
+    histories = [observed["history"] for observed in run.reachable.values() if observed["host"]["running"]]
+    return sorted({member_id for history in histories for member_id in history["lost_votes"]})
+
+
 def stored_connection(run: Run, host: str) -> Data:
     """The connection options that may be written to `host`, whose certificates may have paths of their own."""
     options = run.of(host).options

@@ -230,3 +230,16 @@ def test_damaged_bytes_never_end_in_another_exception(damage):
         counted(bytes(content))
     except (InvalidDatabase, DamagedPage):
         pass
+
+
+@pytest.mark.parametrize(
+    ("stored", "expected"),
+    [
+        (b'{"voters":[1],"learners":[161,178,195],"auto_leave":false}', (0xA1,)),
+        (b'{"voters":[161],"auto_leave":false}', ()),
+        *((damaged, ()) for damaged in (b"{", b"[]", b'{"learners":7}', b'{"learners":[1e999]}', b"\xff")),
+    ],
+)
+def test_a_lost_vote_is_a_stored_voter_among_the_learners_of_raft(stored, expected):
+    content = read(DatabaseTree(buckets(meta=[(b"confState", stored)])).content)
+    assert (content.lost_votes, content.problems) == (expected, ())

@@ -137,26 +137,42 @@ def test_a_member_joins_with_the_live_member_list():
     assert (other["member_id"], other["cluster_id"]) == ("0xb3", "0xc1")
 
 
-def behind(index):
-    return refused("learner_stalled", progress={"raft_index": index, "leader_raft_index": 9, "percent": 50})
+def behind(index, receiving=False):
+    progress = {"raft_index": index, "leader_raft_index": 9, "percent": 50, "receiving_snapshot": receiving}
+    return refused("learner_stalled", progress=progress)
 
 
 @pytest.mark.parametrize(
     ("answers", "seconds", "timeouts", "outcome"),
     [
         ([behind(None), behind(4), {}], 10, [10, 10, 10], "ok"),
+        ([*[behind(None, receiving=True)] * 3, {}], 10, [10, 10, 10, 10], "ok"),
         ([behind(4)], 10, [10, 10, 100], "learner_stalled"),
         ([refused("learner_not_started")], 55, [10, 10, 10], "learner_not_started"),
         ([UNREACHABLE], 11, [10, 109], "peer_url_unreachable"),
         ([error("auth_failed")], 1, [10], "auth_failed"),
     ],
-    ids=["advances", "stalls", "time is up", "unreachable", "fails at once"],
+    ids=["advances", "receives a snapshot", "stalls", "time is up", "unreachable", "fails at once"],
 )
 def test_a_learner_gets_short_attempts_while_it_advances_and_then_the_remaining_time(
     answers, seconds, timeouts, outcome
 ):
     step = play("members.promote", at_move(Run(), "promote", host="h1"), seconds=seconds, etcd_member=answers)
     assert ([call.args["wait_timeout"] for call in step.all("etcd_member")], step.outcome) == (timeouts, outcome)
+
+
+def test_a_short_wait_for_a_learner_is_one_attempt():
+    step = play("members.promote", at_move(Run(wait_timeout=15), "promote", host="h1"))
+    assert [call.args["wait_timeout"] for call in step.all("etcd_member")] == [15]
+
+
+@pytest.mark.parametrize(("is_running", "expected"), [(True, "a3"), (False, None)])
+def test_a_gate_gets_the_lost_votes_in_the_databases_of_running_members(is_running, expected):
+    run = Run()
+    run.observed("h2")["history"]["lost_votes"] = ["a3"]
+    run.host("h2")["running"] = is_running
+    gate, stop = play("members.stop", run.context("h3", move={"host": "h3"})).calls
+    assert [call.environment.get("QUORUM_ETCD_LOST_VOTES") for call in (gate, stop)] == [expected, None]
 
 
 @pytest.mark.parametrize(("entry_point", "stop"), [("main", STOP), ("remove", "member_service disabled")])
