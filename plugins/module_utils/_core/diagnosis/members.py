@@ -12,7 +12,7 @@ import typing as t
 
 from ..refusals.advice import Text, joined
 from ..service.etcd_log import LOCKED
-from ..state.finding import FAILURE, Finding
+from ..state.finding import FAILURE, Finding, finding_of
 from ..state.hosts import DATA, UNREADABLE
 from ..state.peer_urls import addresses
 from . import exits, stored_data
@@ -56,9 +56,9 @@ def member_findings(seen: Observation) -> tuple[list[Finding], Repairs]:
 def _lost_vote(repairs: Repairs, host: MemberHost) -> t.Iterator[Finding]:
     """The cluster's own finding, with the command that fits this host."""
     member = repairs.seen.member_of(host)
-    for reported in repairs.seen.cluster.get("findings", ()):
-        if member and (reported["code"], reported["member"]) == ("vote_lost", member["name"]):
-            yield Finding("vote_lost", reported["message"], repairs.restore_vote(host), host.name)
+    for reported in map(finding_of, repairs.seen.cluster.get("findings", ())):
+        if member and reported.code == "vote_lost" and reported.member == member["name"]:
+            yield reported._replace(next_step=repairs.restore_vote(host), member=host.name)
 
 
 def _repair(repairs: Repairs, host: MemberHost, cause: Finding) -> Text:
