@@ -38,7 +38,7 @@ from ..state.quorum import (
 from ..state.steps import ADD_LEARNER, Step
 from .identity import Identity, address_owner
 from .leadership import without_nospace
-from .suggestions import suggestion
+from .suggestions import is_rounded_id, suggestion
 
 # Diagnoses that suggest a member has no connection to its peers.
 DISCONNECTED = frozenset((UNSTARTED, UNRESPONSIVE, FOREIGN, NOT_FOLLOWING))
@@ -426,6 +426,23 @@ def promotion_keeps_quorum(cluster: Cluster, step: Step, target: Member) -> Mayb
 
 
 # Removing
+
+
+def id_not_rounded(cluster: Cluster, identity: Identity) -> MaybeRefusal:
+    """Unlike a similar name, a rounded ID cannot be that of a member that has left, so `ok` would be false."""
+    for member in cluster.members:
+        if is_rounded_id(member, identity.member_ids):
+            return Refusal(
+                codes.AMBIGUOUS_IDENTITY,
+                f"no member has the given ID, but it is the ID of {member.label} ({member.member_id}) rounded to a "
+                "floating-point number",
+                advise(
+                    "{}Remove it by its exact ID ({}). Pass IDs as quoted text, because JSON tools round large numbers.",
+                    suggestion(cluster, identity),
+                    terms.removal(member),
+                ),
+            )
+    return None
 
 
 def not_last_voter(cluster: Cluster, target: Member) -> MaybeRefusal:

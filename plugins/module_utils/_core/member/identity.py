@@ -22,6 +22,8 @@ from ..state.peer_urls import addresses, comparable
 
 _HEXADECIMAL = re.compile(r"(0x)?[0-9a-f]{1,16}", re.IGNORECASE)
 _DECIMAL = re.compile(r"[0-9]{1,20}")
+# A float with fewer than 15 digits is too inexact to tell whether its member has left.
+_FLOAT = re.compile(r"[0-9]\.[0-9]{14,}e\+?1[0-9]|[0-9]{15,20}\.0+", re.IGNORECASE)
 _DEFAULT_NAME = "default"
 _UNIQUE_NAME = Advice(
     "To add a member, give it a unique name. To change the peer URLs of an existing one, set member_id.",
@@ -36,7 +38,7 @@ class InvalidMemberIDError(ValueError):
 def parse_member_id(text: str) -> tuple[int, ...]:
     """The possible values of a member ID. Text with `0x` or a letter is hexadecimal; digits alone may also be decimal.
 
-    Raises InvalidMemberIDError.
+    A float is accepted so that the member whose ID was rounded can be named. Raises InvalidMemberIDError.
     """
     text = str(text).strip()
     values = []
@@ -44,6 +46,8 @@ def parse_member_id(text: str) -> tuple[int, ...]:
         values.append(int(text))
     if _HEXADECIMAL.fullmatch(text):
         values.append(int(text, 16))
+    if _FLOAT.fullmatch(text):
+        values.append(int(float(text)))
     if not values:
         raise InvalidMemberIDError(
             f"{text!r} is not a member ID: use the hexadecimal form that etcdctl prints (for example "

@@ -115,7 +115,8 @@ def _plan_promoted(cluster: Cluster, goal: Goal, target: Member | None) -> Verdi
 
 def _plan_absent(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict:
     if target is None:
-        return Plan(warnings=plan_warnings.absence_warnings(cluster, goal.identity))
+        rounded = checks.id_not_rounded(cluster, goal.identity)
+        return rounded or Plan(warnings=plan_warnings.absence_warnings(cluster, goal.identity))
     remove = Step(REMOVE, target.member_id, target.name, target.peer_urls)
     warnings = (
         *plan_warnings.removal_warnings(cluster, remove, target),

@@ -18,6 +18,8 @@ from .identity import Identity, InvalidMemberIDError, parse_member_id
 
 # Shorter prefixes of an ID could be ordinary names, such as db01.
 _MIN_ID_PREFIX = 6
+# Programs print a 64-bit float with at least so many significant digits.
+_MIN_FLOAT_DIGITS = 15
 
 
 def suggestion(cluster: Cluster, identity: Identity) -> str:
@@ -28,6 +30,15 @@ def suggestion(cluster: Cluster, identity: Identity) -> str:
         if _is_likely(member, identity)
     ]
     return f"Did you mean {' or '.join(likely)}? " if likely else ""
+
+
+def is_rounded_id(member: Member, numbers: tuple[int, ...]) -> bool:
+    """Whether one of the numbers is the member's ID after conversion to a 64-bit float, as by jq 1.6 or JavaScript."""
+    nearest = int(float(member.member_id))
+    length = len(str(nearest))
+    printed = {round(nearest, digits - length) for digits in range(_MIN_FLOAT_DIGITS, length + 1)}
+    parsed = {int(float(number)) for number in printed}
+    return any(number in printed or number in parsed for number in numbers)
 
 
 def _is_likely(member: Member, identity: Identity) -> bool:
@@ -67,7 +78,8 @@ def _labels(name: str) -> list[list[str]]:
 
 def _has_id(member: Member, numbers: tuple[int, ...]) -> bool:
     prefixes = tuple(text for text in map(hex_id, numbers) if len(text) >= _MIN_ID_PREFIX)
-    return member.member_id in numbers or hex_id(member.member_id).startswith(prefixes)
+    is_abbreviated = hex_id(member.member_id).startswith(prefixes)
+    return member.member_id in numbers or is_abbreviated or is_rounded_id(member, numbers)
 
 
 def _ids(text: str) -> tuple[int, ...]:
