@@ -17,6 +17,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, replace
 
+from ..member.assumptions import assume_caught_up, assume_started
 from ..member.decision import plan
 from ..member.identity import Identity
 from ..member.plan import ABSENT, PRESENT, PROMOTED, Goal
@@ -26,10 +27,10 @@ from ..refusals import terms
 from ..refusals.advice import advise
 from ..refusals.preconditions import check_changeable
 from ..refusals.refusal import Refusal, run_checks
-from ..state.model import Cluster, Member, Probe, Status
+from ..state.model import Cluster, Member, Probe
 from ..state.peer_urls import addresses, comparable
 from ..state.projection import project
-from ..state.quorum import is_healthy, leader_raft_index, most_caught_up, quorum_of
+from ..state.quorum import is_healthy, quorum_of
 from ..state.steps import ADD_LEARNER, PROMOTE, REMOVE, UPDATE_PEER_URLS, Step
 from .move import START, Move
 
@@ -124,7 +125,7 @@ class _Planner:
     def _apply(self, step: Step) -> None:
         self.moves.append(self._move(step))
         if step.action == START:
-            self.cluster = _assume_started(self.cluster, step)
+            self.cluster = assume_started(self.cluster, step.member_id, step.name)
         else:
             self.cluster = project(self.cluster, step._replace(member_id=step.member_id or self._next_id()))
 
@@ -328,67 +329,10 @@ _STATES: t.Mapping[str, str] = {UPDATE_PEER_URLS: PRESENT, PROMOTE: PROMOTED, RE
 def _assume_ready(cluster: Cluster, attempt: _Attempt) -> Cluster:
     """Assumes that the learner has caught up, or that the member listens on its new address."""
     if attempt.action == PROMOTE and attempt.member:
-        return _assume_caught_up(cluster, attempt.member)
+        return assume_caught_up(cluster, attempt.member)
     if attempt.action == UPDATE_PEER_URLS and attempt.member and cluster.status_of(attempt.member.member_id):
         tried = {probe.url for probe in cluster.probes}
         return replace(
             cluster, probes=(*cluster.probes, *(Probe(url, True) for url in attempt.step.peer_urls if url not in tried))
         )
     return cluster
-
-
-def _assume_caught_up(cluster: Cluster, learner: Member) -> Cluster:
-    newest = leader_raft_index(cluster)
-    statuses = tuple(
-        replace(status, raft_index=max(status.raft_index, newest)) if status.member_id == learner.member_id else status
-        for status in cluster.statuses
-    )
-    return replace(
-        cluster,
-        statuses=statuses,
-        live_learner_ids=(*cluster.live_learner_ids, learner.member_id),
-        # The run may still open a port or install a certificate. The promotion itself checks the links.
-        links=tuple(link for link in cluster.links if link.target_id != learner.member_id),
-    )
-
-
-def _assume_started(cluster: Cluster, step: Step) -> Cluster:
-    """Assumes that the member runs and follows the leader."""
-    newest = leader_raft_index(cluster)
-    version = next((status.version for status in cluster.statuses if status.cluster_id == cluster.cluster_id), "")
-    status = Status(
-        cluster.cluster_id,
-        step.member_id,
-        version,
-        leader_id=cluster.leader_id,
-        raft_index=newest,
-        raft_applied_index=newest,
-    )
-    running = replace(
-        cluster,
-        members=tuple(
-            replace(member, name=member.name or step.name) if member.member_id == step.member_id else member
-            for member in cluster.members
-        ),
-        statuses=(*cluster.statuses, status),
-        status_errors=tuple(error for error in cluster.status_errors if error.member_id != step.member_id),
-    )
-    return running if cluster.has_quorum and cluster.leader_id else _assume_elected(running)
-
-
-def _assume_elected(cluster: Cluster) -> Cluster:
-    """Assumes that the responding members elect a leader if they form a quorum."""
-    led = replace(
-        cluster,
-        has_quorum=True,
-        leader_id=0,
-        statuses=tuple(replace(status, leader_id=1) for status in cluster.statuses),
-    )
-    leader = most_caught_up(led, led.voters)
-    if leader is None or not quorum_of(led).holds:
-        return cluster
-    return replace(
-        led,
-        leader_id=leader.member_id,
-        statuses=tuple(replace(status, leader_id=leader.member_id) for status in led.statuses),
-    )

@@ -38,6 +38,7 @@ from ..state.quorum import (
 from ..state.steps import ADD_LEARNER, Step
 from .identity import Identity, address_owner
 from .leadership import without_nospace
+from .patience import join_stall
 from .suggestions import is_rounded_id, suggestion
 
 # Diagnoses that suggest a member has no connection to its peers.
@@ -45,11 +46,6 @@ DISCONNECTED = frozenset((UNSTARTED, UNRESPONSIVE, FOREIGN, NOT_FOLLOWING))
 
 MaybeRefusal = t.Optional[Refusal]
 
-_FIRST_START = Advice(
-    "Start etcd on its host with the environment that state: present returns",
-    "Start it (quorum.etcd.deploy, with its host in the group)",
-    "Start etcd on its host",
-)
 _IF_RUNNING = "If etcd already runs there with other data, first stop it and move its data directory away."
 
 
@@ -66,6 +62,7 @@ def no_pending_join(cluster: Cluster, step: Step, target: Member | None) -> Mayb
             f"cannot {step}: {learner.label} is a learner that has not been promoted yet",
             advise("Start and promote it ({}), or remove it ({}).", terms.promotion(learner), terms.removal(learner)),
             before=quorum_of(cluster),
+            stall=join_stall(cluster, step, learner),
         )
     return no_unstarted_voter(cluster, step)
 
@@ -76,8 +73,9 @@ def no_unstarted_voter(cluster: Cluster, step: Step) -> MaybeRefusal:
             return Refusal(
                 codes.MEMBER_UNSTARTED,
                 f"cannot {step}: the {voter.label} has not started yet",
-                advise("{}, or remove it ({}).", _FIRST_START, terms.removal(voter)),
+                advise("{}, or remove it ({}).", terms.FIRST_START, terms.removal(voter)),
                 before=quorum_of(cluster),
+                stall=join_stall(cluster, step, voter),
             )
     return None
 
@@ -332,8 +330,8 @@ def voter_started(cluster: Cluster, target: Member) -> MaybeRefusal:
     return Refusal(
         codes.MEMBER_UNSTARTED,
         f"the {target.label} is a voting member but has not started yet",
-        occupied_remedy(cluster, target, _FIRST_START)
-        or advise("{}, or remove it ({}). {}", _FIRST_START, terms.removal(target), _IF_RUNNING),
+        occupied_remedy(cluster, target, terms.FIRST_START)
+        or advise("{}, or remove it ({}). {}", terms.FIRST_START, terms.removal(target), _IF_RUNNING),
         before=quorum_of(cluster),
     )
 
@@ -344,7 +342,7 @@ def learner_started(cluster: Cluster, target: Member) -> MaybeRefusal:
     return Refusal(
         codes.LEARNER_NOT_STARTED,
         f"cannot promote the {target.label}: it has never started",
-        occupied_remedy(cluster, target, _FIRST_START) or advise("{}. {}", _FIRST_START, _IF_RUNNING),
+        occupied_remedy(cluster, target, terms.FIRST_START) or advise("{}. {}", terms.FIRST_START, _IF_RUNNING),
         before=quorum_of(cluster),
     )
 

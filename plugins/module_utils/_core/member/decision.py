@@ -46,9 +46,9 @@ def plan(cluster: Cluster, goal: Goal) -> Verdict:
     if target is not None and _is_reached(goal, target):
         return Plan(target=target, warnings=_warnings(cluster, target))
     # Imported lazily: most tasks change nothing, and each import slows down every task.
-    from .planner import PLANNERS  # pylint: disable=import-outside-toplevel
+    from .planner import plan_change  # pylint: disable=import-outside-toplevel
 
-    return PLANNERS[goal.state](cluster, goal, target)
+    return plan_change(cluster, goal, target)
 
 
 def _check_masking(cluster: Cluster, goal: Goal, target: Member | None) -> Refusal | None:

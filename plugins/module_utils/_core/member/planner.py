@@ -10,15 +10,37 @@ from __future__ import annotations
 import typing as t
 
 from ..deploy.move import START
-from ..refusals.refusal import Check, Refusal, run_checks
+from ..refusals.refusal import FINAL, WAIT, Check, Refusal, run_checks
 from ..state.model import Cluster, Member
-from ..state.quorum import most_caught_up, progress_of
+from ..state.quorum import most_caught_up, progress_of, quorum_of
 from ..state.steps import ADD_LEARNER, ADD_VOTER, MOVE_LEADER, PROMOTE, REMOVE, UPDATE_PEER_URLS, Step
 from . import checks, copies, gate, join_version, plan_warnings, reachability
+from .assumptions import assume_ready
 from .decision import checks_release, has_peer_urls
 from .identity import Identity
 from .leadership import plan_follower, plan_leader, without_nospace
+from .patience import after_waiting
 from .plan import ABSENT, FOLLOWER, LEADER, PRESENT, PROMOTED, RUNNING, STARTED, STOPPABLE, Goal, Plan, Verdict
+
+
+def plan_change(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict:
+    """Plans a goal that is not reached. Prefers a refusal that waiting cannot clear to one that would be waited for."""
+    planner = _PLANNERS[goal.state]
+    verdict = planner(cluster, goal, target)
+    is_membership = goal.state in (PRESENT, PROMOTED, ABSENT)
+    if not is_membership or not isinstance(verdict, Refusal) or verdict.retry_policy != WAIT:
+        return verdict
+    best = after_waiting(cluster, but=target)
+    if goal.state == PROMOTED and target is not None:
+        best = assume_ready(best, target, goal.identity.name)
+    later = planner(best, goal, best.member(target.member_id) if target else None)
+    if not isinstance(later, Refusal) or later.retry_policy != FINAL:
+        return verdict
+    return later._replace(
+        message=f"{later.message}; this assumes that every new or lagging member has caught up",
+        before=quorum_of(cluster),
+        progress=verdict.progress,
+    )
 
 
 def _plan_present(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict:
@@ -169,7 +191,7 @@ def _checked_plan(goal: Goal, plan_: Plan, tests: tuple[Check, ...]) -> Verdict:
     return found if isinstance(found, Refusal) else Plan(plan_.steps, plan_.target, (*plan_.warnings, *found))
 
 
-PLANNERS: t.Mapping[str, t.Callable[[Cluster, Goal, Member | None], Verdict]] = {
+_PLANNERS: t.Mapping[str, t.Callable[[Cluster, Goal, Member | None], Verdict]] = {
     PRESENT: _plan_present,
     PROMOTED: _plan_promoted,
     ABSENT: _plan_absent,

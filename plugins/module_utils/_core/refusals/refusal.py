@@ -235,6 +235,13 @@ CODES: t.Mapping[str, CodeRule] = {
 ACCEPTABLE: tuple[str, ...] = tuple(sorted(code for code, rule in CODES.items() if rule.acceptable))
 
 
+class Stall(t.NamedTuple):
+    """Ends a wait once `state` has been the same for so many seconds."""
+
+    seconds: float
+    state: tuple[object, ...]
+
+
 class Refusal(t.NamedTuple):
     """The reason why a change is not made.
 
@@ -243,6 +250,7 @@ class Refusal(t.NamedTuple):
     before, after: the current quorum, and the quorum that the change would leave.
     final, passing, brief: override the code's wait policy with FINAL, WAIT or ELECTION.
     min_wait: the seconds that it can take to get the missing evidence. They are waited even beyond `wait_timeout`.
+    stall: shortens the wait if the obstacle shows no progress.
     binding: `accept` cannot override this refusal, even if its code is acceptable.
     findings: the results of all related checks, including those that passed.
     progress: how far the learner to be promoted has caught up.
@@ -260,6 +268,7 @@ class Refusal(t.NamedTuple):
     brief: bool = False
     progress: Progress | None = None
     min_wait: float = 0.0
+    stall: Stall | None = None
 
     def is_accepted(self, accept: t.Container[str]) -> bool:
         return self.code in accept and self.code in ACCEPTABLE and not self.binding

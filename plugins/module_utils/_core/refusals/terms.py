@@ -97,6 +97,11 @@ def downgrade(version: str = "VERSION") -> Advice:
 
 
 START = Advice("systemctl start", playbook("deploy"), playbook("restart"))
+FIRST_START = Advice(
+    "Start etcd on its host with the environment that state: present returns",
+    "Start it (quorum.etcd.deploy, with its host in the group)",
+    "Start etcd on its host",
+)
 ADD_MEMBER = managed(
     Advice("etcd_member with state: present, then state: promoted", "quorum.etcd.deploy, with a new host in the group")
 )

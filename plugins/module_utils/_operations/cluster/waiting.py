@@ -10,7 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from ..._core.refusals import refusal as codes
-from ..._core.refusals.refusal import Refusal
+from ..._core.refusals.refusal import Refusal, Stall
 from ..._core.state.model import Cluster
 from ..._core.state.quorum import is_settled
 from .exceptions import Refused, Wait
@@ -55,6 +55,8 @@ class Waiter:
         self._pause = _FIRST_PAUSE
         self._raft_index = -1
         self._progress_at = self._started
+        self._stall: Stall | None = None
+        self._stall_since = self._started
         self.waits: list[Wait] = []
 
     def wait_out(self, refusal: Refusal, cluster: Cluster, learner_id: int = 0, limit: float | None = None) -> None:
@@ -68,7 +70,7 @@ class Waiter:
             self._watch_progress(refusal, cluster, learner_id, now)
         elapsed = now - self._code_since
         is_over = now - self._started >= self._wait_timeout or elapsed >= self._limit_of(refusal, cluster, limit)
-        if is_over and elapsed >= refusal.min_wait:
+        if (self._has_stalled(refusal.stall, now) or is_over) and elapsed >= refusal.min_wait:
             raise Refused(self._with_duration(refusal, elapsed))
         self._clock.sleep(self._pause)
         self._pause = min(self._pause * 1.5, _LONGEST_PAUSE)
@@ -92,6 +94,12 @@ class Waiter:
         if refusal.code == codes.PEER_URL_UNREACHABLE:
             return self._stall_timeout
         return ELECTION_WAIT_SECONDS if refusal.retry_policy == codes.ELECTION else self._wait_timeout
+
+    def _has_stalled(self, stall: Stall | None, now: float) -> bool:
+        if stall != self._stall:
+            self._stall = stall
+            self._stall_since = now
+        return stall is not None and now - self._stall_since >= stall.seconds
 
     def _record_wait(self, refusal: Refusal, now: float) -> None:
         if refusal.code != self._code:

@@ -1,0 +1,78 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The cluster as it would be after events that are not requests to etcd, such as the start of a member."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ..state.model import Cluster, Member, Status
+from ..state.quorum import leader_raft_index, most_caught_up, quorum_of
+from .join import initial_cluster_names
+
+
+def assume_caught_up(cluster: Cluster, member: Member) -> Cluster:
+    """Assumes that the member has every raft entry, and that the others can connect to it."""
+    newest = leader_raft_index(cluster)
+    statuses = tuple(
+        replace(status, raft_index=max(status.raft_index, newest)) if status.member_id == member.member_id else status
+        for status in cluster.statuses
+    )
+    return replace(
+        cluster,
+        statuses=statuses,
+        live_learner_ids=(*cluster.live_learner_ids, member.member_id),
+        # The run may still open a port or install a certificate. The promotion itself checks the links.
+        links=tuple(link for link in cluster.links if link.target_id != member.member_id),
+    )
+
+
+def assume_started(cluster: Cluster, member_id: int, name: str) -> Cluster:
+    """Assumes that the member runs and follows the leader. It gets the name if it has none."""
+    newest = leader_raft_index(cluster)
+    version = next((status.version for status in cluster.statuses if status.cluster_id == cluster.cluster_id), "")
+    status = Status(
+        cluster.cluster_id,
+        member_id,
+        version,
+        leader_id=cluster.leader_id,
+        raft_index=newest,
+        raft_applied_index=newest,
+    )
+    running = replace(
+        cluster,
+        members=tuple(
+            replace(member, name=member.name or name) if member.member_id == member_id else member
+            for member in cluster.members
+        ),
+        statuses=(*(other for other in cluster.statuses if other.member_id != member_id), status),
+        status_errors=tuple(error for error in cluster.status_errors if error.member_id != member_id),
+    )
+    return running if cluster.has_quorum and cluster.leader_id else _assume_elected(running)
+
+
+def assume_ready(cluster: Cluster, member: Member, name: str = "") -> Cluster:
+    """Assumes that a joining member has started and caught up. Its default name is that of its first start."""
+    own_name = initial_cluster_names(cluster, member, name)[member.member_id]
+    return assume_caught_up(assume_started(cluster, member.member_id, own_name), member)
+
+
+def _assume_elected(cluster: Cluster) -> Cluster:
+    """Assumes that the responding members elect a leader if they form a quorum."""
+    led = replace(
+        cluster,
+        has_quorum=True,
+        leader_id=0,
+        statuses=tuple(replace(status, leader_id=1) for status in cluster.statuses),
+    )
+    leader = most_caught_up(led, led.voters)
+    if leader is None or not quorum_of(led).holds:
+        return cluster
+    return replace(
+        led,
+        leader_id=leader.member_id,
+        statuses=tuple(replace(status, leader_id=leader.member_id) for status in led.statuses),
+    )
