@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .._core.member.plan import Goal
+from .._core.member.plan import PROMOTED, Goal
 from .._core.output.report import joining_data
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.member.apply import apply
@@ -21,14 +21,14 @@ from .results import Result
 
 def ensure_member(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     """Ensures the requested state. Raises Refused, ApplyFailed, EtcdError, InvalidEndpoint."""
-    goal = goal_of(params)
+    goal = goal_of(params, check_mode)
     with EndpointPool(connection_of(params)) as pool:
         outcome = apply(pool, goal, params["wait_timeout"], params["stall_timeout"], check_mode)
     joining = joining_data(outcome.after, outcome.target, goal.identity.name)
     return {**outcome_data(outcome, check_mode), **joining}
 
 
-def goal_of(params: t.Mapping[str, t.Any]) -> Goal:
+def goal_of(params: t.Mapping[str, t.Any], check_mode: bool) -> Goal:
     """The goal that a task's parameters describe. Raises Refused for invalid peer URLs and IDs."""
     return Goal(
         state=params["state"],
@@ -38,6 +38,7 @@ def goal_of(params: t.Mapping[str, t.Any]) -> Goal:
         min_fault_tolerance=params["min_fault_tolerance"],
         accept=frozenset(params["accept"]),
         release=params["release"] or "",
+        assumes_join=check_mode and params["state"] == PROMOTED,
         password=params.get("password") or "",
         previous_password=params.get("previous_password") or "",
     )

@@ -34,12 +34,28 @@ def plan(cluster: Cluster, goal: Goal) -> Verdict:
     """Returns a Plan, which has no steps if the goal is already reached, or a Refusal."""
     # The member order is arbitrary and must not affect the result or its messages.
     cluster = replace(cluster, members=tuple(sorted(cluster.members, key=lambda member: member.member_id)))
+    verdict = _plan_observed(cluster, goal)
+    if not goal.assumes_join or not isinstance(verdict, Refusal):
+        return verdict
+    from .preview import predict_promotion  # pylint: disable=import-outside-toplevel
+
+    return predict_promotion(cluster, goal, verdict)
+
+
+def _plan_observed(cluster: Cluster, goal: Goal) -> Verdict:
     refusal = check_changeable(cluster)
+    if refusal and refusal.code == codes.NO_QUORUM:
+        from .outage import plan_without_quorum  # pylint: disable=import-outside-toplevel
+
+        return plan_without_quorum(cluster, goal, refusal)
     if refusal:
         return refusal
     target = find(cluster, goal.identity, updates_urls=goal.state == PRESENT)
-    if isinstance(target, Refusal):
-        return target
+    return target if isinstance(target, Refusal) else plan_for_member(cluster, goal, target)
+
+
+def plan_for_member(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict:
+    """Plans for the member that the goal selects, without the preconditions."""
     masked = _check_masking(cluster, goal, target)
     if masked:
         return masked
@@ -102,9 +118,9 @@ def peer_urls_to_explain(cluster: Cluster, goal: Goal, refusal: Refusal) -> tupl
 
 def peer_urls_to_view(cluster: Cluster, goal: Goal) -> tuple[str, ...]:
     """The peer URLs at which a second process of a member may run: those of a new member, or both old and new."""
-    if goal.state != PRESENT:
+    if goal.state != PRESENT and not goal.assumes_join:
         return ()
-    target = find(cluster, goal.identity, updates_urls=True)
+    target = find(cluster, goal.identity, updates_urls=goal.state == PRESENT)
     if target is None:
         return goal.identity.peer_urls
     new = peer_urls_to_probe(cluster, goal)

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 
 from ..refusals.advice import Text
 from ..refusals.refusal import Refusal
-from ..state.model import Member
+from ..state.model import Cluster, Member
 from ..state.steps import Step
 from .identity import Identity
 
@@ -36,6 +36,7 @@ class Goal:
     release: the etcd version that a new member will run; empty if unknown.
     is_log_clean: whether etcd 3.7 can read every entry that the other members would send it; None if unknown.
     local_member_id: the ID of the member on the host that is about to restart etcd; 0 if unknown.
+    assumes_join: in check mode, a promotion assumes that earlier tasks have registered and started the member.
     password, previous_password: the task's passwords, which Ansible masks in the result.
     """
 
@@ -48,16 +49,22 @@ class Goal:
     release: str = ""
     is_log_clean: bool | None = None
     local_member_id: int = 0
+    assumes_join: bool = False
     password: str = field(default="", repr=False)
     previous_password: str = field(default="", repr=False)
 
 
 class Plan(t.NamedTuple):
-    """The steps that reach a goal; none if it is already reached. `target` is the matching member before the change."""
+    """The steps that reach a goal; none if it is already reached.
+
+    target: the matching member before the change.
+    assumed: the cluster to which the steps apply, if it is not the observed one. Only check mode has one.
+    """
 
     steps: tuple[Step, ...] = ()
     target: Member | None = None
     warnings: tuple[Text, ...] = ()
+    assumed: Cluster | None = None
 
 
 Verdict = t.Union[Plan, Refusal]

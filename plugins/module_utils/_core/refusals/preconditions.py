@@ -10,7 +10,6 @@ from __future__ import annotations
 from ..state.model import Cluster, hex_id
 from ..state.quorum import quorum_of
 from . import refusal as codes
-from . import terms
 from .refusal import Refusal
 
 
@@ -59,12 +58,12 @@ def _check_quorum(cluster: Cluster) -> Refusal | None:
             before=quorum,
         )
     # Imported lazily: most clusters have quorum, and every import slows down each task.
-    from .quorum import describe_unhealthy  # pylint: disable=import-outside-toplevel
+    from .quorum import describe_unhealthy, no_quorum_remedy  # pylint: disable=import-outside-toplevel
 
     return Refusal(
         codes.NO_QUORUM,
         f"the cluster has lost quorum: {responding} of {quorum.voters} voters respond, {quorum.size} are needed "
         f"({describe_unhealthy(cluster)})",
-        terms.RESTORE_QUORUM,
+        no_quorum_remedy(cluster),
         before=quorum,
     )

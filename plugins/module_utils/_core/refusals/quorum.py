@@ -85,6 +85,37 @@ def _remedy(cluster: Cluster, kind: str, voters: t.Sequence[Member]) -> Text:
     return remedies[kind]
 
 
+def awaited_voters(cluster: Cluster) -> tuple[Member, ...]:
+    """The unstarted voting members whose first start safely restores a lost quorum, as after `etcdctl member add`.
+
+    No quorum confirms the member list. It is trusted only if exactly half of the voting members respond: the others
+    cannot have committed anything without them, and one more vote is enough. If more are silent, the member may have
+    started and acknowledged writes that the responding ones lack.
+    """
+    silent = [voter for voter in cluster.voters if not cluster.status_of(voter.member_id)]
+    if cluster.has_quorum or 2 * len(silent) != len(cluster.voters):
+        return ()
+    # A leader or a rejection from a silent member shows that it runs. An unlisted member shows that the list is stale.
+    leader_ids = {status.leader_id for status in cluster.statuses}
+    if cluster.removed_ids or any(
+        voter.member_id in leader_ids or cluster.is_running(voter.member_id) for voter in silent
+    ):
+        return ()
+    return tuple(voter for voter in silent if not voter.is_started)
+
+
+def no_quorum_remedy(cluster: Cluster) -> Text:
+    """The next step if too few voting members respond."""
+    for voter in awaited_voters(cluster):
+        return advise(
+            "The {} counts towards the quorum, and its first start ends the outage. {}{}.",
+            voter.label,
+            terms.FIRST_START,
+            Advice(f" for peer_urls: [{', '.join(voter.peer_urls)}]", ""),
+        )
+    return terms.RESTORE_QUORUM
+
+
 def endpoints_remedy(cluster: Cluster, members: t.Sequence[Member]) -> Text:
     """The next step if neither an endpoint nor an advertised URL leads to some of the members; otherwise empty."""
     hidden = [one for one in members if not cluster.status_of(one.member_id) and _advertises_no_address(one)]

@@ -15,7 +15,7 @@ from ..state.quorum import Quorum, quorum_of
 from ..state.steps import Step
 from . import refusal as codes
 from . import terms
-from .advice import Text, advise
+from .advice import Advice, Text, advise
 from .refusal import Refusal
 
 
@@ -86,7 +86,8 @@ def login_unavailable(healths: t.Sequence[EndpointHealth]) -> Refusal:
     return Refusal(
         codes.NO_QUORUM,
         f"cannot authenticate without quorum: {len(responding)} of {count} ({details})",
-        terms.RESTORE_QUORUM,
+        Advice("If a voting member was just added, start it with the settings that etcdctl member add printed. ", "")
+        + terms.RESTORE_QUORUM,
         before=quorum,
     )
 

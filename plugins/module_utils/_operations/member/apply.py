@@ -124,6 +124,7 @@ class _Loop:
                 except Refused as refused:
                     raise Refused(self._explained(refused.refusal, cluster)) from refused
                 continue
+            cluster = verdict.assumed or cluster
             self._progress.record_plan(cluster, verdict)
             if not verdict.steps or self._check_mode:
                 return self._outcome(cluster)
