@@ -35,6 +35,8 @@ attributes:
     details:
       - Performs the same queries and checks as a normal run, up to the first request that would change the cluster.
       - Also waits for temporary conditions to clear, because the outcome depends on them.
+      - With O(state=promoted), assumes that earlier tasks register and start a member that has never started, and warns
+        about that. An unknown member needs O(peer_urls), and must pass the checks of O(state=present).
       - Creates no Raft entry to test a learner, so it does not detect a partitioned learner on an idle cluster.
   diff_mode:
     support: full
@@ -44,7 +46,8 @@ options:
   state:
     description:
       - V(present) ensures that the member is registered with exactly the URLs in O(peer_urls). A missing member is
-        added, and the peer URLs of an existing member are updated.
+        added, and the peer URLs of an existing member are updated. If the cluster has no quorum until this member
+        starts, as after C(etcdctl member add) on a single member, the module warns and returns RV(environment).
       - V(promoted) ensures that the member has started and is a voting member. The module waits for a learner to catch
         up, verifies that it is live and that the voting members can connect to it, and promotes it. etcd needs five to
         ten seconds after the registration to test those connections. The module waits for that even beyond
@@ -77,6 +80,7 @@ options:
   member_id:
     description:
       - The member ID, in hexadecimal (as printed by C(etcdctl member list)) or in decimal.
+      - Quote it. If it is a member's ID rounded to a floating-point number, the module fails and names that member.
     type: str
   learner:
     description:
@@ -84,6 +88,7 @@ options:
         O(state=promoted).
       - If set to V(false), it is added as a voting member, and counts as down in the quorum calculation until it has
         started.
+      - In check mode, O(state=promoted) assumes that an unknown member is added in this way.
     type: bool
     default: true
   move_leader:

@@ -4,6 +4,7 @@
 """Runs the examples of the README and the members guide on a real cluster. An untested command fails the test.
 
 The hosts are loopback addresses, so the documented ports apply. The settings file and the service are substituted.
+Each play runs with `--check --diff` first.
 """
 
 from __future__ import annotations
@@ -31,6 +32,7 @@ from tools.demo.starter import Starter
 
 NETWORK = "10.0.0"
 READY_SECONDS = 120.0
+ROOT = MEMBERS_GUIDE.parents[2]
 
 
 class Site:
@@ -42,26 +44,44 @@ class Site:
         self._release = releases.find()
         self._running: dict[str, int] = {}
         self.starter = Starter(self._start_service, directory)
+        self.gateway = Gateway(f"http://{self.address('n1')}:2379")
+        self.preview: list[TaskEnded] = []
         (directory / "inventory.yml").write_text(yaml.safe_dump(self._inventory()))
         for name in ("join.yml", "remove.yml", "info.yml"):
-            (directory / name).write_text(
-                yaml.safe_dump(self._on_our_hosts(yaml.safe_load(files(MEMBERS_GUIDE)[name])), sort_keys=False)
-            )
+            self.install(name, files(MEMBERS_GUIDE)[name])
+
+    def install(self, name: str, playbook: str) -> None:
+        (self.directory / name).write_text(
+            yaml.safe_dump(self._on_our_hosts(yaml.safe_load(playbook)), sort_keys=False)
+        )
 
     def address(self, host: str) -> str:
         return f"{self.network}.{host.removeprefix('n')}"
 
     def play(self, playbook: str, *arguments: str) -> list[TaskEnded]:
-        return run(
-            ["-i", str(self.directory / "inventory.yml"), str(self.directory / playbook), *arguments], self.directory
+        return self._preview_and_run(
+            ["-i", str(self.directory / "inventory.yml"), str(self.directory / playbook), *arguments]
         )
+
+    def play_tasks(self, tasks: list[dict[str, Any]], **variables: str) -> list[TaskEnded]:
+        """Runs documented tasks on the controller. Their default endpoint is n1."""
+        defaults = {"group/quorum.etcd.etcd": {"endpoints": [f"http://{self.address('n1')}:2379"]}}
+        play = {
+            "hosts": "localhost",
+            "gather_facts": False,
+            "vars": variables,
+            "module_defaults": defaults,
+            "tasks": tasks,
+        }
+        (self.directory / "tasks.yml").write_text(yaml.safe_dump([play]))
+        return self.play("tasks.yml")
 
     def play_command(self, command: str) -> list[TaskEnded]:
         """Runs a documented `ansible-playbook` command on the example files."""
         program, *arguments = shlex.split(command)
         assert program == "ansible-playbook"
-        return run(
-            [str(self.directory / word) if word.endswith(".yml") else word for word in arguments], self.directory
+        return self._preview_and_run(
+            [str(self.directory / word) if word.endswith(".yml") else word for word in arguments]
         )
 
     def wipe(self, host: str) -> None:
@@ -78,9 +98,7 @@ class Site:
                 "ETCD_NAME": host,
                 "ETCD_INITIAL_ADVERTISE_PEER_URLS": peer,
                 "ETCD_INITIAL_CLUSTER": f"{host}={peer}",
-                "ETCD_LISTEN_PEER_URLS": peer,
-                "ETCD_LISTEN_CLIENT_URLS": client,
-                "ETCD_ADVERTISE_CLIENT_URLS": client,
+                **self._addresses(host),
             },
         )
         waiting.until(f"{host} to be healthy", lambda: _not_healthy(client), READY_SECONDS)
@@ -93,8 +111,27 @@ class Site:
 
     def voters(self) -> set[str]:
         """The voting members, according to n1."""
-        listed = Gateway(f"http://{self.address('n1')}:2379").member_list()
-        return {record["name"] for record in listed if not record["isLearner"]}
+        return {record["name"] for record in self.gateway.member_list() if not record["isLearner"]}
+
+    def register(self, host: str, learner: bool) -> None:
+        """Emulates `etcdctl member add`."""
+        self.gateway.member_add([f"http://{self.address(host)}:2380"], learner)
+
+    def _preview_and_run(self, arguments: list[str]) -> list[TaskEnded]:
+        """The preview must change nothing, and be refused exactly if the run is."""
+        before = self._state()
+        self.preview = run([*arguments, "--check", "--diff"], self.directory)
+        assert self._state() == before
+        ended = run(arguments, self.directory)
+        assert refusals(self.preview) == refusals(ended), failures(self.preview)
+        assert bool(changed(self.preview)) == bool(changed(ended))
+        return ended
+
+    def _state(self) -> tuple[object, ...]:
+        """Can be read without quorum."""
+        revision, _keys = self.gateway.range("any", serializable=True)
+        settings = {path.name: path.read_text() for path in self.directory.glob("*.conf")}
+        return self.gateway.member_list(linearizable=False), revision, settings, set(self._running)
 
     def _inventory(self) -> dict[str, Any]:
         """The guide's inventory plus n4, with loopback addresses and local connections."""
@@ -107,6 +144,7 @@ class Site:
     def _on_our_hosts(self, plays: list[dict[str, Any]]) -> list[dict[str, Any]]:
         for play in plays:
             play.pop("become", None)
+            play["gather_facts"] = False
             for task in play["tasks"]:
                 if "ansible.builtin.copy" in task:
                     assert task["ansible.builtin.copy"]["dest"] == "/etc/default/etcd"
@@ -121,11 +159,21 @@ class Site:
                     )
         return plays
 
-    def _start_service(self, host: str, _variables: Mapping[str, str]) -> None:
-        """Emulates `systemctl start etcd`."""
-        if host not in self._running:
+    def _start_service(self, host: str, variables: Mapping[str, str]) -> None:
+        """Emulates `systemctl start etcd`, or a command that gets the settings in its environment."""
+        if "ETCD_NAME" in variables:
+            self._spawn(host, {**variables, **self._addresses(host)})
+        elif host not in self._running:
             lines = (self.directory / f"{host}.conf").read_text().splitlines()
             self._spawn(host, dict(line.split("=", 1) for line in lines if line))
+
+    def _addresses(self, host: str) -> dict[str, str]:
+        client = f"http://{self.address(host)}:2379"
+        return {
+            "ETCD_LISTEN_PEER_URLS": f"http://{self.address(host)}:2380",
+            "ETCD_LISTEN_CLIENT_URLS": client,
+            "ETCD_ADVERTISE_CLIENT_URLS": client,
+        }
 
     def _spawn(self, host: str, variables: Mapping[str, str]) -> None:
         environment = {**variables, "ETCD_DATA_DIR": str(self.directory / host)}
@@ -152,6 +200,17 @@ def site():
 
 def failures(ended: list[TaskEnded]) -> list[Any]:
     return [task.result.get("msg") for task in ended if task.outcome not in ("ok", "skipped")]
+
+
+def refusals(ended: list[TaskEnded]) -> list[tuple[str, str | None]]:
+    """The failed tasks, with their refusal codes."""
+    failed = [task for task in ended if task.outcome not in ("ok", "skipped")]
+    return [(task.name, task.result.get("refusal", {}).get("code")) for task in failed]
+
+
+def actions(ended: list[TaskEnded]) -> list[tuple[str, str]]:
+    """The planned membership steps, with the hosts of their tasks."""
+    return [(task.host, step["action"]) for task in ended for step in task.result.get("plan", ())]
 
 
 def changed(ended: list[TaskEnded]) -> list[str]:
@@ -187,17 +246,17 @@ def test_readme_task(site):
     assert failures(site.play("join.yml", "--limit", "n2")) == []
     assert site.voters() == {"n1", "n2"}
     tasks = yaml.safe_load(files()["tasks.yml"].replace(NETWORK, site.network))
-    play = {"hosts": "localhost", "gather_facts": False, "tasks": tasks}
-    (site.directory / "readme.yml").write_text(yaml.safe_dump([play]))
 
-    assert failures(site.play("readme.yml")) == []
+    assert failures(site.play_tasks(tasks)) == []
     assert site.voters() == {"n1"}
 
 
 def test_members_guide(site):
     join, remove, remove_dead, join_replacement = commands(MEMBERS_GUIDE)
     site.start_alone("n1")
-    assert failures(site.play_command(join)) == []
+    joined = site.play_command(join)
+    assert failures(joined) == []
+    assert actions(site.preview) == actions(joined)
     assert site.voters() == {"n1", "n2", "n3"}
     again = site.play_command(join)
     assert failures(again) == []
@@ -222,3 +281,64 @@ def test_members_guide(site):
     assert site.voters() == {"n1", "n2"}
     assert failures(site.play_command(join_replacement)) == []
     assert site.voters() == {"n1", "n2", "n4"}
+
+
+@pytest.mark.parametrize("learner", [True, False], ids=["interrupted join", "outage after etcdctl member add"])
+def test_join_of_a_registered_member(site, learner):
+    site.start_alone("n1")
+    site.register("n2", learner)
+
+    assert failures(site.play_command(commands(MEMBERS_GUIDE)[0])) == []
+
+    assert site.voters() == {"n1", "n2", "n3"}
+    assert not any(task.result.get("waits") for task in site.preview)
+
+
+def test_examples_directory(site):
+    site.start_alone("n1")
+    site.install("example_remove.yml", (ROOT / "examples/remove.yml").read_text())
+    (play,) = yaml.safe_load((ROOT / "examples/join.yml").read_text())
+    play["vars"] = {
+        "peer_url": "http://{{ ansible_host }}:2380",
+        "data_dir": str(site.directory / "n2"),
+        "start_etcd": site.starter.command("n2"),
+    }
+    site.install("example_join.yml", yaml.safe_dump([play]))
+
+    joined = site.play("example_join.yml", "--limit", "n2")
+
+    assert failures(joined) == []
+    assert actions(site.preview) == actions(joined)
+    assert site.voters() == {"n1", "n2"}
+    assert failures(site.play("example_remove.yml", "-e", "member=n2")) == []
+    assert site.voters() == {"n1"}
+
+
+def test_replacement_in_one_play(site):
+    site.start_alone("n1")
+    assert failures(site.play("join.yml", "--limit", "n2,n3")) == []
+    site.kill("n3")
+    playbook = files(ROOT / "docs/guides/test-playbooks.md")["replace.yml"]
+    # Every host must listen on its own address.
+    playbook = playbook.replace("http://0.0.0.0", f"http://{site.address('n4')}")
+    (play,) = yaml.safe_load(re.sub(r"etcd(?=\d)", "n", playbook))
+    play["vars"] = {
+        "etcd_connection": {"endpoints": "{{ endpoints }}"},
+        "etcd_peer_url": "http://{{ ansible_host }}:2380",
+        "etcd_client_url": "http://{{ ansible_host }}:2379",
+    }
+    site.install("replace.yml", yaml.safe_dump([play]))
+
+    assert failures(site.play("replace.yml")) == []
+
+    assert actions(site.preview) == [("n4", "remove")]
+    assert site.voters() == {"n1", "n2", "n4"}
+
+
+def test_authentication_guide(site):
+    site.start_alone("n1")
+    tasks = yaml.safe_load(files(ROOT / "docs/guides/authentication.md")["tasks.yml"])
+
+    assert failures(site.play_tasks(tasks, vaulted_patroni_password="Correct-Horse-7")) == []
+
+    assert site.gateway.call("/auth/user/get", {"name": "patroni"})["roles"] == ["patroni"]

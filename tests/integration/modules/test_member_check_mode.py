@@ -59,17 +59,6 @@ REFUSALS: list = [
         id="remove beside a dead one",
         marks=pytest.mark.etcd(size=3, dead=1),
     ),
-    pytest.param(
-        lambda cluster: {
-            "name": cluster.members[-1].name,
-            "peer_urls": [cluster.members[-1].peer_url],
-            "state": "promoted",
-            "wait_timeout": 1,
-        },
-        "learner_not_started",
-        id="promote who never started",
-        marks=pytest.mark.etcd(size=1, unstarted_learners=1),
-    ),
 ]
 Goal = Callable[[Cluster], dict]
 
@@ -141,6 +130,27 @@ def test_check_mode_shows_the_environment_that_the_new_member_would_get(cluster:
     assert foreseen["environment"] == real["environment"]
     assert foreseen["member"]["id"] is None
     assert real["member"]["id"]
+
+
+@pytest.mark.etcd(size=1, strict=False)
+def test_check_mode_predicts_the_promotion_before_the_registration_and_the_start(cluster: Cluster):
+    host = cluster.spare()
+    previews = []
+    for code in ("member_not_found", "learner_not_started"):
+        with recorded(cluster) as recording, untouched(cluster):
+            previews.append(ensure(cluster, host, state="promoted", check_mode=True, **recording.connection))
+            assert recording.mutating == []
+        assert ensure(cluster, host, state="promoted", wait_timeout=0).refusal == code
+        registered = ensure(cluster, host)
+    host.start(environment=registered["environment"])
+
+    real = ensure(cluster, host, state="promoted")
+
+    for preview in previews:
+        assert (preview.changed, preview.planned, preview.done, preview.waited_for) == (True, ["promote"], [], [])
+        assert (preview["diff"], preview["quorum"]) == (real["diff"], real["quorum"])
+        assert preview.warnings
+    assert [preview["member"]["id"] for preview in previews] == [None, real["member"]["id"]]
 
 
 # -- how many requests a change takes ----------------------------------------------------------------------------------

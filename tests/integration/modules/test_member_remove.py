@@ -314,6 +314,34 @@ def test_no_voter_is_removed_before_a_newcomer_has_arrived(cluster: Cluster, pen
     assert run.waited_for[-1] == code
 
 
+@pytest.mark.slow
+@pytest.mark.etcd(size=3, unstarted_learners=1)
+def test_dead_voter_is_removed_after_the_abandoned_learner(cluster: Cluster):
+    abandoned = cluster.members[-1]
+    lost = cluster.followers[0]
+    lost.kill()
+
+    # The test would time out before `wait_timeout`.
+    refused = ensure(cluster, lost, state="absent", wait_timeout=86400)
+
+    assert refused.refusal == "another_learner"
+    assert ensure(cluster, abandoned, state="absent").changed
+    assert ensure(cluster, lost, state="absent").changed
+    assert listed(cluster) == voters(*cluster.live)
+
+
+@pytest.mark.etcd(size=1, learners=1, strict=False)
+def test_rounded_id_is_refused(cluster: Cluster):
+    member_id = cluster.learners[0].member_id
+    # About one ID in a thousand is exact as a float.
+    rounded = {float(member_id), float(f"{member_id:.14e}")}
+    inexact = [number for number in rounded if int(number) != member_id]
+    with untouched(cluster):
+        run = ensure(cluster, member_id=f"{inexact[0]:.17e}", state="absent")
+    assert run.refusal == "ambiguous_identity"
+    assert f"{member_id:x}" in run["refusal"]["next_step"]
+
+
 # -- who is meant ------------------------------------------------------------------------------------------------------
 
 

@@ -435,7 +435,7 @@ def id_not_rounded(cluster: Cluster, identity: Identity) -> MaybeRefusal:
                 f"no member has the given ID, but it is the ID of {member.label} ({member.member_id}) rounded to a "
                 "floating-point number",
                 advise(
-                    "{}Remove it by its exact ID ({}). Pass IDs as quoted text, because JSON tools round large numbers.",
+                    "{}Remove it by its exact ID ({}). Pass IDs as quoted text: JSON tools round large numbers.",
                     suggestion(cluster, identity),
                     terms.removal(member),
                 ),

@@ -5,12 +5,16 @@
 
 from __future__ import annotations
 
+from decimal import Decimal
+
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.defragmentation import (
     Threshold,
     plan_defragmentation,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.identity import InvalidMemberIDError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import (
+    ABSENT,
     FOLLOWER,
     LEADER,
     PRESENT,
@@ -19,6 +23,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan impo
     STOPPABLE,
     Goal,
 )
+from hypothesis import given
+from hypothesis import strategies as st
 
 from tests.support.next_steps import module_step
 
@@ -73,6 +79,46 @@ def test_inexact_removal_warns_and_removes_nothing(goal, likely):
 )
 def test_repeated_removal_does_not_warn(goal):
     assert warnings(CLUSTER, goal) == ()
+
+
+ROUNDED = [
+    "10276657743932975000",  # jq 1.6 and JavaScript
+    "10276657743932980000",  # 15 digits
+    str(int(float(ID))),
+    f"{int(float(ID)):x}",
+    *(str(float(ID)), f"{ID:.14e}", f"{ID:.15E}", f"{ID:.20e}", f"{ID:.1f}"),
+]
+
+
+@pytest.mark.parametrize("rounded", ROUNDED)
+@pytest.mark.parametrize("state", [ABSENT, PRESENT, PROMOTED, LEADER, FOLLOWER])
+def test_rounded_id_is_refused_with_the_near_match(state, rounded):
+    found = refusal(CLUSTER, Goal(state, identity(member_id=rounded)))
+    code = "ambiguous_identity" if state == ABSENT else "member_not_found"
+    assert (found.code, suggested(module_step(found))) == (code, ["etcd2"])
+
+
+@pytest.mark.parametrize("rounded", ROUNDED)
+def test_rounded_id_as_a_name_is_a_near_match(rounded):
+    assert [suggested(text) for text in warnings(CLUSTER, absent(rounded))] == [["etcd2"]]
+
+
+@pytest.mark.parametrize("member_id", [ID, *ROUNDED])
+def test_id_of_a_removed_member_is_absent(member_id):
+    assert warnings(cluster(healthy("etcd1")), absent(member_id=member_id)) == ()
+
+
+@given(st.integers(1 << 53, (1 << 64) - 4096))
+def test_no_rounded_id_is_absent(member_id):
+    observed = cluster(healthy("m1"), healthy("m2"), healthy("m3", member_id=member_id))
+    printed = int(Decimal(repr(float(member_id))))
+    expected = "remove m3" if printed == member_id else "ambiguous_identity"
+    assert verdict(observed, absent(member_id=printed)) == expected
+
+
+def test_inexact_float_is_not_an_id():
+    with pytest.raises(InvalidMemberIDError):
+        identity(member_id="1.02767e+19")
 
 
 def test_unstarted_member_is_suggested_by_address():

@@ -11,7 +11,9 @@ from unittest import mock
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.identity import Identity
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.patience import STALLED_JOIN_SECONDS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import ABSENT, PRESENT, PROMOTED, Goal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal, Stall
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.server import login_unavailable
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import (
     Alarm,
@@ -20,10 +22,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model impo
     PeerCounters,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import ApplyFailed, Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.waiting import UNKNOWN_CLUSTER, Waiter
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.member import apply as apply_module
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.member import retries
 
-from ..scripted_cluster import LATE, LOST, OK, ScriptedCluster, ScriptedEndpoint, peer_url
+from ..scripted_cluster import LATE, LOST, OK, Clock, ScriptedCluster, ScriptedEndpoint, peer_url
 
 PAUSE = 0.2
 NEW = (peer_url(9),)
@@ -556,3 +559,25 @@ def test_the_lock_is_renewed_while_a_link_is_undecided():
     outcome = apply_module.apply(pool, REMOVE, 60, 30, False, cluster.clock)
 
     assert (steps(outcome.done), outcome.waits) == (("remove",), ())
+
+
+def test_repair_does_not_wait_long_for_an_abandoned_join():
+    cluster = ScriptedCluster(3)
+    cluster.members[4] = Member(4, "m4", (peer_url(4),))  # down
+    cluster.add((peer_url(5),))
+    cluster.link = lambda _source, _target: PeerCounters(True, 2, 0.001)
+    began = cluster.clock.now
+    result = run(cluster, Goal(ABSENT, Identity("m4")), wait_timeout=120)
+    assert (result.end, result.done) == ("another_learner", ())
+    assert STALLED_JOIN_SECONDS <= cluster.clock.now - began < 2 * STALLED_JOIN_SECONDS
+
+
+def test_progress_restarts_the_limit_of_a_stalled_wait():
+    clock = Clock()
+    waiter = Waiter(clock, 120, 60)
+    for stall in (Stall(15, (1,)), Stall(15, (2,)), None, None, Stall(15, (2,)), Stall(15, (2,))):
+        refusal = Refusal("another_learner", "", "", stall=stall)
+        waiter.wait_out(refusal, UNKNOWN_CLUSTER)
+        clock.sleep(10)
+    with pytest.raises(Refused):
+        waiter.wait_out(refusal, UNKNOWN_CLUSTER)
