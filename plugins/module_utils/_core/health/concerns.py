@@ -13,7 +13,7 @@ from ..refusals import alarms, terms
 from ..refusals.advice import Advice, Text, advise
 from ..refusals.duplicates import check_endpoints_distinct
 from ..refusals.peer_urls import describe_unreachable, unreachable_remedy
-from ..refusals.quorum import describe_disconnected, vote_remedy
+from ..refusals.quorum import describe_disconnected, no_quorum_remedy, vote_remedy
 from ..refusals.refusal import Refusal
 from ..state.finding import Finding
 from ..state.model import BROKEN, NOSPACE, REJECTIONS, UNKNOWN, Cluster, Member, Status, hex_id
@@ -122,7 +122,7 @@ def _quorum(cluster: Cluster) -> t.Iterator[Finding]:
     evidence = (f"unhealthy voters: {unhealthy or 'none'}", *describe_disconnected(cluster))
     if not cluster.has_quorum or not cluster.leader_id:
         message = "The cluster has no quorum: writes fail, and the member list may be stale."
-        yield Finding("no_quorum", message, terms.RESTORE_QUORUM, evidence=evidence)
+        yield Finding("no_quorum", message, no_quorum_remedy(cluster), evidence=evidence)
     elif has_unreachable_live_voters(cluster):
         message = f"Only {quorum}; the members that cannot be reached from here may still form the quorum."
         yield Finding("too_few_healthy", message, "Check the network to their client URLs.", evidence=evidence)

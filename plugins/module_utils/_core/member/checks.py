@@ -40,18 +40,14 @@ from ..state.sizes import size_text
 from ..state.steps import ADD_LEARNER, Step
 from .identity import Identity, address_owner
 from .leadership import without_nospace
-from .suggestions import suggestion
+from .patience import join_stall
+from .suggestions import is_rounded_id, suggestion
 
 # Diagnoses that suggest a member has no connection to its peers.
 DISCONNECTED = frozenset((UNSTARTED, UNRESPONSIVE, FOREIGN, NOT_FOLLOWING))
 
 MaybeRefusal = t.Optional[Refusal]
 
-_FIRST_START = Advice(
-    "Start etcd on its host with the environment that state: present returns",
-    "Start it (quorum.etcd.deploy, with its host in the group)",
-    "Start etcd on its host",
-)
 _IF_RUNNING = "If etcd already runs there with other data, first stop it and move its data directory away."
 
 
@@ -68,6 +64,7 @@ def no_pending_join(cluster: Cluster, step: Step, target: Member | None) -> Mayb
             f"cannot {step}: {learner.label} is a learner that has not been promoted yet",
             advise("Start and promote it ({}), or remove it ({}).", terms.promotion(learner), terms.removal(learner)),
             before=quorum_of(cluster),
+            stall=join_stall(cluster, step, learner),
         )
     return no_unstarted_voter(cluster, step)
 
@@ -78,8 +75,9 @@ def no_unstarted_voter(cluster: Cluster, step: Step) -> MaybeRefusal:
             return Refusal(
                 codes.MEMBER_UNSTARTED,
                 f"cannot {step}: the {voter.label} has not started yet",
-                advise("{}, or remove it ({}).", _FIRST_START, terms.removal(voter)),
+                advise("{}, or remove it ({}).", terms.FIRST_START, terms.removal(voter)),
                 before=quorum_of(cluster),
+                stall=join_stall(cluster, step, voter),
             )
     return None
 
@@ -336,8 +334,8 @@ def voter_started(cluster: Cluster, target: Member) -> MaybeRefusal:
     return Refusal(
         codes.MEMBER_UNSTARTED,
         f"the {target.label} is a voting member but has not started yet",
-        occupied_remedy(cluster, target, _FIRST_START)
-        or advise("{}, or remove it ({}). {}", _FIRST_START, terms.removal(target), _IF_RUNNING),
+        occupied_remedy(cluster, target, terms.FIRST_START)
+        or advise("{}, or remove it ({}). {}", terms.FIRST_START, terms.removal(target), _IF_RUNNING),
         before=quorum_of(cluster),
     )
 
@@ -361,7 +359,7 @@ def learner_started(cluster: Cluster, target: Member) -> MaybeRefusal:
     return Refusal(
         codes.LEARNER_NOT_STARTED,
         f"cannot promote the {target.label}: it has never started",
-        occupied_remedy(cluster, target, _FIRST_START) or advise("{}. {}", _FIRST_START, _IF_RUNNING),
+        occupied_remedy(cluster, target, terms.FIRST_START) or advise("{}. {}", terms.FIRST_START, _IF_RUNNING),
         before=quorum_of(cluster),
     )
 
@@ -467,6 +465,23 @@ def promotion_keeps_quorum(cluster: Cluster, step: Step, target: Member) -> Mayb
 
 
 # Removing
+
+
+def id_not_rounded(cluster: Cluster, identity: Identity) -> MaybeRefusal:
+    """Unlike a similar name, a rounded ID cannot be that of a member that has left, so `ok` would be false."""
+    for member in cluster.members:
+        if is_rounded_id(member, identity.member_ids):
+            return Refusal(
+                codes.AMBIGUOUS_IDENTITY,
+                f"no member has the given ID, but it is the ID of {member.label} ({member.member_id}) rounded to a "
+                "floating-point number",
+                advise(
+                    "{}Remove it by its exact ID ({}). Pass IDs as quoted text: JSON tools round large numbers.",
+                    suggestion(cluster, identity),
+                    terms.removal(member),
+                ),
+            )
+    return None
 
 
 def not_last_voter(cluster: Cluster, target: Member) -> MaybeRefusal:

@@ -122,3 +122,12 @@ def test_the_failures_of_a_previous_leader_do_not_count():
     watch = stall.updated(stall.Watch(0), observed("m1", 0), M3, 1)
     assert stall.updated(watch, observed("m1", 3), M3, 2).progress_at == 1
     assert stall.updated(watch, observed("m2", 3), M3, 2).progress_at == 2
+
+
+@pytest.mark.parametrize("responds", [False, True])
+def test_a_change_that_needs_the_receiving_voter_waits_for_it(responds):
+    partitioned = (M3,) if responds else ()
+    hosts = voters(3, 0 if responds else 1)
+    observed = cluster(*hosts, transfers=RETURNING.transfers, one_way_partitioned_ids=partitioned)
+    refused = refusal(observed, present("m4", [url(4)]))
+    assert (refused.code, refused.retry_policy) == ("would_lose_quorum", "wait")
