@@ -8,6 +8,22 @@ breaking_changes:
   - '**If one item of the recipients had further keys after an SSH key, only that SSH key can decrypt.**
     Check ``recipients`` in the records of your backups, and take a new one. Keys after a line break or
     a comma are now used, and a key within the SSH key''s comment is refused.'
+  - '**A member that has lost its vote was reported as healthy.** Run ``status`` on a 3.5 or 3.6 cluster
+    in which a learner''s peer URLs were ever updated. Such a member now lowers ``fault_tolerance``, fails
+    ``check`` and ``state: promoted``, and blocks restarts that need its vote, until you replace it.'
+  - '``healthy`` is false while any alarm is active, including that of a removed member.'
+  - Without ``/metrics`` at the client URLs, a promotion is refused if the task's host reaches a voting
+    member's peer port but not the learner's. If only that host is barred from the port, accept ``peer_url_unreachable``.
+  - A learner that is receiving a snapshot is ``learner_not_ready`` instead of ``learner_not_live``. Its
+    finding is the warning ``receiving_snapshot`` instead of ``member_unhealthy``.
+  - A removal by a ``member_id`` that was rounded to a floating-point number fails with ``ambiguous_identity``
+    instead of reporting ``ok``.
+  - 'In check mode, ``state: promoted`` predicts the promotion of a member that is not registered or has
+    not started. ``state: present`` succeeds without quorum for the unstarted voter that would restore
+    it.'
+  - A membership change no longer waits for ``wait_timeout`` if that cannot help. It fails at once with
+    the code that would remain, or after 15 s if a join that makes no progress has stopped or delays the
+    removal of a dead member.
   - A full disk or an unknown failure of age during a decryption is ``path_unusable`` instead of ``snapshot_damaged``.
   - Deleting ``etcd_cluster_backup_recipients`` no longer ends encryption, and a run that would store
     plaintext is refused with ``recipients_missing``. Set it to a literal empty list for one run.

@@ -19,6 +19,7 @@ in_quorum = partial(Fault, f"{CORE}/state/quorum.py")
 in_decision = partial(Fault, f"{CORE}/member/decision.py")
 in_plans = partial(Fault, f"{CORE}/member/planner.py")
 in_checks = partial(Fault, f"{CORE}/member/checks.py")
+in_promotion = partial(Fault, f"{CORE}/member/promotion.py")
 in_preconditions = partial(Fault, f"{CORE}/refusals/preconditions.py")
 in_joiner_release = partial(Fault, f"{CORE}/member/join_version.py")
 in_gate = partial(Fault, f"{CORE}/member/gate.py")
@@ -78,22 +79,22 @@ PLANNER = (
     ),
     in_plans(
         "a dead learner is promoted",
-        "            lambda: checks.learner_live(cluster, target),\n",
+        "            lambda: promotion.learner_live(cluster, target),\n",
         "",
     ),
     in_plans(
         "a learner is promoted before it has caught up",
-        "            lambda: checks.learner_ready(cluster, target),\n",
+        "            lambda: promotion.learner_ready(cluster, target),\n",
         "",
     ),
     in_plans(
         "a learner that never started is promoted",
-        "            lambda: checks.learner_started(cluster, target),\n",
+        "            lambda: promotion.learner_started(cluster, target),\n",
         "",
     ),
     in_plans(
         "a promotion may cost the quorum",
-        "            lambda: checks.promotion_keeps_quorum(cluster, step, target),\n",
+        "            lambda: promotion.promotion_keeps_quorum(cluster, step, target),\n",
         "",
     ),
     in_plans(
@@ -187,7 +188,7 @@ PLANNER = (
         "    return target if status and lag_of(cluster, status) <= READY_LAG else None\n",
         "    return None\n",
     ),
-    in_checks(
+    in_promotion(
         "an unproven learner counts for the quorum",
         "    verified = is_healthy(cluster, target) and target.member_id in cluster.live_learner_ids\n",
         "    verified = is_healthy(cluster, target)\n",

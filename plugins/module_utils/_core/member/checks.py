@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Safety checks for membership changes. Each returns a Refusal, or None if it passes."""
+"""Safety checks for additions, updates and removals. Each returns a Refusal, or None if it passes."""
 
 from __future__ import annotations
 
@@ -12,8 +12,8 @@ import typing as t
 from ..refusals import alarms, terms
 from ..refusals import refusal as codes
 from ..refusals.advice import Advice, advise
-from ..refusals.peer_urls import move_remedy, occupied_remedy, replaced_remedy
-from ..refusals.quorum import endpoints_remedy, labels, snapshot_remedy, unhealthy_voters, would_lose_quorum
+from ..refusals.peer_urls import move_remedy
+from ..refusals.quorum import endpoints_remedy, labels, unhealthy_voters, would_lose_quorum
 from ..refusals.refusal import Refusal
 from ..state import versions
 from ..state.model import CORRUPT, Cluster, Member, hex_id
@@ -21,34 +21,26 @@ from ..state.peer_urls import addresses, are_loopback
 from ..state.projection import project
 from ..state.quorum import (
     FOREIGN,
-    LAGGING,
     NOT_FOLLOWING,
-    READY_LAG,
     UNRESPONSIVE,
     UNSTARTED,
     Quorum,
     alarms_of,
-    diagnosis,
     has_alarm,
     is_healthy,
-    lag_of,
-    leader_raft_index,
     quorum_of,
     without_vote,
 )
-from ..state.sizes import size_text
 from ..state.steps import ADD_LEARNER, Step
 from .identity import Identity, address_owner
 from .leadership import without_nospace
 from .patience import join_stall
-from .suggestions import is_rounded_id, suggestion
+from .suggestions import is_rounded_id, listing, suggestion
 
 # Diagnoses that suggest a member has no connection to its peers.
 DISCONNECTED = frozenset((UNSTARTED, UNRESPONSIVE, FOREIGN, NOT_FOLLOWING))
 
 MaybeRefusal = t.Optional[Refusal]
-
-_IF_RUNNING = "If etcd already runs there with other data, first stop it and move its data directory away."
 
 
 # Any change
@@ -116,7 +108,7 @@ def add_target_not_found(cluster: Cluster, identity: Identity) -> Refusal:
         f"{identity} is not a member, and {why}",
         Advice(
             f"{suggestion(cluster, identity)}To add a member, set peer_urls and omit member_id. Otherwise, use the "
-            f"name or ID of an existing member: {_listing(cluster)}.",
+            f"name or ID of an existing member: {listing(cluster)}.",
             "The member list has changed. Run the playbook again.",
         ),
     )
@@ -311,159 +303,6 @@ def _unverified_urls(cluster: Cluster, step: Step) -> dict[str, str]:
     return {url: reasons.get(url, "was not probed") for url in step.peer_urls if url not in verified}
 
 
-# Promoting
-
-
-def promote_target_not_found(cluster: Cluster, identity: Identity) -> Refusal:
-    return Refusal(
-        codes.MEMBER_NOT_FOUND,
-        f"cannot promote {identity}: it is not a member",
-        advise(
-            "{}Add it first ({}) and start it. Members: {}.",
-            suggestion(cluster, identity),
-            Advice("state: present", terms.managed("quorum.etcd.deploy")),
-            _listing(cluster),
-        ),
-        before=quorum_of(cluster),
-    )
-
-
-def voter_started(cluster: Cluster, target: Member) -> MaybeRefusal:
-    if target.is_started:
-        return None
-    return Refusal(
-        codes.MEMBER_UNSTARTED,
-        f"the {target.label} is a voting member but has not started yet",
-        occupied_remedy(cluster, target, terms.FIRST_START)
-        or advise("{}, or remove it ({}). {}", terms.FIRST_START, terms.removal(target), _IF_RUNNING),
-        before=quorum_of(cluster),
-    )
-
-
-def snapshot_received(cluster: Cluster, target: Member) -> MaybeRefusal:
-    if not cluster.is_receiving_snapshot(target.member_id):
-        return None
-    size = size_text(max(status.db_size for status in cluster.statuses))
-    return Refusal(
-        codes.LEARNER_NOT_READY,
-        f"cannot promote {target.label}: it is receiving a snapshot of about {size} from the leader",
-        snapshot_remedy(cluster, [target]),
-        before=quorum_of(cluster),
-        binding=True,
-    )
-
-
-def learner_started(cluster: Cluster, target: Member) -> MaybeRefusal:
-    if target.is_started:
-        return None
-    return Refusal(
-        codes.LEARNER_NOT_STARTED,
-        f"cannot promote the {target.label}: it has never started",
-        occupied_remedy(cluster, target, terms.FIRST_START) or advise("{}. {}", terms.FIRST_START, _IF_RUNNING),
-        before=quorum_of(cluster),
-    )
-
-
-def learner_live(cluster: Cluster, target: Member) -> MaybeRefusal:
-    """etcd would promote a learner that caught up and then died, which loses quorum if another member is down."""
-    found = diagnosis(cluster, target)
-    if found and found.kind != LAGGING:
-        description = found.description
-    elif _is_behind(cluster, target) or target.member_id in cluster.live_learner_ids:
-        return None
-    else:
-        description = "responds, but its raft index is not advancing: it is disconnected from the leader"
-    return Refusal(
-        codes.LEARNER_NOT_LIVE,
-        f"cannot promote {target.label}: it {description}",
-        replaced_remedy(cluster, target)
-        or endpoints_remedy(cluster, [target])
-        or _silent_learner_remedy(cluster, target),
-        before=quorum_of(cluster),
-    )
-
-
-def _silent_learner_remedy(cluster: Cluster, learner: Member) -> Advice:
-    """The next step for a learner that is not known to be receiving a snapshot."""
-    transfer = cluster.transfer_to(learner.member_id)
-    urls = ", ".join(learner.peer_urls)
-    if transfer is not None and not transfer.is_connected:
-        return advise("The leader has no connection to it. Check its log and the network to {}, and restart it.", urls)
-    if transfer is not None and transfer.failures:
-        situation = (
-            f"The leader has failed to send it a snapshot {transfer.failures} times. Check its log, its free disk "
-            f"space and the network to {urls}. If it is loading the database"
-        )
-    elif transfer is not None:
-        situation = (
-            "It is connected to the leader, which is not sending it a snapshot. Check its log and the network to its "
-            "client URL. If it is loading the database"
-        )
-    else:
-        situation = (
-            f"Check its log and the network to {urls}. Without the leader's /metrics, a snapshot transfer cannot be "
-            "observed. If member/snap in its data directory is growing"
-        )
-    return advise(
-        "{}, do not restart it, and run this again with a higher {} and {}.",
-        situation,
-        terms.option("stall_timeout"),
-        terms.option("wait_timeout"),
-    )
-
-
-def learner_ready(cluster: Cluster, target: Member) -> MaybeRefusal:
-    status = cluster.status_of(target.member_id)
-    if status is None or not _is_behind(cluster, target):
-        return None
-    newest = leader_raft_index(cluster)
-    return Refusal(
-        codes.LEARNER_NOT_READY,
-        f"cannot promote {target.label}: it is catching up, {status.raft_index} of {newest} raft entries "
-        f"({100 * status.raft_index // newest}%)",
-        advise("Wait until it has caught up; raise {} if its database is large.", terms.option("wait_timeout")),
-        before=quorum_of(cluster),
-    )
-
-
-def _is_behind(cluster: Cluster, learner: Member) -> bool:
-    status = cluster.status_of(learner.member_id)
-    return status is not None and lag_of(cluster, status) > READY_LAG
-
-
-def leader_reachable_for_promotion(cluster: Cluster, target: Member) -> MaybeRefusal:
-    old = versions.affected(versions.PROMOTE_NEEDS_LEADER_WITH_AUTH, cluster.versions) if cluster.authenticated else ()
-    if not old or cluster.status_of(cluster.leader_id):
-        return None
-    leader = cluster.leader.label if cluster.leader else hex_id(cluster.leader_id)
-    return Refusal(
-        codes.VERSION_BUG,
-        "cannot promote {}: the leader {} does not respond at any endpoint, and on etcd {} {}".format(
-            target.label, leader, ", ".join(old), versions.PROMOTE_NEEDS_LEADER_WITH_AUTH.summary
-        ),
-        advise(
-            "Add the leader's client URL to {}, or upgrade to etcd {}.",
-            terms.option("endpoints"),
-            versions.PROMOTE_NEEDS_LEADER_WITH_AUTH.fixed_versions,
-        ),
-    )
-
-
-def promotion_keeps_quorum(cluster: Cluster, step: Step, target: Member) -> MaybeRefusal:
-    before = quorum_of(cluster)
-    verified = is_healthy(cluster, target) and target.member_id in cluster.live_learner_ids
-    after = Quorum(before.voters + 1, before.healthy + (1 if verified else 0))
-    if after.holds:
-        return None
-    return would_lose_quorum(
-        cluster,
-        step,
-        after,
-        why="" if verified else "a learner whose liveness is unverified counts as down",
-        otherwise=f"Start {target.label} again, or check the network to its peer URLs.",
-    )
-
-
 # Removing
 
 
@@ -525,10 +364,3 @@ def removal_keeps_tolerance(cluster: Cluster, step: Step, target: Member, minimu
         before=before,
         after=after,
     )
-
-
-# Formatting
-
-
-def _listing(cluster: Cluster) -> str:
-    return ", ".join(f"{member.label} ({hex_id(member.member_id)})" for member in cluster.members)

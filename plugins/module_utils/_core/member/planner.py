@@ -15,7 +15,7 @@ from ..refusals.refusal import FINAL, WAIT, Check, Refusal, run_checks
 from ..state.model import Cluster, Member
 from ..state.quorum import most_caught_up, progress_of, quorum_of
 from ..state.steps import ADD_LEARNER, ADD_VOTER, MOVE_LEADER, PROMOTE, REMOVE, UPDATE_PEER_URLS, Step
-from . import checks, copies, gate, join_version, plan_warnings, reachability
+from . import checks, copies, gate, join_version, plan_warnings, promotion, reachability
 from .assumptions import assume_ready
 from .decision import checks_release, has_peer_urls
 from .identity import Identity
@@ -114,12 +114,12 @@ def _registered_joiner_checks(cluster: Cluster, goal: Goal, target: Member) -> t
 
 def _plan_promoted(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict:
     if target is None:
-        return checks.promote_target_not_found(cluster, goal.identity)
+        return promotion.promote_target_not_found(cluster, goal.identity)
     if target.is_voter:
         return _checked_plan(
             goal,
             Plan(target=target),
-            (lambda: checks.voter_started(cluster, target), lambda: vote_lost(cluster, target)),
+            (lambda: promotion.voter_started(cluster, target), lambda: vote_lost(cluster, target)),
         )
     step = Step(PROMOTE, target.member_id, target.name or goal.identity.name, target.peer_urls)
     warnings = (*plan_warnings.promotion_warnings(cluster.versions), *reachability.unverified_warnings(cluster, target))
@@ -127,15 +127,15 @@ def _plan_promoted(cluster: Cluster, goal: Goal, target: Member | None) -> Verdi
         goal,
         Plan((step,), target, warnings),
         (
-            lambda: checks.snapshot_received(cluster, target),
+            lambda: promotion.snapshot_received(cluster, target),
             lambda: reachability.snapshot_can_arrive(cluster, target),
-            lambda: checks.learner_started(cluster, target),
-            lambda: checks.learner_live(cluster, target),
-            lambda: checks.learner_ready(cluster, target),
+            lambda: promotion.learner_started(cluster, target),
+            lambda: promotion.learner_live(cluster, target),
+            lambda: promotion.learner_ready(cluster, target),
             lambda: checks.no_unstarted_voter(cluster, step),
             lambda: reachability.voters_can_connect(cluster, target),
-            lambda: checks.leader_reachable_for_promotion(cluster, target),
-            lambda: checks.promotion_keeps_quorum(cluster, step, target),
+            lambda: promotion.leader_reachable_for_promotion(cluster, target),
+            lambda: promotion.promotion_keeps_quorum(cluster, step, target),
         ),
     )
     return verdict._replace(progress=progress_of(cluster, target)) if isinstance(verdict, Refusal) else verdict

@@ -32,6 +32,11 @@ def suggestion(cluster: Cluster, identity: Identity) -> str:
     return f"Did you mean {' or '.join(likely)}? " if likely else ""
 
 
+def listing(cluster: Cluster) -> str:
+    """Lists all members with their IDs."""
+    return ", ".join(f"{member.label} ({hex_id(member.member_id)})" for member in cluster.members)
+
+
 def is_rounded_id(member: Member, numbers: tuple[int, ...]) -> bool:
     """Whether one of the numbers is the member's ID after conversion to a 64-bit float, as by jq 1.6 or JavaScript."""
     nearest = int(float(member.member_id))

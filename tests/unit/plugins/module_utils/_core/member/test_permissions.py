@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.member import checks
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member import promotion
 
 from tests.unit.plugins.module_utils._core.clusters import (
     absent,
@@ -228,5 +228,5 @@ def test_one_old_member_is_enough_for_a_version_rule():
 def test_voter_started_check():
     observed = cluster(*voters(3), unstarted(4))
     (waiting,) = (member for member in observed.members if not member.name)
-    assert checks.voter_started(observed, observed.members[0]) is None
-    assert checks.voter_started(observed, waiting).code == "member_unstarted"
+    assert promotion.voter_started(observed, observed.members[0]) is None
+    assert promotion.voter_started(observed, waiting).code == "member_unstarted"

@@ -1,0 +1,183 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Safety checks for a promotion. Each returns a Refusal, or None if it passes."""
+
+from __future__ import annotations
+
+from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import Advice, advise
+from ..refusals.peer_urls import occupied_remedy, replaced_remedy
+from ..refusals.quorum import endpoints_remedy, snapshot_remedy, would_lose_quorum
+from ..refusals.refusal import Refusal
+from ..state import versions
+from ..state.model import Cluster, Member, hex_id
+from ..state.quorum import (
+    LAGGING,
+    READY_LAG,
+    Quorum,
+    diagnosis,
+    is_healthy,
+    lag_of,
+    leader_raft_index,
+    quorum_of,
+)
+from ..state.sizes import size_text
+from ..state.steps import Step
+from .identity import Identity
+from .suggestions import listing, suggestion
+
+_IF_RUNNING = "If etcd already runs there with other data, first stop it and move its data directory away."
+
+
+def promote_target_not_found(cluster: Cluster, identity: Identity) -> Refusal:
+    return Refusal(
+        codes.MEMBER_NOT_FOUND,
+        f"cannot promote {identity}: it is not a member",
+        advise(
+            "{}Add it first ({}) and start it. Members: {}.",
+            suggestion(cluster, identity),
+            Advice("state: present", terms.managed("quorum.etcd.deploy")),
+            listing(cluster),
+        ),
+        before=quorum_of(cluster),
+    )
+
+
+def voter_started(cluster: Cluster, target: Member) -> Refusal | None:
+    if target.is_started:
+        return None
+    return Refusal(
+        codes.MEMBER_UNSTARTED,
+        f"the {target.label} is a voting member but has not started yet",
+        occupied_remedy(cluster, target, terms.FIRST_START)
+        or advise("{}, or remove it ({}). {}", terms.FIRST_START, terms.removal(target), _IF_RUNNING),
+        before=quorum_of(cluster),
+    )
+
+
+def snapshot_received(cluster: Cluster, target: Member) -> Refusal | None:
+    if not cluster.is_receiving_snapshot(target.member_id):
+        return None
+    size = size_text(max(status.db_size for status in cluster.statuses))
+    return Refusal(
+        codes.LEARNER_NOT_READY,
+        f"cannot promote {target.label}: it is receiving a snapshot of about {size} from the leader",
+        snapshot_remedy(cluster, [target]),
+        before=quorum_of(cluster),
+        binding=True,
+    )
+
+
+def learner_started(cluster: Cluster, target: Member) -> Refusal | None:
+    if target.is_started:
+        return None
+    return Refusal(
+        codes.LEARNER_NOT_STARTED,
+        f"cannot promote the {target.label}: it has never started",
+        occupied_remedy(cluster, target, terms.FIRST_START) or advise("{}. {}", terms.FIRST_START, _IF_RUNNING),
+        before=quorum_of(cluster),
+    )
+
+
+def learner_live(cluster: Cluster, target: Member) -> Refusal | None:
+    """etcd would promote a learner that caught up and then died, which loses quorum if another member is down."""
+    found = diagnosis(cluster, target)
+    if found and found.kind != LAGGING:
+        description = found.description
+    elif _is_behind(cluster, target) or target.member_id in cluster.live_learner_ids:
+        return None
+    else:
+        description = "responds, but its raft index is not advancing: it is disconnected from the leader"
+    return Refusal(
+        codes.LEARNER_NOT_LIVE,
+        f"cannot promote {target.label}: it {description}",
+        replaced_remedy(cluster, target)
+        or endpoints_remedy(cluster, [target])
+        or _silent_learner_remedy(cluster, target),
+        before=quorum_of(cluster),
+    )
+
+
+def _silent_learner_remedy(cluster: Cluster, learner: Member) -> Advice:
+    """The next step for a learner that is not known to be receiving a snapshot."""
+    transfer = cluster.transfer_to(learner.member_id)
+    urls = ", ".join(learner.peer_urls)
+    if transfer is not None and not transfer.is_connected:
+        return advise("The leader has no connection to it. Check its log and the network to {}, and restart it.", urls)
+    if transfer is not None and transfer.failures:
+        situation = (
+            f"The leader has failed to send it a snapshot {transfer.failures} times. Check its log, its free disk "
+            f"space and the network to {urls}. If it is loading the database"
+        )
+    elif transfer is not None:
+        situation = (
+            "It is connected to the leader, which is not sending it a snapshot. Check its log and the network to its "
+            "client URL. If it is loading the database"
+        )
+    else:
+        situation = (
+            f"Check its log and the network to {urls}. Without the leader's /metrics, a snapshot transfer cannot be "
+            "observed. If member/snap in its data directory is growing"
+        )
+    return advise(
+        "{}, do not restart it, and run this again with a higher {} and {}.",
+        situation,
+        terms.option("stall_timeout"),
+        terms.option("wait_timeout"),
+    )
+
+
+def learner_ready(cluster: Cluster, target: Member) -> Refusal | None:
+    status = cluster.status_of(target.member_id)
+    if status is None or not _is_behind(cluster, target):
+        return None
+    newest = leader_raft_index(cluster)
+    return Refusal(
+        codes.LEARNER_NOT_READY,
+        f"cannot promote {target.label}: it is catching up, {status.raft_index} of {newest} raft entries "
+        f"({100 * status.raft_index // newest}%)",
+        advise("Wait until it has caught up; raise {} if its database is large.", terms.option("wait_timeout")),
+        before=quorum_of(cluster),
+    )
+
+
+def _is_behind(cluster: Cluster, learner: Member) -> bool:
+    status = cluster.status_of(learner.member_id)
+    return status is not None and lag_of(cluster, status) > READY_LAG
+
+
+def leader_reachable_for_promotion(cluster: Cluster, target: Member) -> Refusal | None:
+    old = versions.affected(versions.PROMOTE_NEEDS_LEADER_WITH_AUTH, cluster.versions) if cluster.authenticated else ()
+    if not old or cluster.status_of(cluster.leader_id):
+        return None
+    leader = cluster.leader.label if cluster.leader else hex_id(cluster.leader_id)
+    return Refusal(
+        codes.VERSION_BUG,
+        "cannot promote {}: the leader {} does not respond at any endpoint, and on etcd {} {}".format(
+            target.label, leader, ", ".join(old), versions.PROMOTE_NEEDS_LEADER_WITH_AUTH.summary
+        ),
+        advise(
+            "Add the leader's client URL to {}, or upgrade to etcd {}.",
+            terms.option("endpoints"),
+            versions.PROMOTE_NEEDS_LEADER_WITH_AUTH.fixed_versions,
+        ),
+    )
+
+
+def promotion_keeps_quorum(cluster: Cluster, step: Step, target: Member) -> Refusal | None:
+    before = quorum_of(cluster)
+    verified = is_healthy(cluster, target) and target.member_id in cluster.live_learner_ids
+    after = Quorum(before.voters + 1, before.healthy + (1 if verified else 0))
+    if after.holds:
+        return None
+    return would_lose_quorum(
+        cluster,
+        step,
+        after,
+        why="" if verified else "a learner whose liveness is unverified counts as down",
+        otherwise=f"Start {target.label} again, or check the network to its peer URLs.",
+    )
