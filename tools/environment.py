@@ -151,16 +151,25 @@ def run_logged(command, failure):
         running.wait(failure)
 
 
+def pip_of(python):
+    return [str(python), "-m", "pip", "--disable-pip-version-check", "--no-input"]
+
+
+def download_command(pip, directory):
+    """The command that downloads the wheel with the collections."""
+    return [*pip, "download", "--no-deps", "--only-binary", ":all:", "--dest", str(directory), "-r", str(BUNDLE)]
+
+
 def install():
     """Creates or updates the virtual environment."""
     if not has_wanted_python() or not version_of(str(VENV / "bin" / "python")):
         make_venv()
-    pip = [str(VENV / "bin" / "python"), "-m", "pip", "--disable-pip-version-check", "--no-input"]
+    pip = pip_of(VENV / "bin" / "python")
     # Skip bytecode compilation: most modules are never imported.
     command = [*pip, "install", "--no-compile", "--progress-bar", "off", "-r", str(REQUIREMENTS)]
     with contextlib.ExitStack() as stack:
         directory = stack.enter_context(tempfile.TemporaryDirectory(dir=str(CACHE)))
-        download = [*pip, "download", "--no-deps", "--only-binary", ":all:", "--dest", directory, "-r", str(BUNDLE)]
+        download = download_command(pip, directory)
         bundle = None if has_collections() else stack.enter_context(LoggedProcess(download, COLLECTIONS_LOG))
         run_logged(command, "installing %s failed" % REQUIREMENTS.relative_to(ROOT))
         if bundle:
@@ -192,12 +201,16 @@ def unpack_collections(directory):
     """Extracts the collections into site-packages, where Ansible finds them through sys.path."""
     (wheel,) = directory.glob("*.whl")
     (packages,) = VENV.glob("lib/python3.*/site-packages")
+    extract_collections(wheel, packages)
+    (VENV / ".collections").write_text(wanted_collections())
+
+
+def extract_collections(wheel, packages):
     with zipfile.ZipFile(str(wheel)) as archive:
         for collection in COLLECTIONS:
             place = "ansible_collections/%s/" % collection.replace(".", "/")
             shutil.rmtree(str(packages / place), ignore_errors=True)
             archive.extractall(str(packages), [name for name in archive.namelist() if name.startswith(place)])
-    (VENV / ".collections").write_text(wanted_collections())
 
 
 def link_tree():
@@ -228,6 +241,6 @@ def prepare():
 
 if __name__ == "__main__":
     try:
-        link_tree() if sys.argv[1:] == ["link"] else prepare()
+        prepare()
     except Missing as problem:
         sys.exit("error: %s" % problem)

@@ -15,9 +15,15 @@ provisioner:
   playbooks:
     create: ../shared/create.yml
     destroy: ../../tests/testbed/etcd_testbed/molecule_driver/playbooks/destroy.yml
+  # The verifier and all programs that a playbook starts inherit these.
+  env:
+    ANSIBLE_COLLECTIONS_PATH: ${MOLECULE_PROJECT_DIRECTORY}/.cache/collections
+    # The test bed, and the packages that shared/create.yml provides. An empty entry would add the working directory.
+    PYTHONPATH: "${MOLECULE_PROJECT_DIRECTORY}/tests/testbed:\
+      ${MOLECULE_EPHEMERAL_DIRECTORY}/packages:\
+      ${PYTHONPATH:-/dev/null}"
   config_options:
     defaults:
-      collections_path: ${MOLECULE_PROJECT_DIRECTORY}/.cache/collections
       # Otherwise a converge that matches no host would pass.
       host_pattern_mismatch: error
       interpreter_python: /usr/bin/python3
@@ -29,6 +35,8 @@ verifier:
   name: testinfra
   options:
     c: ${MOLECULE_PROJECT_DIRECTORY}/molecule/pytest.ini
+    # Otherwise the common checks below would load tests/conftest.py, which needs the development dependencies.
+    confcutdir: ${MOLECULE_PROJECT_DIRECTORY}/tests/testbed
     # The etcd group contains the hosts that must be members at the end.
     hosts: ansible://etcd
   env:

@@ -14,6 +14,8 @@ driver:
     kind: systemd
     version: "3.7"
 provisioner:
+  env:
+    QUORUM_ETCD_HOPS: ${QUORUM_ETCD_HOPS:-3.6-3.7}
   inventory:
     links:
       group_vars: ../shared/role_archive_vars

@@ -1,15 +1,37 @@
 ---
-# `make environment` does this too, but Molecule may run without make, or in a checkout that has moved.
-- name: Make the checkout available as a collection
+# Molecule may run without make, in an environment that has only Molecule, its Docker driver and testinfra.
+- name: Prepare what the scenario needs
   hosts: localhost
   connection: local
   gather_facts: false
+  vars:
+    checkout: "{{ lookup('ansible.builtin.env', 'MOLECULE_PROJECT_DIRECTORY') }}"
   tasks:
-    - name: Link it into the collections path
+    - name: Refuse an old Ansible
+      ansible.builtin.fail:
+        msg: >-
+          ansible-core {{ ansible_version.full }} is too old; install version 2.18 or newer, which needs Python 3.11
+      when: ansible_version.full is version('2.18', '<')
+
+    - name: Check Docker, and list what is missing
       ansible.builtin.command:
-        cmd: "{{ ansible_playbook_python }} tools/environment.py link"
-        chdir: "{{ lookup('ansible.builtin.env', 'MOLECULE_PROJECT_DIRECTORY') }}"
+        argv: ["{{ ansible_playbook_python }}", -m, tools.scenarios.needs]
+        chdir: "{{ checkout }}"
+      register: needs
       changed_when: false
+      failed_when: false
+
+    - name: Report the error
+      ansible.builtin.fail:
+        msg: "{{ needs.stderr | default(needs.msg, true) }}"
+      when: needs.rc != 0
+
+    - name: Provide what is missing
+      ansible.builtin.include_tasks: fetch.yml
+      loop: "{{ needs.stdout | from_json }}"
+      loop_control:
+        loop_var: need
+        label: "{{ need.description }}"
 
 - name: Create the hosts and the initial cluster
   ansible.builtin.import_playbook: ../../tests/testbed/etcd_testbed/molecule_driver/playbooks/create.yml

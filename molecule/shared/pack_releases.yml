@@ -10,6 +10,4 @@
           {{ [ansible_playbook_python, 'molecule/shared/pack.py',
               lookup('ansible.builtin.env', 'MOLECULE_EPHEMERAL_DIRECTORY')] + packed }}
         chdir: "{{ lookup('ansible.builtin.env', 'MOLECULE_PROJECT_DIRECTORY') }}"
-      environment:
-        PYTHONPATH: "{{ lookup('ansible.builtin.env', 'MOLECULE_PROJECT_DIRECTORY') }}"
       changed_when: true

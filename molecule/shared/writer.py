@@ -13,9 +13,6 @@ import os
 import sys
 from pathlib import Path
 
-# The script is run by path from the root of the checkout.
-sys.path.insert(0, os.getcwd())
-
 from etcd_testbed import writing
 
 

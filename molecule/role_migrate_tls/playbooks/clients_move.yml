@@ -6,7 +6,7 @@
   tasks:
     - name: Stop the writer
       ansible.builtin.command:
-        cmd: "{{ ansible_playbook_python }} molecule/shared/writer.py stop"
+        argv: ["{{ ansible_playbook_python }}", molecule/shared/writer.py, stop]
         chdir: "{{ lookup('ansible.builtin.env', 'MOLECULE_PROJECT_DIRECTORY') }}"
       register: stopped
       changed_when: true

@@ -13,7 +13,11 @@ README = Path(__file__).resolve().parents[3] / "README.md"
 MEMBERS_GUIDE = README.parent / "docs/guides/etcd-member.md"
 INLINE_COMMAND = re.compile(r"`((?:make|ansible-[a-z]+|molecule|python3?) [^`]+)`")
 DEPLOY = "ansible-playbook -i hosts.yml quorum.etcd.deploy"
-SCENARIO = ("make releases images RELEASES=latest", ". .venv/bin/activate", "molecule test -s dead_member")
+SCENARIO = (
+    "pip install ansible-core molecule 'molecule-plugins[docker]' etcd3 pytest-testinfra",
+    "molecule test",
+    "molecule test -s dead_member",
+)
 ELSEWHERE = {
     **dict.fromkeys(SCENARIO, "docs/test_molecule.py"),
     "make demo": "`make bare`, which is a part of `make test-all`",

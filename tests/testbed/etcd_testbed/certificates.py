@@ -9,8 +9,10 @@ import functools
 import ssl
 from dataclasses import dataclass
 from pathlib import Path
+from typing import TYPE_CHECKING
 
-import trustme
+if TYPE_CHECKING:
+    import trustme
 
 
 @dataclass(frozen=True)
@@ -33,6 +35,9 @@ class Certificates:
 @functools.cache
 def ca_of_testbed() -> trustme.CA:
     """Returns the CA of this run. Tests may use it to issue more certificates."""
+    # Imported late, so that a scenario can check Docker and remove its hosts before it has fetched this package.
+    import trustme
+
     return trustme.CA()
 
 

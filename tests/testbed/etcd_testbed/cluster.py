@@ -11,9 +11,7 @@ import time
 import warnings
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from types import TracebackType
-from typing import Any, Literal, TypeVar
-
-import trustme
+from typing import TYPE_CHECKING, Any, Literal, TypeVar
 
 from . import certificates, startup, waiting
 from .backend import CLIENTS, CUT, Backend, BackendMaker, Conditions, Host, Link
@@ -21,6 +19,9 @@ from .certificates import Certificates
 from .gateway import Gateway, GatewayError
 from .member import Member
 from .state import State, Timing, member_name
+
+if TYPE_CHECKING:
+    import trustme
 
 T = TypeVar("T")
 Way = Literal["both", "to", "from"]

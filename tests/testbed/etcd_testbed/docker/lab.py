@@ -76,6 +76,8 @@ class Scenario:
     """See :class:`Place`."""
     suite: str = recipe.SUITE
     stock: bool = False
+    installed_versions: tuple[str, ...] = ()
+    """The etcd versions that the scenario installs itself."""
 
     @classmethod
     def from_environment(cls, variables: Mapping[str, str]) -> Scenario:
@@ -99,6 +101,7 @@ class Scenario:
             capabilities=tuple(options.get("capabilities") or ()),
             stock=bool(options.get("stock")),
             has_etcd=options.get("has_etcd", True),
+            installed_versions=tuple(options.get("releases") or ()),
         ).checked(options)
 
     def checked(self, options: Mapping[str, Any]) -> Scenario:

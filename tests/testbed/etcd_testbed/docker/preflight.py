@@ -138,6 +138,10 @@ def require_connection_plugin() -> None:
             "the collection community.docker is missing; run `ansible-galaxy collection install community.docker`, "
             "or `make environment` in a checkout of quorum.etcd"
         )
+    require_client()
+
+
+def require_client() -> None:
     if not shutil.which("docker"):
         raise BackendAbsent(
             "the docker command is not on PATH, and Ansible's connection to containers needs it; install the "

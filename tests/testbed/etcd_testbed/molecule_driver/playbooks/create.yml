@@ -6,7 +6,7 @@
   tasks:
     - name: Start all members at once
       ansible.builtin.command:
-        cmd: "{{ ansible_playbook_python }} -m etcd_testbed.docker create"
+        argv: ["{{ ansible_playbook_python }}", -m, etcd_testbed.docker, create]
         chdir: "{{ lookup('ansible.builtin.env', 'MOLECULE_PROJECT_DIRECTORY') }}"
       register: lab
       changed_when: true

@@ -6,13 +6,16 @@
   tasks:
     - name: Remove the containers and the network
       ansible.builtin.command:
-        cmd: "{{ ansible_playbook_python }} -m etcd_testbed.docker destroy"
+        argv: ["{{ ansible_playbook_python }}", -m, etcd_testbed.docker, destroy]
         chdir: "{{ lookup('ansible.builtin.env', 'MOLECULE_PROJECT_DIRECTORY') }}"
       register: lab
       changed_when: true
       failed_when: false
 
-    - name: Report the error
+    # Molecule destroys before and after a failed create, which reports the same error.
+    - name: Report the error if the scenario has hosts
       ansible.builtin.fail:
         msg: "{{ lab.stderr | default(lab.msg, true) }}"
-      when: lab.rc != 0
+      when:
+        - lab.rc != 0
+        - (lookup('ansible.builtin.env', 'MOLECULE_EPHEMERAL_DIRECTORY') ~ '/lab') is directory
