@@ -93,7 +93,7 @@ def wanted_stamp():
     return hashlib.sha256(files + wanted_collections().encode() + str(VENV).encode()).hexdigest()
 
 
-def wanted_collections():
+def wanted_collections() -> str:
     return "%s: %s" % (BUNDLE.read_text(), " ".join(COLLECTIONS))
 
 
@@ -146,16 +146,16 @@ class LoggedProcess:
         return [line.strip() for line in self._log.read_text(errors="replace").splitlines() if line.strip()]
 
 
-def run_logged(command, failure):
+def run_logged(command: "list[str]", failure: str) -> None:
     with LoggedProcess(command, LOG) as running:
         running.wait(failure)
 
 
-def pip_of(python):
+def pip_of(python: "str | pathlib.Path") -> "list[str]":
     return [str(python), "-m", "pip", "--disable-pip-version-check", "--no-input"]
 
 
-def download_command(pip, directory):
+def download_command(pip: "list[str]", directory: "str | pathlib.Path") -> "list[str]":
     """The command that downloads the wheel with the collections."""
     return [*pip, "download", "--no-deps", "--only-binary", ":all:", "--dest", str(directory), "-r", str(BUNDLE)]
 
@@ -205,7 +205,7 @@ def unpack_collections(directory):
     (VENV / ".collections").write_text(wanted_collections())
 
 
-def extract_collections(wheel, packages):
+def extract_collections(wheel: pathlib.Path, packages: pathlib.Path) -> None:
     with zipfile.ZipFile(str(wheel)) as archive:
         for collection in COLLECTIONS:
             place = "ansible_collections/%s/" % collection.replace(".", "/")
@@ -213,7 +213,7 @@ def extract_collections(wheel, packages):
             archive.extractall(str(packages), [name for name in archive.namelist() if name.startswith(place)])
 
 
-def link_tree():
+def link_tree() -> None:
     """Symlinks the checkout as `ansible_collections/<namespace>/<name>`, the layout that Ansible requires."""
     TREE.parent.mkdir(parents=True, exist_ok=True)
     if TREE.is_symlink() and TREE.resolve() == ROOT:

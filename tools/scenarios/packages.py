@@ -9,8 +9,10 @@ dependencies come with ansible-core and the Docker driver.
 
 from __future__ import annotations
 
+import contextlib
 import hashlib
 import importlib.util
+import io
 import sys
 import tempfile
 import zipfile
@@ -82,6 +84,8 @@ def _pip(scratch: Path) -> list[str]:
 
 if __name__ == "__main__":
     try:
-        fetch()
+        # Ansible would show the progress lines only after the download.
+        with contextlib.redirect_stdout(io.StringIO()):
+            fetch()
     except (environment.Missing, cache.CacheUnusable) as problem:
         sys.exit(str(problem))
