@@ -18,12 +18,13 @@ from etcd_testbed import ReleaseMissing, releases
 from tests.support.differences import CHOICE
 from tests.support.sampling import FULL
 from tools.scenarios import catalogue
+from tools.tiers import INTEGRATION
 
 from . import pythons, results
 from .results import PARTS
 
-EXCLUDED_DIRECTORIES = ("demo", "life_cycles", "playbooks/installation", "testbed", "testbed_docker")
-"""The integration tests that cover the demo or the test bed, or that select their own etcd versions."""
+DIRECTORIES = tuple(f"tests/integration/{name}" for name in INTEGRATION["modules"])
+"""The tests of the playbooks in containers take hours for each version, so the scenarios stand for them."""
 
 
 def environment_for(release: str) -> dict[str, str]:
@@ -43,8 +44,7 @@ def command_for(part: str) -> list[str]:
     """Omits the tests and scenarios that pin an etcd version."""
     if part == "molecule":
         return ["tools.scenarios", *(scenario.name for scenario in catalogue.load() if not scenario.releases)]
-    ignored = [f"--ignore=tests/integration/{name}" for name in EXCLUDED_DIRECTORIES]
-    return ["tools.run_integration", "tests/integration", "-p", "tests.support.one_release", *ignored]
+    return ["tools.run_integration", *DIRECTORIES, "-p", "tests.support.one_release"]
 
 
 def run_part(part: str, environment: Mapping[str, str]) -> results.Result:
