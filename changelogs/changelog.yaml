@@ -868,6 +868,10 @@ releases:
   0.5.0:
     changes:
       breaking_changes:
+      - '**A member that has lost its vote was reported as healthy.** Run ``status``
+        on a 3.5 or 3.6 cluster in which a learner''s peer URLs were ever updated.
+        Such a member now lowers ``fault_tolerance``, fails ``check`` and ``state:
+        promoted``, and blocks restarts that need its vote, until you replace it.'
       - '**If one item of the recipients had further keys after an SSH key, only that
         SSH key can decrypt.** Check ``recipients`` in the records of your backups,
         and take a new one. Keys after a line break or a comma are now used, and a
@@ -879,24 +883,41 @@ releases:
         If you encrypt backups, find such copies and delete them.'
       - A full disk or an unknown failure of age during a decryption is ``path_unusable``
         instead of ``snapshot_damaged``.
+      - A learner that is receiving a snapshot is ``learner_not_ready`` instead of
+        ``learner_not_live``. Its finding is the warning ``receiving_snapshot`` instead
+        of ``member_unhealthy``.
+      - A membership change no longer waits for ``wait_timeout`` if that cannot help.
+        It fails at once with the code that would remain, or after 15 s if a join
+        that makes no progress has stopped or delays the removal of a dead member.
+      - A removal by a ``member_id`` that was rounded to a floating-point number fails
+        with ``ambiguous_identity`` instead of reporting ``ok``.
       - A replay result that 0.4.0 saved under the name of its backup no longer wins
         over that backup. To restore the result itself, copy it to another name. If
         it was deleted, repeating its command is refused instead of restoring again.
       - Deleting ``etcd_cluster_backup_recipients`` no longer ends encryption, and
         a run that would store plaintext is refused with ``recipients_missing``. Set
         it to a literal empty list for one run.
+      - 'In check mode, ``state: promoted`` predicts the promotion of a member that
+        is not registered or has not started. ``state: present`` succeeds without
+        quorum for the unstarted voter that would restore it.'
       - New hosts that are restored from an encrypted backup count as an encrypting
         cluster. For a copy with plain backups, such as staging, set ``etcd_cluster_backup_recipients``
         to ``[]``.
+      - Without ``/metrics`` at the client URLs, a promotion is refused if the task's
+        host reaches a voting member's peer port but not the learner's. If only that
+        host is barred from the port, accept ``peer_url_unreachable``.
       - '``check`` fails with ``offsite_unencrypted`` if a timer uploads plaintext
         although the cluster encrypts. That was a ``drift`` warning. Run ``deploy``
         with the recipients.'
       - '``etcd_backup`` without recipients is refused if the cluster''s newest backup
         in ``dest`` is encrypted. For a plain backup there, set ``recipients`` to
         ``[]``.'
+      - '``healthy`` is false while any alarm is active, including that of a removed
+        member.'
       - '``restore`` and ``recover`` refuse a snapshot that fills the quota. Raise
         the quota, or accept ``quota_exceeded``.'
       bugfixes:
+      - Molecule scenarios - ``molecule test -s role_killed`` no longer requires ``QUORUM_ETCD_HOPS``.
       - The execution environment includes ``age`` on Fedora, Debian and Ubuntu.
       - backup, etcd_backup - if one item of the recipients had further keys after
         an SSH key, only that SSH key could decrypt the backup. Now every key is used,
@@ -909,6 +930,24 @@ releases:
       - etcd_cluster role - show the timers, encryption, recipients, off-site copies,
         rehearsals, retention and sandbox settings that a run removes before the change,
         also with ``--check`` alone.
+      - etcd_cluster_info - ``healthy`` is false under the alarm of a removed member,
+        or one without a member ID.
+      - etcd_cluster_info - a member that Raft treats as a learner no longer counts
+        as a voting member. The playbooks also find it in the members' databases.
+      - etcd_gate - no longer refuse to stop a member only because ``etcd_network_active_peers``
+        has stayed at 0 after a partition.
+      - etcd_member - a removal by a ``member_id`` that was rounded to a floating-point
+        number fails with ``ambiguous_identity`` and names the member, instead of
+        reporting ``ok``. Other states, ``etcd_leader`` and ``etcd_defrag`` also name
+        the member.
+      - etcd_member - wait for a learner as long as it is receiving its snapshot,
+        up to ``wait_timeout``. Before, a transfer below 10 MiB/s failed as if the
+        learner were dead. Gates, ``status`` and ``replace`` also recognize the transfer.
+      - etcd_member - without ``/metrics`` at the client URLs, test the learner's
+        peer URLs before the promotion.
+      - etcd_member, etcd_gate - wait up to ``wait_timeout`` for the first start of
+        a voting member that the quorum needs, instead of failing with ``no_quorum``
+        after 5 seconds.
       - restore and recover playbooks - a snapshot that filled the quota gave a cluster
         that was reported as healthy, but rejected writes. It is now refused with
         ``quota_exceeded`` before any member stops.
@@ -925,14 +964,37 @@ releases:
         names, and those of version 0.4.0 no longer hide their backups.
       - restore, etcd_backup - a full disk or an unknown failure of age is ``path_unusable``,
         and no longer ``snapshot_damaged``.
+      - test bed - the Molecule driver reports an unusable Docker engine or an invalid
+        option once, in ``create``. ``destroy`` fails only for a scenario that has
+        hosts.
       minor_changes:
+      - Molecule scenarios - ``molecule test`` works in a fresh clone without ``make``,
+        in an environment that has only ansible-core, Molecule, its Docker driver,
+        ``etcd3`` and testinfra. A scenario names and fetches the packages, the image
+        and the etcd versions that it lacks, and installs nothing into that environment.
       - backup, deploy, restore - if age is too old for a post-quantum key, the refusal
         names the machine and the version that it needs.
       - backup, etcd_backup - the recipients may be the content of age's recipients
         file, with its comments.
       - check - fail with ``offsite_unencrypted`` while a timer of an encrypting cluster
         copies plaintext off-site.
+      - etcd_cluster_info - add ``receiving_snapshot`` to each member, and the findings
+        ``receiving_snapshot``, ``vote_lost`` and ``links_unverified``.
       - etcd_host_info - return ``backups.settings`` and ``service.hardening``.
+      - etcd_member - ``state=present`` returns the ``environment`` of an unstarted
+        voting member that costs the quorum, as after ``etcdctl member add`` on a
+        single member. For other tasks, the next step of ``no_quorum`` names that
+        member.
+      - etcd_member - a removal warns about the alarms that stay active, and names
+        the task that disarms them.
+      - etcd_member - in check mode, ``state=promoted`` predicts the promotion of
+        a member that earlier tasks would register or start, so that a join can be
+        previewed.
+      - etcd_member - refuse without waiting if a later check would refuse after the
+        wait.
+      - etcd_member - the wait for another member's join ends after 15 seconds without
+        progress if that learner has stopped, or if the task removes a voting member
+        that is down.
       - restore, etcd_backup - an identity file may have a BOM, indentation or UTF-16,
         and any mix of classic, post-quantum and SSH keys.
       release_summary: Backups stay encrypted until you turn encryption off, and plans
@@ -953,6 +1015,9 @@ releases:
     - 0.5.0-porting.yml
     - 0.5.0.yml
     - age-keys.yml
+    - bare-molecule.yml
+    - member-preview.yml
     - protections.yml
     - replay-results.yml
+    - true-health.yml
     release_date: '2026-12-31'

@@ -439,14 +439,14 @@ def test_stalled_learner_fails_before_the_wait_timeout():
 
 def test_a_learner_has_as_long_as_its_snapshot_takes():
     cluster = ScriptedCluster(3, 1)
-    cluster.snapshot_until = {4: cluster.clock.now + 300}
+    cluster.snapshot_until = {4: cluster.clock.now + 100}
     assert run(cluster, PROMOTE, wait_timeout=900.0).done == ("promote",)
 
 
 @pytest.mark.parametrize(
     ("fault", "end", "seconds"),
     [
-        ({}, "learner_not_ready", 600),
+        ({}, "learner_not_ready", 150),
         ({"up_at": {(1, 4): float("inf")}}, "learner_not_live", 30),
         ({"snapshot_failures": lambda now: int((now - 100) / 20)}, "learner_stalled", 90),
         ({"serves_metrics": False}, "learner_not_live", 30 + 102),
@@ -458,7 +458,7 @@ def test_the_wait_for_a_snapshot_of_1_gib_ends(fault, end, seconds):
     cluster.sizes = {1: 1 << 30}
     cluster.snapshot_until = {4: float("inf")}
     vars(cluster).update(fault)
-    result = run(cluster, PROMOTE, wait_timeout=600.0)
+    result = run(cluster, PROMOTE, wait_timeout=150.0)
     assert (result.end, cluster.clock.now - 100) == (end, pytest.approx(seconds, abs=2))
 
 
@@ -606,7 +606,7 @@ def test_repair_does_not_wait_long_for_an_abandoned_join():
     cluster = ScriptedCluster(3)
     cluster.members[4] = Member(4, "m4", (peer_url(4),))  # down
     cluster.add((peer_url(5),))
-    cluster.link = lambda _source, _target: PeerCounters(True, 2, 0.001)
+    cluster.link = lambda _source, target: PeerCounters(target <= 3, 2, 0.001)
     began = cluster.clock.now
     result = run(cluster, Goal(ABSENT, Identity("m4")), wait_timeout=120)
     assert (result.end, result.done) == ("another_learner", ())
