@@ -18,13 +18,12 @@ from etcd_testbed import ReleaseMissing, releases
 from tests.support.differences import CHOICE
 from tests.support.sampling import FULL
 from tools.scenarios import catalogue
-from tools.tiers import INTEGRATION
 
 from . import pythons, results
 from .results import PARTS
 
-DIRECTORIES = tuple(f"tests/integration/{name}" for name in INTEGRATION["modules"])
-"""The tests of the playbooks in containers take hours for each version, so the scenarios stand for them."""
+DIRECTORIES = ("tests/integration/client", "tests/integration/inventory_plugin", "tests/integration/modules")
+"""The tests of the playbooks take hours for each version, so the scenarios stand for them."""
 
 
 def environment_for(release: str) -> dict[str, str]:

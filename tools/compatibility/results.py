@@ -37,8 +37,8 @@ This generated page lists the tested versions of etcd, ansible-core and Python, 
 `make compatibility RELEASE=3.6` runs the integration tests and scenarios on that etcd version, adds the result to
 `tools/compatibility/results.json`, and regenerates this page. A result covers the features that existed on its date.
 
-- The integration tests are those of the modules, the client and the inventory plugin, and of the playbooks on local
-  clusters. The integration tests in containers are not included.
+- The integration tests are those of the modules, the client and the inventory plugin. Those of the playbooks are not
+  included.
 - The scenarios test the modules and the role in containers.
 - Tests that need other versions, such as an upgrade from 3.4, do not run.
 """
