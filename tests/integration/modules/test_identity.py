@@ -323,4 +323,7 @@ def test_members_with_one_name_are_selected_by_their_peer_urls(cluster: Cluster,
 def test_a_refused_promotion_returns_the_progress(cluster: Cluster):
     run = ensure(cluster, cluster.members[-1], state="promoted", wait_timeout=1)
     expected = {"raft_index": None, "leader_raft_index": raft_index(cluster.leader), "percent": None}
-    assert (run.refusal, run["refusal"]["progress"]) == ("learner_not_started", expected)
+    assert (run.refusal, run["refusal"]["progress"]) == (
+        "learner_not_started",
+        {**expected, "receiving_snapshot": False},
+    )

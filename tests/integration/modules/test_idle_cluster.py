@@ -121,7 +121,8 @@ def test_a_wait_creates_entries_with_authentication_and_an_alarm(cluster: Cluste
     index = leader.status()["index"]
 
     with untouched(cluster), calls_of("alarms") as calls:
-        run = ensure(cluster, cluster.members[-1], state="promoted", wait_timeout=3, transport=transport)
+        options = {"wait_timeout": 3, "transport": transport, "accept": ["would_lose_quorum"]}
+        run = ensure(cluster, cluster.members[-1], state="promoted", **options)
 
     assert run.refusal == "learner_not_started"
     assert {call.error for call in calls} == {None}

@@ -59,7 +59,8 @@ def test_a_join_outlasts_the_stall_timeout_while_the_snapshot_arrives(cluster: C
 
         assert run.done == ["promote"], run
         # The link takes 16 s for the data, however fast the machine is.
-        assert sum(wait["seconds"] for wait in run["waits"] if wait["code"] == "learner_not_ready") > 3 * STALL_TIMEOUT
+        assert "learner_not_ready" in run.waited_for
+        assert run.seconds > 4 * STALL_TIMEOUT
         assert host.gateway.range("key11")[1]
 
 

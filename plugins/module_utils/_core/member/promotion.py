@@ -108,6 +108,13 @@ def _silent_learner_remedy(cluster: Cluster, learner: Member) -> Advice:
     urls = ", ".join(learner.peer_urls)
     if transfer is not None and not transfer.is_connected:
         return advise("The leader has no connection to it. Check its log and the network to {}, and restart it.", urls)
+    if transfer is not None and transfer.is_unconfirmed:
+        return advise(
+            "The leader has begun to send a snapshot to {}, but has no response from there yet. Run this again with a "
+            "higher {}.",
+            urls,
+            terms.option("wait_timeout"),
+        )
     if transfer is not None and transfer.failures:
         situation = (
             f"The leader has failed to send it a snapshot {transfer.failures} times. Check its log, its free disk "
@@ -115,7 +122,7 @@ def _silent_learner_remedy(cluster: Cluster, learner: Member) -> Advice:
         )
     elif transfer is not None:
         situation = (
-            "It is connected to the leader, which is not sending it a snapshot. Check its log and the network to its "
+            "It is connected to the leader, but no snapshot is reaching it. Check its log and the network to its "
             "client URL. If it is loading the database"
         )
     else:

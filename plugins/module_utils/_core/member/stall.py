@@ -42,7 +42,9 @@ def updated(watch: Watch, cluster: Cluster, learner_id: int, now: float) -> Watc
         return watch
     if watch.leader_id != cluster.leader_id:
         watch = watch._replace(leader_id=cluster.leader_id, earlier_failures=transfer.failures)
-    if transfer.is_receiving and not _keeps_failing(watch, cluster, learner_id):
+    # The first probe takes up to 11 s, which may be longer than the timeout. If it fails, the link counts as broken.
+    is_in_flight = transfer.is_receiving or transfer.is_unconfirmed
+    if is_in_flight and not _keeps_failing(watch, cluster, learner_id):
         watch = watch._replace(progress_at=now)
     return watch
 

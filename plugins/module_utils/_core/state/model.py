@@ -206,14 +206,16 @@ class Transfer(t.NamedTuple):
     """What the leader's metrics show about the transfer of its data to one member.
 
     is_connected: the member exchanges messages with the leader.
-    is_receiving: it does, and a snapshot is on its way to it.
+    is_receiving: a snapshot is on its way to it.
     failures: the number of snapshots that this leader has failed to send to it.
+    is_unconfirmed: the leader is sending a snapshot, but no probe has shown yet that etcd responds at the peer URL.
     """
 
     member_id: int
     is_connected: bool = False
     is_receiving: bool = False
     failures: int = 0
+    is_unconfirmed: bool = False
 
 
 # Link states. More readings decide a suspect link, which shows a symptom, and an untested one, which shows nothing yet.

@@ -11,21 +11,26 @@ not enough (etcd 3.6.14 server/etcdserver/api/rafthttp/snapshot_sender.go):
 
 - The sender has no timeout, so the gauge stays at 1 if the receiver freezes or its host is lost.
 - It is also 1 during each attempt to connect to a filtered port. Those attempts count as failures.
+- It stays at 1 if the peer URL accepts connections but never responds, as the client port of a starting member does.
 """
 
 from __future__ import annotations
 
 from .link_evidence import History, heard_from
-from .model import Cluster, Transfer
+from .model import BROKEN, Cluster, Transfer
 
 
 def transfers_of(cluster: Cluster, history: History) -> tuple[Transfer, ...]:
-    """Returns the state of the transfer to each member but the leader. Empty without the leader's metrics."""
+    """Returns the state of the transfer to each member but the leader. Empty without the leader's metrics.
+
+    The cluster must have the links of the same readings.
+    """
     leader_id = cluster.leader_id
     if leader_id not in history[-1].counters:
         return ()
     first = next(reading for reading in history if leader_id in reading.counters)
     heard = heard_from(history, leader_id)
+    unreached = {link.target_id for link in cluster.links if link.source_id == leader_id and link.state == BROKEN}
     transfers = []
     for member in cluster.members:
         if member.member_id == leader_id:
@@ -33,6 +38,15 @@ def transfers_of(cluster: Cluster, history: History) -> tuple[Transfer, ...]:
         counters = history[-1].of(leader_id, member.member_id)
         is_connected = counters.is_active or member.member_id in heard
         has_just_failed = counters.failed_snapshots > first.of(leader_id, member.member_id).failed_snapshots
-        is_receiving = counters.is_sending_snapshot and is_connected and not has_just_failed
-        transfers.append(Transfer(member.member_id, is_connected, is_receiving, counters.failed_snapshots))
+        is_reached = is_connected and member.member_id not in unreached
+        is_in_flight = counters.is_sending_snapshot and is_reached and not has_just_failed
+        is_probed = counters.probe_seconds > 0
+        transfer = Transfer(
+            member.member_id,
+            is_connected,
+            is_receiving=is_in_flight and is_probed,
+            failures=counters.failed_snapshots,
+            is_unconfirmed=is_in_flight and not is_probed,
+        )
+        transfers.append(transfer)
     return tuple(transfers)

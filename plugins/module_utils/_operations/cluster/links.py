@@ -43,9 +43,9 @@ def with_links(pool: EndpointPool, cluster: Cluster, member_ids: tuple[int, ...]
     )
     pool.readings = link_evidence.extended(pool.readings, reading)
     links = link_evidence.links_between(cluster, pool.readings, member_ids)
+    cluster = replace(cluster, links=links)
     return replace(
         cluster,
-        links=links,
         disconnected_pairs=link_evidence.disconnected_pairs(cluster, links),
         transfers=transfers_of(cluster, pool.readings),
         lost_vote_ids=lost_votes(cluster, found, pool.connection.lost_vote_ids),

@@ -15,7 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.quorum import snapshot_remedy
 from ansible_collections.quorum.etcd.plugins.module_utils._core.rollout.rollback import works_with_change
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state import link_evidence
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import PeerCounters, Transfer
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import BROKEN, Link, PeerCounters, Transfer
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.transfers import transfers_of
 
 from tests.unit.plugins.module_utils._core.clusters import (
@@ -48,7 +48,7 @@ def transfer_after(*readings):
 
 
 def sending(**fields):
-    return PeerCounters(**{"is_active": True, "is_sending_snapshot": True, **fields})
+    return PeerCounters(**{"is_active": True, "is_sending_snapshot": True, "probe_seconds": 0.001, **fields})
 
 
 @pytest.mark.parametrize(
@@ -60,11 +60,25 @@ def sending(**fields):
         ([sending(is_active=False, received_bytes=count) for count in (50, 90)], Transfer(M3, True, True)),
         ([sending(failed_snapshots=count) for count in (1, 2)], Transfer(M3, True, False, 2)),
         ([sending(failed_snapshots=2)] * 2, Transfer(M3, True, True, 2)),
+        ([sending(probe_seconds=0)], Transfer(M3, True, False, is_unconfirmed=True)),
     ],
-    ids=["in transit", "none", "frozen", "inactive but heard", "filtered port", "earlier failures"],
+    ids=["in transit", "none", "frozen", "inactive but heard", "filtered port", "earlier failures", "never probed"],
 )
 def test_evidence(readings, expected):
     assert transfer_after(*readings) == expected
+
+
+def test_a_snapshot_to_a_broken_link_is_no_transfer():
+    reading = link_evidence.Reading(0, 0, {LEADER_ID: {M3: sending(probe_seconds=0)}}, frozenset(), frozenset())
+    observed = cluster(*voters(2), dead_learner("m3"), links=(Link(LEADER_ID, M3, BROKEN),))
+    assert transfers_of(observed, (reading,))[1] == Transfer(M3, is_connected=True)
+
+
+def test_a_transfer_is_progress_before_the_first_probe_has_confirmed_it():
+    observed = cluster(*voters(2), dead_learner("m3"), transfers=(Transfer(M3, True, is_unconfirmed=True),))
+    refused = refusal(observed, promoted("m3"))
+    assert (refused.code, "stall_timeout" in wording(refused.next_step, MODULE)) == ("learner_not_live", False)
+    assert stall.updated(stall.Watch(0), observed, M3, 5).progress_at == 5
 
 
 def test_nothing_is_known_without_the_metrics_of_the_leader():
