@@ -21,11 +21,11 @@ from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import advise
 from ..refusals.preconditions import check_changeable
-from ..refusals.quorum import endpoints_remedy, links_remedy
+from ..refusals.quorum import endpoints_remedy, links_remedy, snapshot_remedy
 from ..refusals.refusal import Refusal, run_checks
 from ..rollout.rolling import leader_last
 from ..state.model import Cluster, Member, Status
-from ..state.quorum import most_caught_up, quorum_of
+from ..state.quorum import has_lost_vote, most_caught_up, quorum_of
 from ..state.steps import DEFRAGMENT, MOVE_LEADER, Step
 from ..state.versions import REVISION_DIFFERS_AFTER_DEFRAG, affected
 
@@ -92,13 +92,13 @@ def skipped_members(
 def steps_for(cluster: Cluster, due: t.Sequence[Member]) -> tuple[Step, ...]:
     """The steps that defragment these members. The leader goes last, after a leadership transfer.
 
-    `check_all_ready` must have passed, so that any voting member can take over.
+    `check_all_ready` must have passed, so that any member that has a vote can take over.
     """
     steps = []
     for member in leader_last(cluster, due):
         others = tuple(voter for voter in cluster.voters if voter.member_id != member.member_id)
-        if member.member_id == cluster.leader_id and others:
-            successor = t.cast(Member, most_caught_up(without_nospace(cluster), others))
+        successor = most_caught_up(without_nospace(cluster), others)
+        if member.member_id == cluster.leader_id and successor:
             steps.append(Step(MOVE_LEADER, successor.member_id, successor.name, successor.peer_urls))
         steps.append(Step(DEFRAGMENT, member.member_id, member.name, member.peer_urls))
     return tuple(steps)
@@ -108,11 +108,12 @@ def check_all_ready(cluster: Cluster) -> Refusal | None:
     """Requires every member to be healthy and caught up. NOSPACE is ignored, because defragmentation fixes it.
 
     This includes learners: one that receives a snapshot while it or the sender is being defragmented may be corrupted
-    (etcd issue 20271; before 3.4.38, 3.5.23 and 3.6.5).
+    (etcd issue 20271; before 3.4.38, 3.5.23 and 3.6.5). A lost vote only makes the cluster smaller. It must not block
+    the remedy for NOSPACE, which in turn blocks the rebuild of that member.
     """
     cluster = without_nospace(cluster)
     reasons = {member: not_ready_reason(cluster, member) for member in cluster.members}
-    unhealthy = {member: reason for member, reason in reasons.items() if reason}
+    unhealthy = {member: reason for member, reason in reasons.items() if reason and not has_lost_vote(cluster, member)}
     if not unhealthy:
         return None
     quorum = quorum_of(cluster)
@@ -121,7 +122,8 @@ def check_all_ready(cluster: Cluster) -> Refusal | None:
         codes.MEMBER_UNHEALTHY,
         f"cannot defragment while a member is unhealthy: {details}; {quorum}, and each member is unavailable while it "
         "is being defragmented",
-        endpoints_remedy(cluster, cluster.members)
+        snapshot_remedy(cluster, cluster.members)
+        or endpoints_remedy(cluster, cluster.members)
         or links_remedy(cluster)
         or advise(
             "Bring it back ({}), or remove it ({}), then run this again.",
@@ -187,7 +189,8 @@ def _no_such_member(cluster: Cluster, names: t.Sequence[str]) -> Refusal | None:
 
 
 def _stops_writes(cluster: Cluster, due: t.Sequence[Member]) -> Refusal | None:
-    if len(cluster.voters) > 1 or not due:
+    due = [member for member in due if member.member_id == cluster.leader_id]
+    if quorum_of(without_nospace(cluster)).voters > 1 or not due:
         return None
     status = t.cast(Status, cluster.status_of(due[0].member_id))
     return Refusal(

@@ -16,7 +16,7 @@ from ..member.checks import no_unstarted_voter
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import Text, advise
-from ..refusals.quorum import endpoints_remedy
+from ..refusals.quorum import endpoints_remedy, snapshot_remedy
 from ..refusals.refusal import Check, Refusal
 from ..state import versions
 from ..state.model import Cluster, Member
@@ -114,7 +114,8 @@ class DowngradeChecks:
             codes.CLUSTER_UNSETTLED,
             f"cannot downgrade to {self.release}: {reasons}; {quorum.healthy} of {quorum.voters} voting members are "
             f"healthy, and etcd needs all {quorum.voters} to lower the storage version and complete the downgrade",
-            endpoints_remedy(self.cluster, self.cluster.members)
+            snapshot_remedy(self.cluster, self.cluster.members)
+            or endpoints_remedy(self.cluster, self.cluster.members)
             or advise(
                 "Bring the member back ({}) or remove it ({}), then run this again.",
                 terms.START,

@@ -10,6 +10,10 @@ from dataclasses import replace
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.convergence import DesiredMember, moves
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import concerns
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.defragmentation import (
+    Threshold,
+    plan_defragmentation,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import (
     LEADER,
     RUNNING,
@@ -134,3 +138,20 @@ def test_one_of_two_such_members_can_be_replaced():
     desired = [DesiredMember(name, (url(name),), has_data=name != "m3") for name in ("m1", "m2", "m3")]
     planned = [(move.action, move.refusal) for move in moves(observed, desired)]
     assert planned == [("remove", None), ("add_learner", None), ("start", None), ("promote", None)]
+
+
+def fragmented(observed):
+    return replace(observed, statuses=tuple(replace(status, db_size=100) for status in observed.statuses))
+
+
+def test_it_is_defragmented_like_the_others_but_does_not_take_over():
+    planned = plan_defragmentation(fragmented(with_lost_votes(3, "m2")), (), Threshold(0, 0))
+    assert [(step.action, step.name) for step in planned.steps][-2:] == [("move_leader", "m3"), ("defragment", "m1")]
+    assert {step.name for step in planned.steps if step.action == "defragment"} == {"m1", "m2", "m3"}
+
+
+def test_the_defragmentation_of_the_only_member_with_a_vote_stops_writes():
+    observed = fragmented(with_lost_votes(2, "m2"))
+    assert plan_defragmentation(observed, (), Threshold(0, 0)).code == "would_stop_writes"
+    accepted = plan_defragmentation(observed, (), Threshold(0, 0), ("would_stop_writes",))
+    assert [(step.action, step.name) for step in accepted.steps] == [("defragment", "m2"), ("defragment", "m1")]
