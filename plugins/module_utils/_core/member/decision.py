@@ -99,6 +99,13 @@ def has_peer_urls(target: Member, goal: Goal) -> bool:
     return not goal.identity.peer_urls or comparable(target.peer_urls) == comparable(goal.identity.peer_urls)
 
 
+def needs_verification(cluster: Cluster, goal: Goal) -> bool:
+    """Whether the plan depends on probes of peer URLs, or on the liveness of a learner."""
+    if cluster.is_split:
+        return False
+    return bool(peer_urls_to_view(cluster, goal) or learner_to_verify(cluster, goal))
+
+
 def peer_urls_to_probe(cluster: Cluster, goal: Goal) -> tuple[str, ...]:
     """The peer URLs to probe before planning an update of a started member.
 

@@ -7,6 +7,8 @@
 
 Check mode exits the same loop just before the first step, so it has the rules of a real run. If a run is killed at
 any point, the next run finishes the change.
+
+Most tasks change nothing, and each import slows down every task. What they do not need is imported where it is used.
 """
 
 from __future__ import annotations
@@ -17,28 +19,18 @@ from dataclasses import replace
 
 from ..._client import errors
 from ..._client.errors import EtcdError
-from ..._core.member.decision import (
-    baseline_peer_url,
-    learner_to_verify,
-    peer_urls_to_explain,
-    peer_urls_to_probe,
-    peer_urls_to_view,
-    plan,
-)
+from ..._core.member.decision import needs_verification, peer_urls_to_explain, plan
 from ..._core.member.identity import Identity, find
 from ..._core.member.plan import ABSENT, PRESENT, Goal, Plan
 from ..._core.refusals import refusal as codes
 from ..._core.refusals.advice import Text
 from ..._core.refusals.preconditions import check_changeable
 from ..._core.refusals.refusal import Refusal
-from ..._core.refusals.server import stopped_responding
 from ..._core.state import steps
 from ..._core.state.model import Cluster, Member
-from ..._core.state.projection import project_all
 from ..._core.state.steps import Step
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import ApplyFailed, Refused, Wait
-from ..cluster.liveness import advance_log, with_live_learner, with_members_probed, with_peer_views, with_probes
 from ..cluster.observe import observe
 from ..cluster.waiting import ELECTION_WAIT_SECONDS, UNKNOWN_CLUSTER, Clock, Waiter
 
@@ -137,6 +129,8 @@ class _Loop:
         peer_urls, target = peer_urls_to_explain(cluster, self._goal, refusal), self._target(cluster)
         if not peer_urls or target is None:
             return refusal
+        from ..cluster.liveness import with_probes  # pylint: disable=import-outside-toplevel
+
         verdict = plan(with_probes(self._pool, cluster, peer_urls, target.member_id), self._goal)
         return refusal._replace(next_step=verdict.next_step) if isinstance(verdict, Refusal) else refusal
 
@@ -175,6 +169,8 @@ class _Loop:
                 latest = self._progress.latest
                 if latest is None or error.code not in errors.UNCERTAIN:
                     raise
+                from ..._core.refusals.server import stopped_responding  # pylint: disable=import-outside-toplevel
+
                 unreachable = stopped_responding(latest, error.message, error.next_step)
                 try:
                     self._waiter.wait_out(unreachable, latest, limit=ELECTION_WAIT_SECONDS)
@@ -183,29 +179,15 @@ class _Loop:
 
     def _with_liveness(self, cluster: Cluster) -> Cluster:
         """Adds peer URL probes and learner liveness if the goal depends on them."""
-        if cluster.is_split:
+        if not needs_verification(cluster, self._goal):
             return cluster
-        cluster = with_peer_views(self._pool, cluster, peer_urls_to_view(cluster, self._goal))
-        peer_urls, learner = peer_urls_to_probe(cluster, self._goal), learner_to_verify(cluster, self._goal)
-        if not peer_urls and learner is None:
-            return cluster
-        target = self._target(cluster)
-        member_id = target.member_id if target else 0
-        to_compare = baseline_peer_url(cluster, member_id, peer_urls)
-        cluster = with_probes(self._pool, cluster, peer_urls, member_id, to_compare)
-        return self._with_learner_verified(cluster, learner) if learner else cluster
+        from .verification import with_verification  # pylint: disable=import-outside-toplevel
 
-    def _with_learner_verified(self, cluster: Cluster, learner: Member) -> Cluster:
-        # Imported lazily: only a promotion needs it.
-        from ..._core.member.reachability import members_to_probe  # pylint: disable=import-outside-toplevel
-
-        cluster = with_members_probed(self._pool, cluster, members_to_probe(cluster, learner))
-        return with_live_learner(self._pool, cluster, learner, self._check_mode)
+        return with_verification(self._pool, cluster, self._goal, self._target(cluster), self._check_mode)
 
     # -- execution -----------------------------------------------------------------------------------------------------
 
     def _get_executor(self) -> Executor:
-        # Imported lazily: most tasks change nothing, and each import slows down every task.
         from .executor import Executor  # pylint: disable=import-outside-toplevel
 
         if self._executor is None:
@@ -244,6 +226,8 @@ class _Loop:
         learner_id = target.member_id if target is not None and target.is_learner else 0
         self._waiter.wait_out(refusal, cluster, learner_id, limit)
         if cluster.status_errors and not self._check_mode and check_changeable(cluster) is None:
+            from ..cluster.liveness import advance_log  # pylint: disable=import-outside-toplevel
+
             advance_log(self._pool.voter_of(cluster))
 
     # -- reporting -----------------------------------------------------------------------------------------------------
@@ -268,4 +252,6 @@ class _Loop:
 
     @staticmethod
     def _predict(cluster: Cluster, found: Plan) -> Cluster:
+        from ..._core.state.projection import project_all  # pylint: disable=import-outside-toplevel
+
         return project_all(cluster, found.steps)
