@@ -13,7 +13,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.convergen
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.deployment import Deployment
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.move import Move
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import concerns, unverified_links
-from ansible_collections.quorum.etcd.plugins.module_utils._core.member.decision import peer_urls_to_explain
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.decision import (
+    needs_verification,
+    peer_urls_to_explain,
+)
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import FOLLOWER, LEADER, STOPPABLE, Goal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.reachability import members_to_probe
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.deployment_text import plan_text
@@ -349,3 +352,10 @@ def test_a_fault_tolerance_that_rests_on_unknown_links_is_reported(hosts, silent
         Link(id_of(source), id_of(target), UNKNOWN if source in silent else WORKING) for source, target in pairs
     )
     assert [finding.code for finding in unverified_links(cluster(*hosts, links=links))] == expected
+
+
+def test_a_learner_is_not_verified_in_a_split_cluster():
+    """The verification writes a raft entry, which can crash a member that has a copy."""
+    observed = without_metrics()
+    assert needs_verification(observed, promoted("m4"))
+    assert not needs_verification(replace(observed, rival_leader_ids=(1, 2)), promoted("m4"))
