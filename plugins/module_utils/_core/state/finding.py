@@ -26,18 +26,32 @@ WARNINGS = frozenset(
 )
 
 
+class Symptom(t.NamedTuple):
+    """Selects the findings with this code. Without `member`, it selects those of all members."""
+
+    code: str
+    member: str = ""
+
+
 class Finding(t.NamedTuple):
-    """`message` and `next_step` are sentences. `member` is empty unless the finding concerns exactly one."""
+    """`message` and `next_step` are sentences. `member` is empty unless the finding concerns exactly one.
+
+    `explains` are the findings that end when this one is resolved.
+    """
 
     code: str
     message: str
     next_step: Text = ""
     member: str = ""
     evidence: tuple[str, ...] = ()
+    explains: tuple[Symptom, ...] = ()
 
     @property
     def severity(self) -> str:
         return WARNING if self.code in WARNINGS else FAILURE
+
+    def is_cause_of(self, other: Finding) -> bool:
+        return Symptom(other.code) in self.explains or Symptom(other.code, other.member) in self.explains
 
     def text(self, context: str) -> str:
         return f"{self.message} {wording(self.next_step, context)}".rstrip()

@@ -1,0 +1,39 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Orders findings so that the first next step is the one to take."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..state.finding import FAILURE, Finding
+
+FOLLOWS = "Resolve the findings above."
+
+
+def causes_first(findings: t.Sequence[Finding]) -> list[Finding]:
+    """Returns the failures and their causes, then the failures that those explain, then the warnings likewise.
+
+    A finding that another one explains loses its own next step. The order is otherwise kept.
+    """
+    ordered = sorted(findings, key=lambda finding: (not _is_urgent(finding, findings), is_explained(finding, findings)))
+    return [_without_competing_step(finding, findings) for finding in ordered]
+
+
+def is_explained(finding: Finding, findings: t.Iterable[Finding]) -> bool:
+    return any(other.is_cause_of(finding) for other in findings)
+
+
+def _is_urgent(finding: Finding, findings: t.Iterable[Finding]) -> bool:
+    """Returns whether it is a failure, or a warning that causes one."""
+    effects = [other for other in findings if finding.is_cause_of(other)]
+    return any(other.severity == FAILURE for other in (finding, *effects))
+
+
+def _without_competing_step(finding: Finding, findings: t.Iterable[Finding]) -> Finding:
+    if is_explained(finding, findings):
+        return finding._replace(next_step=FOLLOWS)
+    return finding
