@@ -53,9 +53,11 @@ class Action(ActionBase):  # type: ignore[misc]
         own = Target(self, self._connection, self._play_context, self._templar, variables)
         self._targets = {(variables.get("inventory_hostname"), False): own}
         with contextlib.ExitStack() as self._connections:
-            result: Result = advice.worded({**super().run(tmp, task_vars), **self._execute(variables)}, self.context)
-        if result.get("failed") and self.context != advice.MODULE:
-            result = with_earlier_consents(result, self.options(variables))
+            result: Result = {**super().run(tmp, task_vars), **self._execute(variables)}
+        is_in_role = self.context != advice.MODULE
+        if result.get("failed") and is_in_role:
+            result = with_earlier_consents(result, self.options(variables), self.context)
+        result = advice.worded(result, self.context, keeps_remedies=is_in_role and CALLER_CONTEXT in variables)
         if result.get("failed") and "module_stderr" not in result and self._is_brief(variables):
             return fail_with_text(failure_text(result), brief_result(result))
         if CALLER_CONTEXT in variables:

@@ -226,6 +226,7 @@ def contradictions(value: Any, returns: Mapping[str, Any], key: str, inside: str
         for part in parts
         if isinstance(part, dict)
         for inner, item in part.items()
+        if inner not in FOR_THE_ROLE
         for found in contradictions(item, contains, inner, f"{where}.")
     ]
 
@@ -243,6 +244,8 @@ ADDED_BY_ANSIBLE = {
     "warnings",
 }
 # docs/reference/refusals.md describes these for all modules.
+FOR_THE_ROLE = ("_remedies", "_explains")
+"""The private keys of refusals, errors and findings."""
 ADDED_BY_A_FAILURE = ("done", "error", "refusal", "waits")
 
 

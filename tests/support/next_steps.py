@@ -43,3 +43,9 @@ def arguments_in(step, playbook=None):
     found = re.search(rf"(?:{start})(?: {variable})*", step)
     assert found, step
     return [word for one in re.findall(variable, found[0]) for word in one.split()]
+
+
+def discards(step):
+    """Whether a printed next step has a command that discards data or a member, whatever its remedies say."""
+    playbooks = r"quorum\.etcd\.(replace|remove|recover|restore)"
+    return bool(re.search(rf"{playbooks}|etcd_cluster_(wipe_stale_data|forget|accept=\S*data_lost)", step))

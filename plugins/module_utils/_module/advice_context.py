@@ -19,4 +19,5 @@ def advice_context() -> str:
 
 
 def in_context(data: t.Any) -> t.Any:
-    return worded(data, advice_context())
+    context = advice_context()
+    return worded(data, context, keeps_remedies=context != MODULE)

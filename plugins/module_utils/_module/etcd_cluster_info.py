@@ -101,7 +101,7 @@ def _cluster_state(cluster: Cluster, found: t.Sequence[Finding]) -> Result:
         **versions_data(cluster),
         "healthy": is_healthy_cluster(cluster) and not cluster.disconnected_pairs,
         "concerns": [{"code": concern.code, "message": concern.text(context)} for concern in found],
-        "findings": [one.data(context) for one in (*warned, *performance_findings(cluster, time.time()))],
+        "findings": [one.module_data(context) for one in (*warned, *performance_findings(cluster, time.time()))],
         # The role reports them itself.
         "warnings": [concern.text(context) for concern in warned if context == MODULE],
         "initial_cluster": initial_cluster(cluster, initial_cluster_names(cluster)),

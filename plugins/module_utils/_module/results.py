@@ -11,9 +11,9 @@ import typing as t
 
 from .._client.errors import NOT_ETCD, PUBLIC_CODES, SERVER_ERROR, EtcdError
 from .._client.net.addresses import InvalidEndpoint
-from .._core.output.report import cluster_data, finding_data, health_data, refusal_result, step_data
+from .._core.output.report import cause_text, cluster_data, finding_data, health_data, refusal_result, step_data
 from .._core.refusals import terms
-from .._core.refusals.advice import Advice, Text, advise
+from .._core.refusals.advice import Advice, Text, advise, either
 from .._core.refusals.check_table import checks_text
 from .._core.state.model import hex_id
 from .._operations.cluster.exceptions import ApplyFailed, DefragResult, Refused, Wait
@@ -77,7 +77,7 @@ def failure(cause: Exception) -> Result:
     code = error.code if error.code in PUBLIC_CODES else SERVER_ERROR
     next_step = error.next_step or _NEXT_STEPS[code]
     return {
-        "msg": f"{error.message}. " + next_step,
+        "msg": cause_text("error", code, error.message) + " " + next_step,
         "error": {"code": code, "message": error.message, "next_step": next_step},
     }
 
@@ -118,7 +118,7 @@ def waits_data(waits: tuple[Wait, ...]) -> list[Result]:
 
 _URLS = Advice("endpoints", "etcd_cluster_client_urls and etcd_cluster_endpoints")
 _NEXT_STEPS: t.Mapping[str, Text] = {
-    "connection_refused": advise("Start etcd there ({}), or correct {}.", terms.START, _URLS),
+    "connection_refused": either(advise("Start etcd there ({}).", terms.START), advise("Correct {}.", _URLS)),
     "timeout": advise(
         "Check the network to the members and their logs, or raise {}; then run this again.",
         terms.option("request_timeout"),

@@ -15,9 +15,8 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ...module_utils._core.diagnosis import failures
 from ...module_utils._core.diagnosis.copies import hosts_to_compare
-from ...module_utils._core.diagnosis.diagnose import Diagnosis, diagnose
+from ...module_utils._core.diagnosis.diagnose import Diagnosis
 from ...module_utils._core.diagnosis.observation import Observation
-from ...module_utils._core.diagnosis.offers import Objections, Offer, offer_of
 from ...module_utils._core.output.status_text import check_text, status_text
 from ...module_utils._core.records.hosts import Observed
 from ...module_utils._core.refusals.advice import worded
@@ -35,7 +34,7 @@ from .._action import Result
 from .._observation import all_backups
 from .._scope import CONTROLLER, QUERY_HOST, reads
 from .._step import Call, End, Step, tolerated
-from . import copies, lease
+from . import copies, lease, restore
 from .hosts import brief_inspection, with_evidence
 
 # The steps that start, await or query members.
@@ -50,19 +49,20 @@ def _diagnose(step: Step, seen: Observation) -> Diagnosis:
     """Compares the databases if etcd has reported a difference, and asks the planner of each offered playbook."""
     names = {one.host: one.name for one in hosts_to_compare(seen)}
     seen = replace(seen, copies={names[host]: one for host, one in copies.compare(step, list(names)).items()})
-    offered = filter(None, (offer_of(one, seen.context) for one in diagnose(seen).findings))
-    return diagnose(replace(seen, objections=_objections(step, seen, offered)))
+    return offers.verified_diagnosis(step.run, seen, _planners(step))
 
 
-def _objections(step: Step, seen: Observation, offered: t.Iterable[Offer]) -> Objections:
-    run, host, found = step.run, query_host(step.run), {}
-    for offer in dict.fromkeys(offered):
-        found[offer] = offers.preflight_objection(run, seen, offer)
-        question = None if found[offer] else offers.question(run, seen, offer)
-        if question:
-            call = Call(question[0], {**connection(run, host), **question[1]}, required=False, host=host)
-            found[offer] = offers.objection(seen, offer, step.probe(call))
-    return {offer: one for offer, one in found.items() if one}
+def _planners(step: Step) -> offers.Planners:
+    run = step.run
+
+    def ask(module: str, args: Result) -> Result:
+        host = query_host(run)
+        return step.probe(Call(module, {**connection(run, host), **args}, required=False, host=host))
+
+    def read_data(host: str) -> Result:
+        return step.probe(restore.read_call(run.of(host))._replace(required=False, host=host))
+
+    return offers.Planners(ask, read_data)
 
 
 def _observe(run: Run, cluster: t.Mapping[str, t.Any], others: t.Iterable[Finding] = ()) -> Observation:
@@ -109,10 +109,10 @@ def explain(step: Step, name: str, result: Result) -> Result:
     if "findings" in result or not (run.maybe_options and run.reachable):
         return result
     context = context_of(run)
-    result = with_login_step(run, worded(result, context))
-    offer = failures.discarding_offer(result)
+    result = with_login_step(run, worded(result, context, keeps_remedies=True))
+    offer = failures.discarding_offer(result, context)
     with contextlib.suppress(AnsibleError, End):
-        is_refused = offer and _objections(step, observation(run, {}, run.reachable), [offer])
+        is_refused = offer and offers.objection_to(run, observation(run, {}, run.reachable), offer, _planners(step))
         if is_refused or failures.needs_diagnosis(result, name.startswith(_USE_MEMBERS)):
             seen = observation(run, _query(step, query_host(run)), dict(_inspect_all(step)))
             # After a plan, the run may have enabled TLS.

@@ -185,14 +185,14 @@ def finish_foreign(step: Step) -> Result:
     return {}
 
 
-def _read_call(run: Run) -> Call:
+def read_call(run: Run) -> Call:
     """A member with one damaged page cannot return."""
     return Call("etcd_data_dir_info", {**data_paths(run), "count_keys": True})
 
 
 @reads(EACH_HOST)
 def read_data_dir(step: Step) -> Result:
-    return step.call(_read_call(step.run))
+    return step.call(read_call(step.run))
 
 
 @reads(QUERY_HOST)
@@ -288,4 +288,4 @@ def require_recovery_space(step: Step) -> Result:
 @writes(EACH_HOST)
 def stop_and_read(step: Step) -> Result:
     """The members may have received more entries before they stopped."""
-    return step.calls(*members.stop_calls(step.run), _read_call(step.run))[-1]
+    return step.calls(*members.stop_calls(step.run), read_call(step.run))[-1]

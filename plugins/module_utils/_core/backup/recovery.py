@@ -18,7 +18,7 @@ from dataclasses import replace
 from ..identity.clusters import Evidence, identify
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import Advice, advise
+from ..refusals.advice import Advice, advise, in_order
 from ..refusals.refusal import Refusal, run_checks
 from ..state.data_directory import DataDirectory
 from ..state.model import Cluster, Member, hex_id
@@ -222,10 +222,9 @@ def _with_quorum(cluster: Cluster, hosts: t.Sequence[SurvivingData], consent: Co
         f"the cluster {hex_id(cluster.cluster_id)} has quorum, so there is nothing to recover",
         advise("The data of {} is damaged. Rebuild it from the others ({}).", damaged[0], terms.rebuild(damaged[0]))
         if len(damaged) == len(unhealthy) == 1
-        else advise(
-            "Start the stopped members ({}), and rebuild those that have lost their data ({}).",
-            terms.START,
-            terms.rebuild("NAME"),
+        else in_order(
+            advise("Start the stopped members ({}).", terms.START),
+            advise("Rebuild those that have lost their data ({}).", terms.rebuild(terms.NAME)),
         ),
         before=quorum_of(cluster),
     )
@@ -233,7 +232,7 @@ def _with_quorum(cluster: Cluster, hosts: t.Sequence[SurvivingData], consent: Co
 
 def _no_survivor(survivor: str, with_data: t.Sequence[SurvivingData], has_log: bool) -> Refusal:
     subject = f"{survivor} is not a" if survivor else "there is no"
-    restore = advise("Restore a snapshot ({}).", terms.playbook("restore", restore_from="FILE"))
+    restore = advise("Restore a snapshot ({}).", terms.RESTORE)
     replay = Advice(
         "", " A WAL is readable: to keep the writes since the snapshot, add -e etcd_cluster_restore_until=end."
     )

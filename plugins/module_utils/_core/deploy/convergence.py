@@ -24,7 +24,7 @@ from ..member.plan import ABSENT, PRESENT, PROMOTED, Goal
 from ..member.planner import joiner_checks
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import advise
+from ..refusals.advice import advise, in_order
 from ..refusals.preconditions import check_changeable
 from ..refusals.refusal import Refusal, run_checks
 from ..state.model import Cluster, Member, Probe
@@ -287,9 +287,9 @@ def _name_in_use(cluster: Cluster, member: Member | None, one: DesiredMember) ->
     return Refusal(
         codes.AMBIGUOUS_IDENTITY,
         f"the host of {_describe(one)} holds no data, and {one.name} runs at {where}",
-        advise(
-            "Replace the member with this host ({}). To add the host as another member, give it a different name.",
-            terms.managed(terms.rebuild(one.name)),
+        in_order(
+            advise("Replace the member with this host ({}).", terms.managed(terms.rebuild(one.name))),
+            "To add the host as another member, give it a different name.",
         ),
         before=quorum_of(cluster),
     )

@@ -18,7 +18,7 @@ from dataclasses import dataclass, replace
 from ..member.plan_warnings import untested_warnings
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import advise
+from ..refusals.advice import advise, in_order
 from ..refusals.check_table import BLOCKING, PASSES, CheckResult
 from ..refusals.preconditions import check_changeable
 from ..refusals.quorum import endpoints_remedy, unhealthy_voters
@@ -163,10 +163,13 @@ def _plan_resume(hosts: t.Sequence[Host]) -> Verdict:
     return check_data_readable(hosts) or Refusal(
         codes.NO_QUORUM,
         f"no member responds, although etcd is running on every host that has data ({host_names(startable)})",
-        advise(
-            "Check the members' logs. If the members listen on addresses that are not in the inventory, list them "
-            "in {}. If members are permanently lost, run quorum.etcd.recover.",
-            terms.option("endpoints"),
+        in_order(
+            "Check the members' logs.",
+            advise(
+                "If the members listen on addresses that are not in the inventory, list them in {}.",
+                terms.option("endpoints"),
+            ),
+            terms.IF_MEMBERS_ARE_LOST,
         ),
         before=Quorum(len(hosts), 0),
     )
@@ -344,17 +347,15 @@ def _explain_address_change(cluster: Cluster, hosts: t.Sequence[Host], refusal: 
     if refusal.code != codes.NO_QUORUM or not readdressed or not Quorum(len(cluster.voters), len(here)).holds:
         return refusal
     member, host = readdressed[0]
-    return refusal._replace(
-        next_step=advise(
-            "The members expect {} at {}, but it is at {}. Temporarily add the old addresses back to the hosts, list "
-            "the old client URLs in {}, and run this again to move the members. If that is not possible, run "
-            "quorum.etcd.recover.",
-            host.name,
-            ", ".join(member.peer_urls),
-            ", ".join(host.peer_urls),
-            terms.option("endpoints"),
-        )
+    move = advise(
+        "The members expect {} at {}, but it is at {}. Temporarily add the old addresses back to the hosts, list "
+        "the old client URLs in {}, and run this again to move the members.",
+        host.name,
+        ", ".join(member.peer_urls),
+        ", ".join(host.peer_urls),
+        terms.option("endpoints"),
     )
+    return refusal._replace(next_step=in_order(move, advise("If that is not possible, run {}.", terms.RECOVER)))
 
 
 def _explain_unlisted(cluster: Cluster, hosts: t.Sequence[Host], refusal: Refusal) -> Refusal:

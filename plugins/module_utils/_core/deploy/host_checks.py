@@ -12,7 +12,7 @@ import typing as t
 from ..identity.clusters import Evidence, identify
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import Advice, advise
+from ..refusals.advice import Advice, advise, either, in_order
 from ..refusals.refusal import Refusal
 from ..state.hosts import DATA, INCOMPLETE, STAGED, UNREADABLE, Host, Overrides
 from ..state.model import Cluster, hex_id
@@ -95,8 +95,10 @@ def _data_dir_changed(hosts: t.Sequence[Host]) -> Refusal | None:
         return Refusal(
             codes.DATA_DIR_CHANGED,
             f"{host.name} {usage} the data directory {other}, but the desired one is {host.data_dir.path}",
-            advise("Set {} to {}.", terms.option("data_dir"), other)
-            + _relocation_advice(host, other + "/member", host.data_dir.path + "/member"),
+            in_order(
+                advise("Set {} to {}.", terms.option("data_dir"), other),
+                _relocation_advice(host, other + "/member", host.data_dir.path + "/member"),
+            ),
         )
     return None
 
@@ -111,8 +113,10 @@ def _wal_dir_changed(hosts: t.Sequence[Host]) -> Refusal | None:
         return Refusal(
             codes.WAL_DIR_CHANGED,
             f"{host.name} {usage} the WAL directory {other}, but the desired one is {desired}",
-            advise("Revert {}; no data is missing.", terms.option("wal_dir"))
-            + _relocation_advice(host, other, desired),
+            in_order(
+                advise("Revert {}; no data is missing.", terms.option("wal_dir")),
+                _relocation_advice(host, other, desired),
+            ),
         )
     return None
 
@@ -120,7 +124,7 @@ def _wal_dir_changed(hosts: t.Sequence[Host]) -> Refusal | None:
 def _relocation_advice(host: Host, source: str, target: str) -> Advice:
     return Advice(
         advise(
-            " To move it, change one host at a time, and rebuild that member ({}). Alternatively, stop etcd on "
+            "To move it, change one host at a time, and rebuild that member ({}). Alternatively, stop etcd on "
             "the host, move {} to {}, and run quorum.etcd.deploy.",
             terms.rebuild(host.name),
             source,
@@ -166,7 +170,10 @@ def check_data_present(cluster: Cluster | None, hosts: t.Sequence[Host], overrid
     return Refusal(
         codes.DATA_LOST,
         "; ".join(_describe_losses(lost)),
-        "Mount the disk if it is not mounted, then run this again. " + _data_loss_advice(lost, is_bootstrap, overrides),
+        in_order(
+            "Mount the disk if it is not mounted, then run this again.",
+            _data_loss_advice(lost, is_bootstrap, overrides),
+        ),
     )
 
 
@@ -178,12 +185,11 @@ def _check_existing_cas(hosts: t.Sequence[Host], overrides: Overrides) -> Refusa
         codes.DATA_LOST,
         f"private CAs for {overrides.cluster_name} already exist ({overrides.ca_dir}), so the cluster may have run "
         f"before, but no host has data: {host_names(hosts)}",
-        advise(
-            "Mount any unmounted data disks, then run this again. If the CAs belong to another cluster, give this "
-            "one a unique {}. ",
-            terms.option("cluster_name"),
-        )
-        + _data_loss_advice((), True, overrides),
+        in_order(
+            "Mount any unmounted data disks, then run this again.",
+            advise("If the CAs belong to another cluster, give this one a unique {}.", terms.option("cluster_name")),
+            _data_loss_advice((), True, overrides),
+        ),
     )
 
 
@@ -208,10 +214,11 @@ def _data_loss_advice(lost: t.Sequence[Host], is_bootstrap: bool, overrides: Ove
     if not is_bootstrap and overrides.rebuild:
         return advise("If the data is lost, add {} to rebuild {} too.", terms.accept(codes.DATA_LOST), host_names(lost))
     if not is_bootstrap:
-        return advise(
-            "If the data is lost, rebuild the member ({}). If the host is no longer a member, {}.",
-            Advice(f"rebuild: {lost[0].name}", terms.rebuild(lost[0].name)),
-            Advice("use " + terms.accept(codes.DATA_LOST), foreign="remove it from the group"),
+        rebuild = Advice(f"rebuild: {lost[0].name}", terms.rebuild(lost[0].name))
+        leave = Advice("use " + terms.accept(codes.DATA_LOST), foreign="remove it from the group")
+        return in_order(
+            advise("If the data is lost, rebuild the member ({}).", rebuild),
+            advise("If the host is no longer a member, {}.", leave),
         )
     mismatch = f", not {overrides.forget}" if overrides.forget else ""
     empty = advise(" For a new, empty cluster, use {}{}.", terms.setting("forget", overrides.cluster_name), mismatch)
@@ -246,8 +253,7 @@ def check_data_readable(hosts: t.Sequence[Host]) -> Refusal | None:
             return Refusal(
                 codes.STALE_DATA,
                 f"the data directory of {host.name} cannot be verified, and no member responds: {host.data_dir.reason}",
-                "Keep the directory. Check the disk and the other members' logs. If members are permanently lost, "
-                "run quorum.etcd.recover.",
+                in_order("Keep the directory. Check the disk and the other members' logs.", terms.IF_MEMBERS_ARE_LOST),
             )
     return None
 
@@ -292,7 +298,7 @@ def _refuse_stale(cluster: Cluster, host: Host, overrides: Overrides) -> Refusal
             codes.CLUSTER_ID_MISMATCH,
             f"{host.name} {usage} of cluster {hex_id(data.cluster_id)}, but this group's cluster is "
             f"{hex_id(cluster.cluster_id)}",
-            advise("Remove the host from the group, or stop etcd on it and wipe its data ({}).", wipe),
+            either("Remove the host from the group.", advise("Stop etcd on it and wipe its data ({}).", wipe)),
         )
     return (
         None

@@ -11,7 +11,7 @@ import typing as t
 
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import Advice, advise, joined
+from ..refusals.advice import Advice, advise, in_order, joined
 from ..refusals.check_table import BLOCKING, CheckResult
 from ..refusals.quorum import labels
 from ..refusals.refusal import Refusal
@@ -137,8 +137,5 @@ def unlisted(cluster: Cluster, hosts: t.Sequence[Host]) -> tuple[Member, ...]:
 
 def unlisted_remedy(down: t.Sequence[Member]) -> Advice:
     """A deployment cannot start a member without a host in the group."""
-    return advise(
-        "Bring back {}. Remove members that are permanently lost ({}).",
-        labels(down),
-        Advice(terms.setting("remove_unlisted", "true"), joined("; ", map(terms.removal, down))),
-    )
+    removals = Advice(terms.setting("remove_unlisted", "true"), joined("; ", map(terms.removal, down)))
+    return in_order(f"Bring back {labels(down)}.", advise("Remove members that are permanently lost ({}).", removals))

@@ -298,7 +298,7 @@ def _check_files_read(request: UpgradeRequest, members: t.Iterable[Member]) -> R
             "Run quorum.etcd.etcd_host_info as root with raft_files: true on each host.",
             advise(
                 "Rebuild a member whose files are damaged ({}). To upgrade unchecked, use {}.",
-                terms.rebuild("NAME"),
+                terms.rebuild(terms.NAME),
                 terms.accept(codes.RAFT_FILES_UNREAD),
             ),
         ),

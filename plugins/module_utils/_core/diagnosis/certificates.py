@@ -12,7 +12,7 @@ import typing as t
 from ..discovery.renewal import renewal_advice
 from ..records.evidence import CertificateFile
 from ..refusals import terms
-from ..refusals.advice import PLAYBOOK, wording
+from ..refusals.advice import Text, advise, in_order
 from ..state.finding import Finding
 from ..tls.expiry import expiring_on, expiry_lines
 from .observation import MemberHost, Observation
@@ -53,7 +53,7 @@ def unusable_certificates(seen: Observation) -> t.Iterator[Finding]:
             yield Finding(
                 code,
                 message.format(", ".join(names)),
-                f"Check the clocks, and restart no member yet. {_renewal(seen, files[0][0], has_expired_ca)}",
+                in_order("Check the clocks, and restart no member yet.", _renewal(seen, files[0][0], has_expired_ca)),
                 names[0] if len(names) == 1 else "",
                 tuple(f"{file['path']} on {host.host}: {text}" for host, file, text in files),
             )
@@ -67,13 +67,15 @@ def expiring_certificates(seen: Observation) -> t.Iterator[Finding]:
     return (Finding("certificate_expires", line, step) for line in expiry_lines(found))
 
 
-def _renewal(seen: Observation, host: MemberHost, of_ca: bool) -> str:
-    first = "Bring back the unreachable hosts, or take them out of the group. " if seen.unreachable else ""
+def _renewal(seen: Observation, host: MemberHost, of_ca: bool) -> Text:
+    first = "Bring back the unreachable hosts, or take them out of the group." if seen.unreachable else ""
     if host.instance:
-        return first + renewal_advice([one.instance for one in seen.hosts if one.instance], of_ca)
+        return in_order(first, renewal_advice([one.instance for one in seen.hosts if one.instance], of_ca))
     if host.certificates == "private_ca":
         playbook = "rotate_certificates" if of_ca else "deploy"
-        return f"{first}Run quorum.etcd.{playbook}. {wording(terms.IF_CAS_ARE_LOST, PLAYBOOK)}"
+        return in_order(first, advise("Run {}. {}", terms.playbook(playbook), terms.IF_CAS_ARE_LOST))
     if host.certificates == "given":
-        return f"{first}Provide valid certificates in the inventory, and run quorum.etcd.deploy."
+        return in_order(
+            first, advise("Provide valid certificates in the inventory, and run {}.", terms.playbook("deploy"))
+        )
     return "Renew the files with the tool that issued them."

@@ -10,82 +10,110 @@ from __future__ import annotations
 import typing as t
 
 from ..backup.backups import backup_findings
+from ..health.causes import causes_first, is_explained
 from ..health.concerns import known_faults
 from ..health.consistency import DIFFERS
 from ..health.job_findings import job_concerns
-from ..state.finding import FAILURE, Finding, finding_of
-from ..state.model import LOGIN_ERRORS
-from ..state.quorum import Quorum
-from . import network
+from ..state.finding import FAILURE, Finding
+from . import membership, network, repairs, symptoms
 from .certificates import expiring_certificates, unusable_certificates
 from .members import member_findings
-from .membership import blocked_membership, with_membership
 from .observation import Observation
-from .offers import offer_of, without_refused
+from .offers import is_waiting, without_refused
+from .roster import Roster
 from .stored_data import MOVED
 
-# These say only that a member does not work.
-_OF_MEMBER = (
-    *("member_unhealthy", "member_unstarted", "vote_lost"),
-    *("removed_member_answers", "not_a_member", "peer_urls_differ"),
-)
-# These state the effect on the cluster. Their own next steps are guesses.
-_OF_CLUSTER = ("no_quorum", "too_few_healthy", "no_fault_tolerance", "query_failed")
-# These affect connections, and so other members than their own.
-_BETWEEN_HOSTS = (
-    *(
-        "peer_unreachable",
-        "name_unresolved",
-        "tls_error",
-        "certificate_expired",
-        "certificate_unusable",
-        "tls_disabled",
-    ),
-)
 # A member can have these while it runs, and be unhealthy for another reason.
 _LATENT = ("member_crashing", "out_of_memory", "disk_full", "unit_masked", *MOVED)
-_UNEXPLAINED = "The other members are enough for a quorum. If they do not form one within a minute, read their logs."
-_RUNNING = "Its process is running. Check its log, and the network to its client URL."
-_ALL_RUNNING = "etcd is running on all inspected hosts. If they do not form a quorum within a minute, read their logs."
-_FOLLOWS = "Resolve the findings above."
 
 
 class Diagnosis(t.NamedTuple):
-    """`findings` begins with the failures. `causes` are those of them that can keep a member from working."""
+    """`findings` begins with the one to resolve first. `causes` are the faults on the hosts that stop members."""
 
     findings: tuple[Finding, ...]
     causes: tuple[Finding, ...]
 
 
 def diagnose(seen: Observation) -> Diagnosis:
-    of_hosts = without_refused(list(_host_findings(seen)), seen.objections, seen.context)
-    running = [host.name for host in seen.hosts if host.is_running and not host.evidence["exit_reason"]]
-    causes = [
-        one for one in of_hosts if one.severity == FAILURE and not (one.code in _LATENT and one.member in running)
-    ]
-    symptoms = list(_symptoms(seen, causes))
-    # Without evidence, nothing is known to be a cause.
-    found = [*seen.identity, *(of_hosts + symptoms if seen.hosts else symptoms + of_hosts)]
+    of_members, roster = member_findings(seen)
+    of_hosts = list(_host_findings(roster, of_members))
+    causes = [finding for finding in of_hosts if _is_cause(seen, finding)]
+    found = _combined(roster, of_hosts, causes)
     # Any other failure already explains the difference.
-    found += () if any(one.severity == FAILURE for one in found) else blocked_membership(seen)
-    found += () if any(one.code in _BETWEEN_HOSTS for one in causes) else _handshakes(seen)
+    if all(finding.severity != FAILURE for finding in found):
+        found += membership.blocked_membership(roster)
+    found += _other_findings(seen, found, causes)
+    ordered = _ordered(seen, list(dict.fromkeys(found)))
+    keys = {(cause.code, cause.member) for cause in causes}
+    return Diagnosis(tuple(ordered), tuple(finding for finding in ordered if (finding.code, finding.member) in keys))
+
+
+def _is_cause(seen: Observation, finding: Finding) -> bool:
+    running = [host.name for host in seen.hosts if host.is_running and not host.evidence["exit_reason"]]
+    return finding.severity == FAILURE and not (finding.code in _LATENT and finding.member in running)
+
+
+def _combined(roster: Roster, of_hosts: t.Sequence[Finding], host_causes: t.Sequence[Finding]) -> list[Finding]:
+    """Returns the findings of the identification, the hosts and the cluster, with the symptoms that each explains."""
+    seen = roster.seen
+    reported = [*symptoms.reported(seen), *membership.differences(roster)]
+    hostless = list(membership.hostless_members(roster, reported))
+    causes = [*host_causes, *hostless]
+    specific = [
+        symptoms.with_symptoms(roster, finding, causes) if finding in causes else finding
+        for finding in (*of_hosts, *hostless)
+    ]
+    of_cluster = [
+        symptoms.with_host_evidence(roster, finding, bool(causes))
+        for finding in reported
+        if not _is_superseded(seen, finding, causes)
+    ]
+    # Without evidence, nothing is known to be a cause.
+    found = [*specific, *of_cluster] if seen.hosts else [*of_cluster, *specific]
+    return [symptoms.with_split_symptoms(finding) for finding in (*seen.identity, *found)]
+
+
+def _is_superseded(seen: Observation, reported: Finding, causes: t.Sequence[Finding]) -> bool:
+    """Returns whether the hosts have answered the same question as the cluster."""
+    # Each inspected host has tested the peer URLs of the others itself.
+    if reported.code == "links_unverified":
+        return bool(seen.hosts) and not seen.unseen
+    # The files may show that another member is the wrong one.
+    if any(
+        cause.code == reported.code and (cause.member == reported.member or cause.code == DIFFERS) for cause in causes
+    ):
+        return True
+    return any(finding.code == reported.code for finding in seen.identity)
+
+
+def _ordered(seen: Observation, found: t.Sequence[Finding]) -> list[Finding]:
+    """Puts the steps that can be taken now first. Of the symptoms of a failure, only the effects remain."""
+    failures = [finding for finding in found if finding.severity == FAILURE]
+    shown = [finding for finding in found if finding.code in symptoms.EFFECTS or not is_explained(finding, failures)]
+    explained = [finding for finding in shown if is_explained(finding, shown)]
+    checked = without_refused([finding for finding in shown if finding not in explained], seen.objections, seen.context)
+    return causes_first([*sorted(checked, key=lambda finding: is_waiting(finding, seen.context)), *explained])
+
+
+def _other_findings(seen: Observation, found: t.Sequence[Finding], causes: t.Sequence[Finding]) -> list[Finding]:
+    has_network_cause = any(cause.code in symptoms.BETWEEN_HOSTS for cause in causes)
+    handshakes = [] if has_network_cause else list(_handshakes(seen))
     has_expired = any(one.code == "certificate_expired" for one in causes)
-    found += [
-        *_slow_disks(seen, [one.member for one in symptoms if one.code == "slow_disk"]),
+    return [
+        *handshakes,
+        *_slow_disks(seen, [one.member for one in found if one.code == "slow_disk"]),
         *expiring_certificates(seen),
         *(one for result in seen.results for one in job_concerns(result)),
         *backup_findings(seen.backups),
         *(one for one in seen.others if not (has_expired and one.code == "client_certificate_missing")),
         *known_faults([one.get("version") or "" for one in seen.cluster.get("members", ())]),
     ]
-    found = without_refused(found, seen.objections, seen.context)
-    return Diagnosis(tuple(sorted(dict.fromkeys(found), key=lambda one: one.severity != FAILURE)), tuple(causes))
 
 
-def _host_findings(seen: Observation) -> t.Iterator[Finding]:
-    members, repairs = member_findings(seen)
+def _host_findings(roster: Roster, members: t.Sequence[Finding]) -> t.Iterator[Finding]:
+    seen = roster.seen
     for host, name in seen.unreachable.items():
-        step = repairs.unreachable(name) if name else ""
+        step = repairs.unreachable(roster, host) if name else ""
         yield Finding("host_unreachable", f"The host {host} cannot be reached.", step, name)
     for host, (name, error) in seen.failed.items():
         step = "Correct that error, and run this again."
@@ -100,74 +128,11 @@ def _host_findings(seen: Observation) -> t.Iterator[Finding]:
     yield from shared
     # The files and the probes say more than etcd's log.
     yield from (one for one in members if one.code not in [other.code for other in shared])
-    down = [host.name for host in (*repairs.lost, *repairs.blocked) if not seen.responds(host)]
+    down = [host.name for host in (*roster.lost, *roster.blocked, *roster.removed) if not seen.responds(host)]
     yield from network.blocked_ports(seen, down)
-    yield from () if certificates else network.failed_handshakes(seen, down)
+    if not certificates:
+        yield from network.failed_handshakes(seen, down)
     yield from network.clock_skew(seen)
-
-
-def _symptoms(seen: Observation, causes: t.Sequence[Finding]) -> t.Iterator[Finding]:
-    """What the cluster itself reports, as far as the causes do not say it better."""
-    explained = {one.member for one in causes if one.member}
-    members = (seen.member_of(host) for host in seen.hosts if host.name in explained)
-    explained.update(label for member in members if member for label in (member["id"], member["name"]))
-    # One failed member does not explain why the other two have no quorum.
-    remaining = Quorum(seen.voters, seen.voters - seen.absent_voters - len({one.member for one in causes}))
-    affects_others = any(one.code in _BETWEEN_HOSTS or not remaining.holds for one in causes)
-    logs = {host.name: host.evidence["complaints"][-1:] for host in seen.hosts}
-    compared = {DIFFERS} & {one.code for one in causes}
-    for one in with_membership(seen, _reported(seen)):
-        if one.code in compared or (one.code == "hash_failed" and one.member in explained):
-            continue
-        if one.code in [other.code for other in seen.identity] or (one.code in _OF_MEMBER and one.member in explained):
-            continue
-        # Each inspected host has tested the peer URLs of the others itself.
-        if one.code == "links_unverified" and seen.hosts and not seen.unseen:
-            continue
-        if one.code == "peer_url_unreachable" and any(_explains_link(cause, one.member) for cause in causes):
-            continue
-        if one.code == "member_unhealthy" and one.member in logs:
-            step = _RUNNING if offer_of(one, seen.context) else one.next_step
-            found = one._replace(next_step=step, evidence=(*one.evidence, *logs[one.member]))
-            yield from () if affects_others else [found]
-        elif one.code == "alarm" and seen.is_corrupt and compared:
-            yield one._replace(next_step=_FOLLOWS)
-        elif one.code == "no_quorum" and seen.hosts and not causes and not seen.absent_voters:
-            yield one._replace(next_step=_ALL_RUNNING)
-        elif one.code in _OF_CLUSTER and causes and seen.hosts:
-            own = _UNEXPLAINED if one.code == "no_quorum" else one.next_step
-            yield one._replace(next_step=_FOLLOWS if seen.has_quorum or affects_others else own)
-        else:
-            yield one
-
-
-def _explains_link(cause: Finding, member: str) -> bool:
-    return cause.code in _BETWEEN_HOSTS and cause.member in ("", member)
-
-
-def _reported(seen: Observation) -> t.Iterator[Finding]:
-    cluster = seen.cluster
-    if "concerns" in cluster:
-        yield from map(finding_of, cluster.get("findings", cluster["concerns"]))
-        return
-    reason = cluster.get("refusal") or cluster.get("error")
-    if reason:
-        code = reason["code"] if reason["code"] in ("no_quorum", *LOGIN_ERRORS) else "query_failed"
-        yield Finding(
-            code,
-            f"The cluster cannot be queried: {reason['message']}.",
-            reason["next_step"],
-            evidence=tuple(_running(seen)),
-        )
-    else:
-        yield Finding("query_failed", f"The cluster cannot be queried: {cluster['msg']}")
-
-
-def _running(seen: Observation) -> t.Iterator[str]:
-    for host in (one for one in seen.hosts if one.is_running and not one.evidence["exit_reason"]):
-        is_waiting = host.observed["service"]["state"] == "activating"
-        state = f"{host.name} is loading its data or waiting for quorum" if is_waiting else f"{host.name} is running"
-        yield ", and logs: ".join((state, *host.evidence["complaints"][-1:]))
 
 
 def _slow_disks(seen: Observation, reported: t.Container[str]) -> t.Iterator[Finding]:

@@ -9,12 +9,13 @@ from __future__ import annotations
 
 import typing as t
 
-from ..refusals.advice import joined
+from ..output.failed_result import kind_of, with_next_step
+from ..refusals.advice import Text, in_order, next_step_in, wording
 from ..state.finding import Finding
 from .diagnose import Diagnosis
 from .exits import exit_of
 from .members import STOPPED
-from .offers import Offer, offer_in
+from .offers import Offer, is_waiting, offers_in
 
 Result = t.Mapping[str, t.Any]
 
@@ -32,25 +33,21 @@ _SYMPTOMS = frozenset(
 _OBVIOUS = (STOPPED, "host_unreachable", "inspection_failed", "cause_unknown")
 
 
-def _kind(result: Result) -> str:
-    return next((kind for kind in ("refusal", "error") if isinstance(result.get(kind), dict)), "")
-
-
 def needs_diagnosis(result: Result, uses_members: bool) -> bool:
     """A failure without a code needs one if its task starts, awaits or queries members."""
-    kind = _kind(result)
+    kind = kind_of(result)
     return result[kind]["code"] in _SYMPTOMS if kind else uses_members and "module_stderr" not in result
 
 
-def discarding_offer(result: Result) -> Offer | None:
-    """The command in a refusal's next step, if it rebuilds or removes a member."""
-    offer = offer_in(result["refusal"].get("next_step", "")) if _kind(result) == "refusal" else None
-    return offer if offer and offer.playbook in ("replace", "remove") else None
+def discarding_offer(result: Result, context: str) -> Offer | None:
+    """Returns the first playbook in a refusal's next step, if it rebuilds or removes a member."""
+    offers = offers_in(next_step_in(result.get("refusal") or {}), context)
+    return offers[0] if offers and offers[0].playbook in ("replace", "remove") else None
 
 
 def after_rollback(result: Result, member: str, context: str) -> Result:
     """The member runs again, so only the error has the evidence. Other results are returned as they are."""
-    if _kind(result) != "error" or result["error"]["code"] != "rolled_back":
+    if kind_of(result) != "error" or result["error"]["code"] != "rolled_back":
         return result
     error = result["error"]
     known = exit_of(error["message"])
@@ -64,16 +61,23 @@ def explained(result: Result, diagnosis: Diagnosis, context: str) -> Result:
     result = {**result, "findings": [one.data(context) for one in diagnosis.findings]}
     if all(one.code in _OBVIOUS for one in diagnosis.causes):
         return result
-    kind, message = _kind(result), str(result.get("msg", ""))
-    causes = "".join(f"\nCause: {_text(one, message)}" for one in diagnosis.causes)
-    step = joined(" ", dict.fromkeys(one.next_step for one in diagnosis.causes)).wordings[context]
+    causes = "".join(f"\nCause: {_text(cause)}" for cause in diagnosis.causes)
+    step = _next_step(diagnosis, context)
+    kind = kind_of(result)
     if not kind:
-        return {**result, "msg": f"{message}{causes}\nNext: {step}"}
-    reason = {**result[kind], "message": f"{result[kind]['message']}.{causes}".rstrip("."), "next_step": step}
-    prefix = message.partition(result[kind]["message"])[0]
-    return {**result, kind: reason, "msg": f"{prefix}{reason['message']}. {step}"}
+        return {**result, "msg": f"{result.get('msg', '')}{causes}\nNext: {wording(step, context)}"}
+    return with_next_step(result, step, context, f"{result[kind]['message']}.{causes}".rstrip("."))
 
 
-def _text(cause: Finding, shown: str) -> str:
-    evidence = "; ".join(line for line in cause.evidence if line.rstrip(".") not in shown)
-    return f"{cause.message.rstrip('.')} ({': '.join(filter(None, (cause.code, evidence)))})."
+def _next_step(diagnosis: Diagnosis, context: str) -> Text:
+    """Returns the steps of the causes, or that of the finding for which they all wait."""
+    ready = [cause for cause in diagnosis.causes if not is_waiting(cause, context)]
+    if ready:
+        return in_order(*(cause.next_step for cause in ready))
+    first = diagnosis.findings[0]
+    return in_order(first.message, first.next_step)
+
+
+def _text(cause: Finding) -> str:
+    details = ": ".join(filter(None, (cause.code, "; ".join(cause.evidence))))
+    return f"{cause.message.rstrip('.')} ({details})."

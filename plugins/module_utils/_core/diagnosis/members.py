@@ -10,70 +10,101 @@ from __future__ import annotations
 import shlex
 import typing as t
 
-from ..refusals.advice import Text, joined
+from ..health.consistency import DIFFERS
+from ..refusals.advice import Content, in_order
+from ..refusals.remedy import WAIT, Command
 from ..service.etcd_log import LOCKED
 from ..state.finding import FAILURE, Finding, finding_of
-from ..state.hosts import DATA, UNREADABLE
+from ..state.hosts import ABSENT, DATA, EMPTY, UNREADABLE
 from ..state.peer_urls import addresses
-from . import exits, stored_data
-from .copies import disagreement
+from . import exits, repairs, stored_data
+from .copies import Disagreement, disagreement
 from .disks import disk_findings
 from .observation import MemberHost, Observation
-from .repairs import Repairs
+from .roster import Roster
 
 STOPPED = "member_stopped"
+UNSTARTED = "member_unstarted"
 _LOST = ("data_lost", "data_damaged", "data_outdated")
 _CRASH_LIMIT = 3
 # Each client listener accepts that many connections fewer than the limit (etcd server/embed/etcd.go).
 _RESERVED_FILES = 150
 
 
-def member_findings(seen: Observation) -> tuple[list[Finding], Repairs]:
-    """The causes come first, because the repair of one member depends on the state of the others."""
-    causes = [(host, next(_causes(seen, host), None)) for host in seen.hosts]
+def member_findings(seen: Observation) -> tuple[list[Finding], Roster]:
+    """Finds all causes before any next step, because the repair of one member depends on the state of the others."""
+    causes = {host.name: next(_causes(seen, host), None) for host in seen.hosts}
     differing = disagreement(seen)
     wrong = differing.wrong if differing else []
-    codes = [(host, cause.code) for host, cause in causes if cause and host.name not in wrong]
-    repairs = Repairs(
-        seen,
-        lost=[*(host for host, code in codes if code in _LOST), *(one for one in seen.hosts if one.name in wrong)],
-        blocked=[host for host, code in codes if code not in (*_LOST, STOPPED)],
-        moved=sum(1 for _host, code in codes if code == "address_changed"),
-        held=[host for host, code in codes if code == exits.CHECK_FAILED.code] if differing else [],
-        is_disputed=bool(differing and not wrong),
-    )
-    found = list(differing.findings(lambda _name: repairs.resolve(wrong))) if differing else []
-    for host, cause in causes:
+    roster = _roster(seen, causes, differing)
+    found = list(differing.findings(lambda _name: repairs.resolve(roster, wrong))) if differing else []
+    for host in seen.hosts:
+        cause = causes[host.name]
         if cause and host.name not in wrong:
-            step = joined(" ", (cause.next_step, _repair(repairs, host, cause)))
+            step = in_order(cause.next_step, _repair(roster, host, cause))
             found.append(cause._replace(member=host.name, next_step=step))
-        found += _lost_vote(repairs, host)
-        found += (one for one in disk_findings(host.name, host.observed) if one != cause)
-        found += () if cause and not seen.responds(host) else _crashes(repairs, host)
-    return found, repairs
+        found += _lost_vote(roster, host)
+        found += (finding for finding in disk_findings(host.name, host.observed) if finding != cause)
+        if seen.responds(host) or not cause:
+            found += _crashes(roster, host)
+    return found, roster
 
 
-def _lost_vote(repairs: Repairs, host: MemberHost) -> t.Iterator[Finding]:
+def _roster(seen: Observation, causes: t.Mapping[str, Finding | None], differing: Disagreement | None) -> Roster:
+    codes = {name: cause.code for name, cause in causes.items() if cause}
+    codes.update(dict.fromkeys(differing.wrong if differing else (), DIFFERS))
+
+    def hosts_with(*wanted: str) -> list[MemberHost]:
+        return [host for host in seen.hosts if codes.get(host.name, "") in wanted]
+
+    stopped = hosts_with(STOPPED)
+    lost = hosts_with(*_LOST, DIFFERS)
+    removed = [host for host in hosts_with(exits.REMOVED.code) if _is_no_member(seen, host)]
+    unjoined = [*hosts_with(UNSTARTED), *(host for host in hosts_with("") if _is_no_member(seen, host))]
+    sorted_hosts = [*hosts_with(""), *stopped, *lost, *removed, *unjoined]
+    return Roster(
+        seen,
+        stopped=stopped,
+        blocked=[host for host in seen.hosts if host not in sorted_hosts],
+        lost=lost,
+        removed=removed,
+        unjoined=unjoined,
+        moved=len(hosts_with("address_changed")),
+        held=hosts_with(exits.CHECK_FAILED.code) if differing else [],
+        is_disputed=bool(differing and not differing.wrong),
+    )
+
+
+def _is_no_member(seen: Observation, host: MemberHost) -> bool:
+    """Without quorum, the member list may be older than the host's data."""
+    is_certain = seen.has_quorum or (seen.members and host.data["state"] in (ABSENT, EMPTY))
+    return bool(is_certain) and not seen.member_of(host)
+
+
+def _lost_vote(roster: Roster, host: MemberHost) -> t.Iterator[Finding]:
     """The cluster's own finding, with the command that fits this host."""
-    member = repairs.seen.member_of(host)
-    for reported in map(finding_of, repairs.seen.cluster.get("findings", ())):
-        if member and reported.code == "vote_lost" and reported.member == member["name"]:
-            yield reported._replace(next_step=repairs.restore_vote(host), member=host.name)
+    member = roster.seen.member_of(host)
+    for reported in roster.seen.cluster.get("findings", ()):
+        if member and reported["code"] == "vote_lost" and reported["member"] == member["name"]:
+            yield finding_of(reported)._replace(next_step=repairs.restore_vote(roster, host), member=host.name)
 
 
-def _repair(repairs: Repairs, host: MemberHost, cause: Finding) -> Text:
-    if cause.code in _LOST:
-        return repairs.rebuild(host)
-    if cause.code in stored_data.MOVED:
+def _repair(roster: Roster, host: MemberHost, cause: Finding) -> Content:
+    seen = roster.seen
+    if host in roster.lost:
+        return repairs.rebuild(roster, host)
+    if host in roster.unjoined:
+        return repairs.join(roster, host.name, seen.member_of(host))
+    if host in roster.removed:
+        return repairs.readmit(roster, host)
+    if host in roster.held:
+        return Command("It starts once the difference between the members is resolved.", WAIT)
+    if cause.code in (*stored_data.MOVED, exits.REMOVED.code):
         return ""
-    if host in repairs.held:
-        return "It starts once the difference between the members is resolved."
-    if cause.code == exits.REMOVED.code:
-        return "" if cause.next_step else repairs.rejoin(host)
     if cause.code == "address_changed" and not cause.next_step:
-        return repairs.readdress(host, is_configured=_has_new_address(repairs.seen, host))
-    is_alive = repairs.seen.responds(host) or host.evidence["frozen"] or _is_at_file_limit(host)
-    return "" if is_alive else repairs.start(host, cause)
+        return repairs.readdress(roster, host, is_configured=_has_new_address(seen, host))
+    is_alive = seen.responds(host) or host.evidence["frozen"] or _is_at_file_limit(host)
+    return "" if is_alive else repairs.start(roster, host, cause.code)
 
 
 def _causes(seen: Observation, host: MemberHost) -> t.Iterator[Finding]:
@@ -83,7 +114,7 @@ def _causes(seen: Observation, host: MemberHost) -> t.Iterator[Finding]:
         step = f"Run systemctl unmask {shlex.quote(host.unit)} on {host.host}."
         yield Finding("unit_masked", f"The unit of {name} is masked, so it cannot start.", step, evidence=_state(host))
     yield from stored_data.other_directory(host)
-    if seen.has_quorum and not seen.member_of(host):
+    if _is_no_member(seen, host):
         if host.data["state"] == DATA:
             stored = f"its data is that of member {host.data['member_id']}, which the cluster does not list"
             yield Finding(exits.REMOVED.code, f"{name} was removed from the cluster.", evidence=(stored,))
@@ -114,6 +145,9 @@ def _is_at_file_limit(host: MemberHost) -> bool:
 
 def _missing_data(seen: Observation, host: MemberHost) -> t.Iterator[Finding]:
     data, copy = host.data, seen.copies.get(host.name)
+    if stored_data.has_not_joined(seen, host):
+        evidence = tuple(filter(None, (host.evidence["exit_reason"], *_state(host))))
+        yield Finding(UNSTARTED, f"{host.name} has not joined the cluster, and has no data yet.", evidence=evidence)
     if stored_data.is_missing(seen, host):
         message = f"{host.name} has lost its data: {data['reason'] or data['path'] + ' is empty'}."
         step = "Check first whether its disk only needs to be mounted."
@@ -184,7 +218,7 @@ def _read_log(host: MemberHost) -> str:
     return f"Find the cause in {log} on {host.host}, and correct it."
 
 
-def _crashes(repairs: Repairs, host: MemberHost) -> t.Iterator[Finding]:
+def _crashes(roster: Roster, host: MemberHost) -> t.Iterator[Finding]:
     crashes = host.evidence["crashes"]
     if not crashes:
         return
@@ -194,5 +228,5 @@ def _crashes(repairs: Repairs, host: MemberHost) -> t.Iterator[Finding]:
     code = "out_of_memory" if kills else "member_crashing" if len(crashes) >= _CRASH_LIMIT else "member_restarted"
     message = f"{host.name} has crashed or was killed {count} within a day"
     message += f": {exits.OUT_OF_MEMORY.summary}." if kills else "."
-    step = joined(" ", (exits.OUT_OF_MEMORY.remedy if kills else _read_log(host), repairs.restart(host)))
+    step = in_order(exits.OUT_OF_MEMORY.remedy if kills else _read_log(host), repairs.restart(roster, host))
     yield Finding(code, message, step, host.name, evidence)

@@ -10,13 +10,17 @@ from __future__ import annotations
 import typing as t
 from urllib.parse import urlsplit
 
-from ..refusals.advice import Advice
+from ..refusals import terms
+from ..refusals.advice import Advice, advise, in_order
 from ..state.finding import Finding
+from ..state.peer_urls import are_loopback
 from . import exits
 from .observation import MemberHost, Observation
 
 TLS_STEP = Advice(
-    "Check the TLS files on both hosts. quorum.etcd.deploy installs those of the inventory.",
+    in_order(
+        "Check the TLS files on both hosts.", advise("{} installs those of the inventory.", terms.playbook("deploy"))
+    ),
     foreign="Correct the TLS files with the tool that issued them.",
 )
 # etcd warns from this difference on (server/etcdserver/api/rafthttp/probing_status.go).
@@ -45,6 +49,9 @@ def blocked_ports(seen: Observation, down: t.Container[str]) -> t.Iterator[Findi
     hosts = [one for one in seen.hosts if one.name not in down]
     for target in (one for one in hosts if one.evidence["listening"]):
         for url in seen.peer_urls_of(target):
+            # Each host has tested its own loopback address, which says nothing about a firewall.
+            if are_loopback([url]):
+                continue
             resolving = (one for one in hosts if urlsplit(url).hostname not in one.evidence["unresolved"])
             ports = ((one.host, port) for one in resolving for port in one.evidence["ports"] if port["url"] == url)
             errors = {host: port["unreachable"] for host, port in ports if port["unreachable"]}

@@ -15,11 +15,11 @@ from ..backup.backups import HostBackups, WalSpan
 from ..discovery.origins import Distribution
 from ..records.discovery import InstanceData
 from ..records.evidence import EvidenceData, KnownMember
-from ..records.hosts import DataDirData, Observed
-from ..refusals.advice import PLAYBOOK
+from ..records.hosts import DataDirData, HostData, Observed
+from ..refusals.advice import PLAYBOOK, Text
 from ..state.finding import Finding
-from ..state.model import CORRUPT
-from .offers import Objections
+from ..state.model import CORRUPT, REJECTIONS
+from .offers import Objection, Objections, offers_in
 
 Result = t.Mapping[str, t.Any]
 
@@ -71,6 +71,8 @@ class Observation:
     # The results of etcd_host_info, and those of them with evidence about a member.
     results: t.Sequence[Result] = ()
     hosts: t.Sequence[MemberHost] = ()
+    # The inspected hosts that have neither data nor the configuration of a member.
+    blank_hosts: t.Mapping[str, HostData] = field(default_factory=dict)
     # Member names by host.
     unreachable: t.Mapping[str, str] = field(default_factory=dict)
     # The hosts that were reached, but could not be inspected.
@@ -94,6 +96,11 @@ class Observation:
     @property
     def has_quorum(self) -> bool:
         return bool(self.cluster.get("has_quorum"))
+
+    @property
+    def is_rejected(self) -> bool:
+        """Whether a member has rejected the query, so that it is unknown which members work."""
+        return (self.cluster.get("error") or {}).get("code") in REJECTIONS
 
     @property
     def is_corrupt(self) -> bool:
@@ -124,21 +131,23 @@ class Observation:
     def voters(self) -> int:
         return sum(not one.get("is_learner") for one in self.members) or len(self.hosts) + len(self.unseen)
 
-    @property
-    def absent_voters(self) -> int:
-        """The number of voters that have no host in the group, and are not known to respond."""
-        if self.failed or self.skipped:
-            return 0
-        listed = [*filter(None, map(self.member_of, self.hosts))]
-        others = (one for one in self.members if one not in listed and one["name"] not in self.unreachable.values())
-        return sum(not (one.get("is_learner") or one.get("reachable")) for one in others)
-
     def member_of(self, host: MemberHost) -> KnownMember | None:
-        """By the ID in its data, which a new address or name does not change."""
-        if host.data["member_id"]:
-            return next((one for one in self.members if one["id"] == host.data["member_id"]), None)
-        urls = host.observed["host"]["peer_urls"]
-        return next((one for one in self.members if one["name"] == host.name or one["peer_urls"] == urls), None)
+        return self.member_on(host.observed["host"])
+
+    def member_on(self, host: HostData) -> KnownMember | None:
+        """Finds the member by the ID in the host's data, which a new address or name does not change."""
+        member_id = host["data_dir"]["member_id"]
+        if member_id:
+            return next((member for member in self.members if member["id"] == member_id), None)
+        for member in self.members:
+            if member["name"] == host["name"] or member["peer_urls"] == host["peer_urls"]:
+                return member
+        return None
+
+    def objection_to(self, step: Text, code: str = "") -> Objection | None:
+        """Returns the refusal of a playbook in the next step of the finding `code`, if there is one."""
+        offers = offers_in(step, self.context, code)
+        return next((self.objections[offer] for offer in offers if offer in self.objections), None)
 
     def peer_urls_of(self, host: MemberHost) -> list[str]:
         """Where the other members expect it, whatever the inventory says."""

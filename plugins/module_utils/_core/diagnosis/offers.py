@@ -7,23 +7,20 @@
 
 from __future__ import annotations
 
-import itertools
-import re
-import shlex
 import typing as t
 
 from ..refusals import refusal as codes
-from ..refusals.advice import Text, wording
+from ..refusals import remedy as actions
+from ..refusals import terms
+from ..refusals.advice import Advice, Text, commands_of, in_order, next_step_in, remedies_of
+from ..refusals.remedy import Command, Remedy, without
 from ..state.finding import FAILURE, Finding
 
-LATER = "Resolve the other findings first, then run quorum.etcd.status again."
-_COMMAND = re.compile(r"quorum\.etcd\.(\w+)((?: -e etcd_cluster_\w+=(?:'[^']*'|[^\s'()]*[\w-]))*)")
-_DISCARDING = re.compile(
-    r"quorum\.etcd\.(replace|remove|recover|restore)|etcd_cluster_(wipe_stale_data|forget|accept=\S*data_lost)"
-)
-_SENTENCE_END = re.compile(r"(?<=\.) (?=[A-Z])")
-# These plan with the inspection and the cluster's state alone.
-_PLANNED = ("deploy", "replace", "restart", "remove", "maintain")
+LATER = Advice(Command("Resolve the other findings first, then run quorum.etcd.status again.", actions.WAIT))
+# These playbooks repair a cluster, and can be checked with the inspection and the cluster's state.
+_PLANNED = ("deploy", "replace", "restart", "remove", "maintain", "recover", "restore")
+# An operator may be unable to do these.
+_UNCERTAIN = (actions.BRING_BACK, actions.ADD_HOST, actions.FIRST_START)
 # The step first changes what the planner would object to, or the playbook repairs that before it plans.
 _PREPARED = frozenset(
     (
@@ -36,7 +33,7 @@ _PASSING = (codes.CLUSTER_UNSETTLED, codes.LEARNER_NOT_READY)
 
 
 class Offer(t.NamedTuple):
-    """A playbook, and its variables without their prefix. `is_prepared`: the step first changes the cluster's state."""
+    """A playbook, and its variables without their prefix. `is_prepared`: it runs in another state than the observed."""
 
     playbook: str
     variables: tuple[tuple[str, str], ...] = ()
@@ -48,62 +45,77 @@ class Objection(t.NamedTuple):
 
     code: str
     message: str
-    next_step: str
+    next_step: Text
 
 
 Objections = t.Mapping[Offer, Objection]
 
 
-def offer_in(step: str) -> Offer | None:
-    """The first command of a next step, if it is a planned playbook. Later ones act on another state."""
-    found = _COMMAND.search(step)
-    if not found or found[1] not in _PLANNED:
-        return None
-    pairs = (one.removeprefix("etcd_cluster_").partition("=") for one in shlex.split(found[2])[1::2])
-    variables = tuple((name, value) for name, _equals, value in pairs)
-    return Offer(found[1], variables, "Stop " in step[: found.start()] or ("member", "NAME") in variables)
+def offer_in(remedy: Remedy, code: str = "") -> Offer | None:
+    """Returns the first planned playbook of a remedy for the finding `code`. Later ones act on another state."""
+    for position, command in enumerate(remedy.commands):
+        if command.action in _PLANNED:
+            has_placeholder = terms.NAME in command.targets or terms.ID in command.targets
+            return Offer(command.action, command.variables, position > 0 or has_placeholder or code in _PREPARED)
+    return None
 
 
-def offer_of(finding: Finding, context: str) -> Offer | None:
-    offer = offer_in(wording(finding.next_step, context))
-    return offer._replace(is_prepared=True) if offer and finding.code in _PREPARED else offer
+def offers_in(step: Text, context: str, code: str = "") -> list[Offer]:
+    offers = (offer_in(remedy, code) for remedy in remedies_of(step, context))
+    return [offer for offer in offers if offer]
 
 
-def objection_in(result: t.Mapping[str, t.Any]) -> Objection | None:
-    """From the result of a planner. An error shows only that it could not be asked."""
+def objection_in(result: t.Mapping[str, t.Any], context: str) -> Objection | None:
+    """Reads the result of a planner. An error shows only that it could not be asked."""
     refusal = result.get("refusal")
     if not refusal or refusal["code"] in _PASSING:
         return None
-    # Only the diagnosis has the evidence for a step that discards data or a member.
-    sentences = itertools.takewhile(lambda one: not discards(one), _SENTENCE_END.split(refusal["next_step"]))
-    step = " ".join(sentences) or f"See docs/reference/refusals.md#{refusal['code']}."
-    return Objection(refusal["code"], refusal["message"], step)
+    # Only the diagnosis has the evidence for a remedy that discards data or a member.
+    safe = without(remedies_of(next_step_in(refusal), context), lambda remedy: remedy.discards)
+    return Objection(refusal["code"], refusal["message"], Advice(safe))
 
 
-def discards(step: str) -> bool:
-    return bool(_DISCARDING.search(step))
+def is_waiting(finding: Finding, context: str) -> bool:
+    """Returns whether another finding must be resolved first."""
+    return any(command.action == actions.WAIT for command in commands_of(finding.next_step, context))
 
 
 def without_refused(findings: t.Sequence[Finding], objections: Objections, context: str) -> list[Finding]:
-    """Each refused offer gives way to the finding that explains the refusal, or else to the refusal's next step."""
-    offers = [offer_of(one, context) for one in findings]
+    """Drops each refused remedy, and adds the refusal to the evidence.
+
+    A finding that is left without a way out waits for another finding, or else gets the remedies of the refusal.
+    """
+    refused = [_refused_offers(finding, objections, context) for finding in findings]
     has_other_step = any(
-        one.severity == FAILURE and one.member and offer not in objections and LATER not in one.text(context)
-        for one, offer in zip(findings, offers)
+        finding.severity == FAILURE and finding.member and not offers and not is_waiting(finding, context)
+        for finding, offers in zip(findings, refused)
     )
-    return [
-        _objected(one, offer, objections[offer], has_other_step, context) if offer and offer in objections else one
-        for one, offer in zip(findings, offers)
-    ]
+    checked = []
+    for finding, offers in zip(findings, refused):
+        if not offers:
+            checked.append(finding)
+            continue
+        step = _accepted(finding.next_step, objections, context, finding.code)
+        if all(command.action in _UNCERTAIN for command in commands_of(step, context)):
+            step = in_order(step, LATER if has_other_step else _instead(objections[offers[0]], objections, context))
+        reasons = [_reason(offer, objections[offer]) for offer in offers]
+        checked.append(finding._replace(next_step=step, evidence=(*finding.evidence, *reasons)))
+    return checked
 
 
-def _objected(finding: Finding, offer: Offer, objection: Objection, has_other_step: bool, context: str) -> Finding:
-    step = replaced(finding.next_step, LATER if has_other_step else objection.next_step, context)
-    reason = f"the playbook {offer.playbook} would refuse with {objection.code}: {objection.message}"
-    return finding._replace(next_step=step, evidence=(*finding.evidence, reason))
+def _refused_offers(finding: Finding, objections: Objections, context: str) -> list[Offer]:
+    return [offer for offer in offers_in(finding.next_step, context, finding.code) if offer in objections]
 
 
-def replaced(step: Text, instead: str, context: str) -> str:
-    """Keeps the sentences before the first playbook."""
-    text = wording(step, context)
-    return " ".join([*_SENTENCE_END.split(_COMMAND.split(text)[0])[:-1], instead])
+def _accepted(step: Text, objections: Objections, context: str, code: str = "") -> Advice:
+    return Advice(without(remedies_of(step, context), lambda remedy: offer_in(remedy, code) in objections))
+
+
+def _instead(objection: Objection, objections: Objections, context: str) -> Text:
+    """Returns the remedies of a refusal, unless they are refused in turn."""
+    step = _accepted(objection.next_step, objections, context)
+    return step if remedies_of(step, context) else f"See docs/reference/refusals.md#{objection.code}."
+
+
+def _reason(offer: Offer, objection: Objection) -> str:
+    return f"the playbook {offer.playbook} would refuse with {objection.code}: {objection.message}"

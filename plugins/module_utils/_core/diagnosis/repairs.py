@@ -3,202 +3,247 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Selects the command for a repair. A playbook is named only in a state that it accepts."""
+"""Selects the next step for a member. The repairs have one order, so that no two of them wait for each other:
+
+1. Repair and start the members that have their data.
+2. If those are too few for a quorum, follow `outage.py`.
+3. End the joins that block other membership changes.
+4. Bring back or remove the members whose hosts are missing.
+5. Join the hosts without usable data, all in one run.
+"""
 
 from __future__ import annotations
 
-import shlex
 import typing as t
+from dataclasses import replace
 
-from ..backup.backups import continuing, newest_of
-from ..backup.point_in_time import END
+from ..records.evidence import KnownMember
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import FOREIGN, Advice, Text, advise, joined
-from ..state.finding import Finding
-from ..state.hosts import ABSENT, DATA, EMPTY
+from ..refusals.advice import FOREIGN, Advice, Text, advise, either, in_order, joined
+from ..refusals.remedy import REPLACE_HOSTS, Command
 from ..state.quorum import Quorum
-from .observation import MemberHost, Observation
-from .offers import LATER, offer_of
+from . import manual
+from .observation import MemberHost
+from .offers import LATER
+from .outage import outage_step
+from .rejoin import after_join, before_join, before_removal, join_commands, removal
+from .roster import Roster, label_of, responds
 
-_AGAIN = "run this playbook again"
+_RESUME = "Start the member (run this playbook again)."
 _INSPECT = "The repair depends on the other hosts. Run quorum.etcd.status so that it inspects all of them."
+_WITH_ITS_TOOL = "with the tool that installed it"
 
 
-def _start_command(host: MemberHost) -> str:
-    if host.unit:
-        return f"systemctl start {shlex.quote(host.unit)} on {host.host}"
-    return f"the kubelet does, from {host.manifest}" if host.manifest else "as it was started before"
+def start(roster: Roster, host: MemberHost, code: str) -> Text:
+    """Returns the step that starts a member, once the cause with this code is repaired."""
+    seen = roster.seen
+    if seen.is_resumable:
+        return _RESUME
+    # A recovery starts it.
+    if host in roster.stopped and roster.is_outage and not roster.surviving_quorum.holds:
+        return LATER
+    # `restart` starts every stopped member, and restarts only those that it is given.
+    playbook = Advice(terms.playbook("deploy"), foreign=terms.playbook("restart", members=host.name))
+    if host.is_operable and _can_start_all(roster, host) and not seen.objection_to(playbook, code):
+        return advise("Start the member ({}).", playbook)
+    return advise("Start the member ({}).", manual.start(host, seen.has_quorum))
 
 
-def _stop_command(host: MemberHost) -> str:
-    if host.unit:
-        return f"systemctl stop {shlex.quote(host.unit)} on {host.host}"
-    return f"move {host.manifest} away on {host.host}" if host.manifest else f"end its process on {host.host}"
+def _is_only_problem(roster: Roster, host: MemberHost) -> bool:
+    """The playbooks need every host, and start every stopped member."""
+    others = [other for other in (*roster.lost, *roster.blocked, *roster.removed) if other is not host]
+    return not (roster.seen.unseen or others)
 
 
-def _enable(hosts: t.Iterable[MemberHost]) -> Advice:
-    """`remove` disables another tool's unit, and `replace` does not change it."""
-    steps = (
-        f" After the join, run systemctl enable {shlex.quote(one.unit)} on {one.host}." for one in hosts if one.unit
+def _can_start_all(roster: Roster, host: MemberHost) -> bool:
+    """If no member responds, a playbook plans again after the start, and its planner cannot be asked about that."""
+    seen = roster.seen
+    if roster.is_outage or not _is_only_problem(roster, host):
+        return False
+    if "members" in seen.cluster:
+        return True
+    if roster.missing or roster.joining or roster.renamed or roster.unjoined or seen.blank_hosts:
+        return False
+    # `restart` would go on to restart the member, which it refuses for one of two.
+    return seen.context != FOREIGN or seen.voters != 2
+
+
+def restart(roster: Roster, host: MemberHost) -> Text:
+    is_safe = roster.seen.cluster.get("healthy") and roster.surviving_quorum.fault_tolerance
+    if is_safe and host.is_operable and _is_only_problem(roster, host):
+        return advise("A restart clears this finding ({}).", terms.playbook("restart", members=host.name))
+    return "This finding ends with the next deliberate restart, or after a day."
+
+
+def rebuild(roster: Roster, host: MemberHost) -> Text:
+    """Returns the step for a member that has lost its data."""
+    if roster.is_incomplete:
+        return _INSPECT
+    if roster.is_outage:
+        return outage_step(roster)
+    if not roster.surviving_quorum.holds:
+        return "Restart no member. Take a backup now (quorum.etcd.backup), and restore it."
+    # The operator first decides whether the host of a removed member joins too.
+    earlier = LATER if roster.removed else before_join(roster)
+    return earlier or _rebuild_now(roster, host)
+
+
+def _rebuild_now(roster: Roster, host: MemberHost) -> Text:
+    if host.distribution:
+        return host.distribution.alternative("replace")
+    if not _can_join(host):
+        remove = terms.playbook("remove", member=host.name, wipe_stale_data="true")
+        return advise("Remove the member ({}), and join its host again {}.", remove, _WITH_ITS_TOOL)
+    subject = "the member from the others" if len(roster.lost) == 1 else "all members without usable data"
+    return advise("Rebuild {} ({}).{}", subject, join_commands(roster, host.name), after_join(roster))
+
+
+def _can_join(host: MemberHost) -> bool:
+    """Returns whether a playbook can give the host a new member."""
+    return host.is_operable and not host.manifest
+
+
+def restore_vote(roster: Roster, host: MemberHost) -> Text:
+    """Returns the step for a running member that has lost its vote, and so is not needed for the quorum."""
+    if roster.is_incomplete:
+        return _INSPECT
+    if roster.lost or roster.removed:
+        return LATER
+    roster = replace(roster, lost=[host])
+    return before_join(roster) or _rebuild_now(roster, host)
+
+
+def resolve(roster: Roster, wrong: t.Container[str]) -> Text:
+    """Returns the step for the members whose data differs from the right side's. A rebuild sets their data aside."""
+    hosts = [host for host in roster.lost if host.name in wrong]
+    if roster.seen.is_corrupt and not roster.seen.unseen:
+        removals = joined(" and ", (terms.playbook("remove", member=host.name) for host in hosts))
+        disarm = terms.playbook("maintain", accept=codes.CORRUPTION_PASSED)
+        is_rebuilt = len(hosts) == 1 and _can_join(hosts[0])
+        rejoin = terms.rebuild(hosts[0].name) if is_rebuilt else "quorum.etcd.status shows how"
+        template = "Remove the wrong members ({}), disarm the alarm ({}), and join them again ({})."
+        return advise(template, removals, disarm, rejoin)
+    running = [host for host in hosts if host.is_running and not host.evidence["exit_reason"]]
+    blocked = [host for host in roster.blocked if host not in roster.held]
+    if not (roster.held and running):
+        return rebuild(replace(roster, blocked=blocked), hosts[0])
+    is_ready = not (roster.seen.unseen or blocked or roster.removed)
+    return advise(
+        "Stop the wrong members ({}), and start the right ones ({}). Writes fail until a quorum runs. {}",
+        joined(", ", map(manual.stop, running)),
+        joined(", ", (manual.start(host, has_quorum=len(roster.held) == 1) for host in roster.held)),
+        _rebuild_now(roster, hosts[0]) if is_ready else "Then run quorum.etcd.status again.",
     )
-    return Advice("", foreign="".join(steps))
 
 
-class Repairs(t.NamedTuple):
-    """`lost` are the members that cannot start again with their data, and `blocked` those that need another repair."""
+def readmit(roster: Roster, host: MemberHost) -> Text:
+    """Returns the step for a host with the data of a removed member."""
+    leave = manual.drop_hosts([host.host], "Remove")
+    earlier = before_join(roster)
+    if earlier:
+        return in_order(advise("{}, unless it is to join again.", leave), earlier)
+    commands = join_commands(roster, host.name) if _can_join(host) else _WITH_ITS_TOOL
+    others = ", together with the other hosts without usable data" if len([*roster.lost, *roster.removed]) > 1 else ""
+    rejoin = advise("Wipe its data and join it again{} ({}).{}", others, commands, after_join(roster))
+    return either(advise("{}.", leave), rejoin)
 
-    seen: Observation
-    lost: t.Sequence[MemberHost]
-    blocked: t.Sequence[MemberHost]
-    # The number of members whose address has changed.
-    moved: int = 0
-    # Those of `blocked` that etcd's initial corruption check keeps from starting, and that may be right.
-    held: t.Sequence[MemberHost] = ()
-    # The databases differ, and it is unknown which is right.
-    is_disputed: bool = False
 
-    @property
-    def _possible_quorum(self) -> Quorum:
-        """If every member that is not lost returns."""
-        seen = self.seen
-        lost = sum(not (member and member["is_learner"]) for member in map(seen.member_of, self.lost))
-        return Quorum(seen.voters, seen.voters - lost)
+def join(roster: Roster, name: str, member: KnownMember | None) -> Text:
+    """Returns the step for a host without data, whose member is called `name`, and may be registered already."""
+    seen = roster.seen
+    if seen.is_resumable:
+        return _RESUME
+    if roster.is_incomplete:
+        return _INSPECT
+    if roster.is_outage:
+        return outage_step(roster)
+    is_operable = seen.context != FOREIGN or any(host.name == name and _can_join(host) for host in roster.unjoined)
+    if not is_operable and member and seen.has_quorum:
+        remove = advise("Remove the member ({}), and join its host {}.", removal(roster, member), _WITH_ITS_TOOL)
+        return before_removal(roster, member) or remove
+    if not is_operable and seen.has_quorum:
+        inoperable = [host.host for host in roster.unjoined if not _can_join(host)]
+        return manual.install_elsewhere([*seen.blank_hosts, *inoperable] or [name])
+    earlier = LATER if roster.lost or roster.removed else before_join(roster)
+    return earlier or advise("Join it to the cluster ({}).{}", join_commands(roster, name), after_join(roster))
 
-    def _is_only_problem(self, host: MemberHost) -> bool:
-        """The playbooks need every host, and start every stopped member."""
-        return not self.seen.unseen and all(one is host for one in (*self.lost, *self.blocked))
 
-    def start(self, host: MemberHost, cause: Finding) -> Text:
-        is_accepted = offer_of(cause._replace(next_step=terms.START), self.seen.context) not in self.seen.objections
-        if self.seen.is_resumable:
-            command: Text = _AGAIN
-        elif host.is_operable and self._is_only_problem(host) and is_accepted:
-            command = terms.START
-        else:
-            command = _start_command(host)
-        return advise("Start the member ({}).", command)
-
-    def restart(self, host: MemberHost) -> Text:
-        is_safe = self.seen.cluster.get("healthy") and self._possible_quorum.fault_tolerance
-        if is_safe and host.is_operable and self._is_only_problem(host):
-            return advise("A restart clears this finding ({}).", terms.playbook("restart", members=host.name))
-        return "This finding ends with the next deliberate restart, or after a day."
-
-    def rebuild(self, host: MemberHost) -> Text:
-        if self.seen.failed or self.seen.skipped:
-            return _INSPECT
-        if not self._possible_quorum.holds:
-            return self._recovery(host)
-        if not self.seen.has_quorum or self.seen.unreachable or self.blocked or self.is_disputed:
-            return f"The member can be rebuilt from the others once they all work. {LATER}"
-        return self._rebuild_command(host)
-
-    def restore_vote(self, host: MemberHost) -> Text:
-        """For a running member that has lost its vote, and so is not needed for the quorum."""
-        if self.seen.unseen or self.lost or self.blocked:
-            return f"The member can be rebuilt from the others once they all work. {LATER}"
-        return self._replace(lost=[host])._rebuild_command(host)
-
-    def resolve(self, wrong: t.Container[str]) -> Text:
-        """For the members whose data differs from that of the right side. A rebuild sets their data aside."""
-        hosts = [one for one in self.lost if one.name in wrong]
-        if self.seen.is_corrupt and not self.seen.unseen:
-            removals = joined(" and ", (terms.playbook("remove", member=one.name) for one in hosts))
-            disarm = terms.playbook("maintain", accept=codes.CORRUPTION_PASSED)
-            is_rebuilt = len(hosts) == 1 and hosts[0].is_operable and not hosts[0].manifest
-            join = terms.rebuild(hosts[0].name) if is_rebuilt else "quorum.etcd.status shows how"
-            template = "Remove the wrong members ({}), disarm the alarm ({}), and join them again ({})."
-            return advise(template, removals, disarm, join)
-        running = [one for one in hosts if one.is_running and not one.evidence["exit_reason"]]
-        if not (self.held and running):
-            return self._replace(blocked=[one for one in self.blocked if one not in self.held]).rebuild(hosts[0])
-        stops, starts = (
-            ", ".join(map(command, some)) for command, some in ((_stop_command, running), (_start_command, self.held))
+def readdress(roster: Roster, host: MemberHost, is_configured: bool) -> Text:
+    """`is_configured`: the inventory, or the other tool, already has the new address."""
+    if roster.seen.context == FOREIGN:
+        command = f"etcdctl member update {host.data['member_id']} --peer-urls=URL"
+        return f"Restore the address, or change the member's URLs and certificates, and run {command}."
+    first = "" if is_configured else f"Set etcd_cluster_address of {host.host} to {host.address or 'its address'}."
+    if roster.seen.has_quorum and _is_only_problem(roster, host):
+        return in_order(first, advise("Run {}.", terms.playbook("deploy")))
+    if roster.seen.has_quorum and (roster.seen.unseen or len(roster.blocked) > roster.moved):
+        return in_order(first, LATER)
+    if roster.seen.has_quorum:
+        # `deploy` would fail for the other members, whose repair waits for this one.
+        remove = advise(
+            "Otherwise, remove the member ({}), and join it again.", terms.playbook("remove", member=host.name)
         )
-        is_ready = not self.seen.unseen and len(self.held) == len(self.blocked)
-        return advise(
-            "Stop the wrong members ({}), and start the right ones ({}). Writes fail until a quorum runs. {}",
-            stops,
-            starts,
-            self._rebuild_command(hosts[0]) if is_ready else "Then run quorum.etcd.status again.",
-        )
+        return in_order("Restore the old address if you can.", remove)
+    available = roster.surviving_quorum if roster.is_outage else roster.available_quorum
+    if Quorum(available.voters, available.healthy - roster.moved).holds:
+        return in_order(first, LATER)
+    recover = advise("Run {}.", terms.playbook("recover", accept=codes.QUORUM_CAN_RETURN))
+    return in_order("Restore the old addresses if you can.", joined(" ", ("Otherwise:", first, recover)))
 
-    def _rebuild_command(self, host: MemberHost) -> Text:
+
+def unreachable(roster: Roster, host: str) -> Text:
+    """Returns the step for a host that Ansible cannot connect to."""
+    seen = roster.seen
+    named = [member for member in seen.members if member["name"] == seen.unreachable[host]]
+    bring_back = manual.bring_back([host])
+    if any(map(responds, named)):
+        return "Its member still responds, so check Ansible's address and login for it."
+    if roster.is_outage:
+        return outage_step(roster)
+    if not seen.has_quorum:
+        return in_order(bring_back, _INSPECT if roster.is_incomplete else LATER)
+    if named:
+        return in_order(bring_back, _retire(roster, named[0], "If it is lost"))
+    # The inventory may have another name for its member.
+    steps = [
+        _retire(
+            roster, member, f"If it is lost, and is the host of {label_of(member)} ({', '.join(member['peer_urls'])})"
+        )
+        for member in roster.unclaimed
+        if member in roster.missing and before_removal(roster, member) != LATER
+    ]
+    return in_order(bring_back, *steps, advise("If it has no member, {}.", manual.drop_hosts([host])))
+
+
+def outside_group(roster: Roster, member: KnownMember) -> Text:
+    """Returns the step for a member that is down, and has no host in the group."""
+    if roster.is_outage:
+        return outage_step(roster)
+    if not roster.seen.has_quorum:
+        return LATER
+    first = manual.add_hosts(roster, [member]) if member["name"] else manual.first_start(roster, member)
+    return in_order(first, _retire(roster, member, "Otherwise"))
+
+
+def _retire(roster: Roster, member: KnownMember, condition: str) -> Text:
+    """Returns the step for a member whose host will not return."""
+    for host in roster.seen.hosts:
         if host.distribution:
-            return host.distribution.alternative("replace")
-        if host.manifest or not host.is_operable:
-            remove = terms.playbook("remove", member=host.name, wipe_stale_data="true")
-            return advise("Remove the member ({}), and join its host again with the tool that installed it.", remove)
-        if len(self.lost) == 1:
-            return advise("Rebuild the member from the others ({}).", terms.rebuild(host.name))
-        # `replace` would try to start the other members that still have a WAL.
-        first, *others = sorted(self.lost, key=lambda one: one.data["state"] != DATA)
-        removed = [one for one in others if one.data["state"] == DATA]
-        commands = [terms.playbook("remove", member=one.name) for one in removed]
-        commands.append(terms.playbook("replace", member=first.name, accept="data_lost", wipe_stale_data="true"))
-        return advise(
-            "Rebuild all members without usable data ({}).{}", joined(" and then ", commands), _enable(removed)
-        )
+            return f"{condition}: {host.distribution.alternative('remove')}"
+    earlier = before_removal(roster, member)
+    if earlier:
+        return earlier
+    remove = advise("{}, remove the member ({}).", condition, removal(roster, member))
+    if not _can_swap(roster, member):
+        return remove
+    swap = Command("Put a new host in its place in the group", REPLACE_HOSTS, tuple(roster.seen.unreachable))
+    return either(remove, advise("{} ({}).", swap, terms.rebuild(member["name"])))
 
-    def _recovery(self, host: MemberHost) -> Text:
-        restore = terms.playbook("restore", restore_from="FILE")
-        if self.seen.has_quorum:
-            return "Restart no member. Take a backup now (quorum.etcd.backup), and restore it."
-        has_data = any(one.data["state"] not in (ABSENT, EMPTY) for one in self.seen.hosts)
-        if host.distribution:
-            return host.distribution.alternative("recover" if has_data else "restore")
-        if not has_data:
-            return LATER if self.seen.unreachable else advise("No member has data, so restore a backup ({}).", restore)
-        step = "The quorum cannot return. Recover the cluster from the best remaining data (quorum.etcd.recover)."
-        if len(self.lost) < len(self.seen.hosts):
-            return step
-        newest = newest_of(self.seen.backups)
-        if newest and continuing(newest, self.seen.wals):
-            replay = terms.playbook("restore", restore_from=newest.path, restore_until=END)
-            return step + advise(" If none is usable, restore the newest backup with the later writes ({}).", replay)
-        return step + advise(" If none is usable, restore a backup ({}).", restore)
 
-    def rejoin(self, host: MemberHost) -> Text:
-        if not self._is_only_problem(host):
-            return f"Remove {host.host} from the group, unless it is to join again. {LATER}"
-        own: Text = terms.rebuild(host.name) if host.is_operable and host.unit else "with the tool that installed it"
-        wipe = Advice(terms.playbook("deploy", wipe_stale_data="true"), foreign=own)
-        enable = _enable([] if host.observed["service"]["enabled"] else [host])
-        return advise("Remove {} from the group, or wipe its data and join it again ({}).{}", host.host, wipe, enable)
-
-    def readdress(self, host: MemberHost, is_configured: bool) -> Text:
-        """`is_configured`: the inventory, or the other tool, already has the new address."""
-        if self.seen.context == FOREIGN:
-            command = f"etcdctl member update {host.data['member_id']} --peer-urls=URL"
-            return f"Restore the address, or change the member's URLs and certificates, and run {command}."
-        first = "" if is_configured else f"Set etcd_cluster_address of {host.host} to {host.address or 'its address'}. "
-        if self.seen.has_quorum:
-            return first + ("Run quorum.etcd.deploy." if self._is_only_problem(host) else LATER)
-        possible = self._possible_quorum
-        if Quorum(possible.voters, possible.healthy - self.moved).holds:
-            return first + LATER
-        recover = terms.playbook("recover", accept="quorum_can_return")
-        return advise("Restore the old addresses if you can. Otherwise: {}Run {}.", first, recover)
-
-    def unreachable(self, name: str) -> Text:
-        """For the member of an unreachable host."""
-        seen = self.seen
-        member = next((one for one in seen.members if one["name"] == name), None)
-        if member and dict(member).get("reachable"):
-            return "Its member still responds, so check Ansible's address and login for it."
-        if seen.members and not member:
-            unclaimed = [one for one in seen.members if one not in map(seen.member_of, seen.hosts)]
-            # The inventory may have another name for the member.
-            return "Bring it back." if unclaimed else "Bring it back, or remove it from the group."
-        possible = self._possible_quorum
-        if not seen.has_quorum and Quorum(possible.voters, possible.healthy - len(seen.unreachable)).holds:
-            return f"Bring it back. The other members are enough for a quorum. {LATER}"
-        for distribution in filter(None, (one.distribution for one in self.seen.hosts)):
-            entry_point = "remove" if self.seen.has_quorum else "recover"
-            return f"Bring it back, unless it is lost. {distribution.alternative(entry_point)}"
-        if not self.seen.has_quorum:
-            return "Bring it back. If a majority of the members is permanently lost, run quorum.etcd.recover."
-        replace = advise(", or put a new host in its place in the group ({})", terms.rebuild(name))
-        remove = terms.playbook("remove", member=name)
-        return advise("Bring it back. If it is lost, remove its member ({}){}.", remove, Advice(replace, foreign=""))
+def _can_swap(roster: Roster, member: KnownMember) -> bool:
+    """Returns whether `replace` can move the member to a new host. It would remove any other absent member too."""
+    seen = roster.seen
+    is_only_absence = roster.absent == [member] and list(seen.unreachable.values()) == [member["name"]]
+    others = [*roster.lost, *roster.blocked, *roster.removed, *roster.unjoined, *roster.renamed]
+    return seen.context != FOREIGN and is_only_absence and not others

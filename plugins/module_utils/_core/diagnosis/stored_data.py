@@ -54,6 +54,15 @@ def other_directory(host: MemberHost) -> t.Iterator[Finding]:
         )
 
 
+def has_not_joined(seen: Observation, host: MemberHost) -> bool:
+    """Returns whether the host is not expected to have data, and lacks the settings for a first start."""
+    observed = host.observed["host"]
+    if host.data["state"] not in (ABSENT, EMPTY) or observed["first_start"]:
+        return False
+    member = seen.member_of(host)
+    return observed["past"]["unfinished"] or bool(member and not member["name"])
+
+
 def is_missing(seen: Observation, host: MemberHost) -> bool:
     """etcd reports a member that runs on deleted files as healthy."""
     is_member = (seen.member_of(host) or not seen.members) and not host.observed["host"]["past"]["unfinished"]

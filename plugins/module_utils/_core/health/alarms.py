@@ -16,7 +16,7 @@ import typing as t
 from ..member.plan import Plan, Verdict
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import Advice, advise, joined
+from ..refusals.advice import Advice, advise, in_order, joined
 from ..refusals.preconditions import check_changeable
 from ..refusals.refusal import Refusal, run_checks
 from ..state.model import CORRUPT, NOSPACE, Alarm, Cluster, Member, Status, hex_id
@@ -104,11 +104,12 @@ def _check_corruption(cluster: Cluster, hashes: t.Sequence[Hash]) -> Refusal | N
         f"cannot disarm CORRUPT: the keyspace of {names} differs from the majority; {count} of {len(hashes)} voters "
         f"have the hash {hash_}",
         advise(
-            "Remove {0} ({1}), then run this again with {2}. After that, {0} can join again with an empty data "
-            "directory ({3}).",
+            "Remove {} ({}), then run this again with {}. After that, {} can join again with an empty data "
+            "directory ({}).",
             names,
             joined("; ", map(terms.removal, wrong)),
             terms.accept(codes.CORRUPTION_PASSED),
+            names,
             Advice("etcd_member with state: present", terms.rebuild(wrong[0].name)),
         ),
         before=quorum_of(cluster),
@@ -208,8 +209,8 @@ def _check_quota_known(cluster: Cluster) -> Refusal | None:
 
 
 def _learner_remedy(learner: Member) -> Advice:
-    template = "{} is a learner, which etcd does not defragment. Promote it ({}) or remove it ({})"
-    return advise(template, learner.label, terms.promotion(learner), terms.removal(learner))
+    template = "{} is a learner, which etcd does not defragment. Promote it ({})."
+    return terms.or_removal(advise(template, learner.label, terms.promotion(learner)), learner)
 
 
 def _space_remedy(options: DisarmOptions) -> Advice:
@@ -219,7 +220,7 @@ def _space_remedy(options: DisarmOptions) -> Advice:
         "quota-backend-bytes in etcd_cluster_settings (quorum.etcd.deploy)",
         "quota-backend-bytes in the members' configuration (quorum.etcd.restart)",
     )
-    return advise("{} keys and compact, or raise {}", "Delete" if options.compact else history, quota)
+    return advise("{} keys and compact, or raise {}.", "Delete" if options.compact else history, quota)
 
 
 def _check_space_freed(
@@ -241,7 +242,7 @@ def _check_space_freed(
     return Refusal(
         codes.SPACE_NOT_FREED,
         f"cannot {attempt}: every member must be below {QUOTA_LIMIT_PERCENT}% of its quota: {usage}",
-        next_step + "; then run this again.",
+        in_order(next_step, "Then run this again."),
         before=quorum_of(cluster),
     )
 

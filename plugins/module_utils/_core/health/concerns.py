@@ -156,7 +156,7 @@ def _members(cluster: Cluster) -> t.Iterator[Finding]:
             yield Finding(
                 "member_unstarted",
                 f"The {member.label} is registered, but has not started.",
-                advise("Start it ({}), or remove it ({}).", terms.managed(terms.START), terms.removal(member)),
+                terms.or_removal(advise("Start it ({}).", terms.managed(terms.START)), member),
                 hex_id(member.member_id),
             )
         elif found and found.kind != ALARMED:
@@ -166,7 +166,7 @@ def _members(cluster: Cluster) -> t.Iterator[Finding]:
             yield Finding(
                 "learner_waiting",
                 f"{member.label} is a learner, which does not count towards quorum until it is promoted.",
-                advise("Promote it ({}), or remove it ({}).", terms.promotion(member), terms.removal(member)),
+                terms.or_removal(advise("Promote it ({}).", terms.promotion(member)), member),
                 member.name,
                 _position(cluster, member.member_id),
             )

@@ -11,7 +11,7 @@ import itertools
 import typing as t
 
 from ..refusals import terms
-from ..refusals.advice import Advice, Text, advise
+from ..refusals.advice import Advice, Text, advise, in_order
 from ..state.finding import Finding
 from ..state.model import Cluster, Status
 from .concerns import name_of
@@ -112,10 +112,10 @@ def revision_differences(cluster: Cluster, readings: Readings) -> t.Iterator[Fin
                 DIFFERS,
                 f"The revision of {name} is above the majority's after the same raft entries: it has applied writes "
                 "twice, or the others have lost some.",
-                advise(
+                in_order(
                     "Save its data (etcdctl snapshot save), and compare the keys. If the others lack writes, restore "
-                    "that snapshot. Otherwise, rebuild it ({}).",
-                    terms.rebuild(name),
+                    "that snapshot.",
+                    advise("Otherwise, rebuild it ({}).", terms.rebuild(name)),
                 ),
                 name,
                 evidence,

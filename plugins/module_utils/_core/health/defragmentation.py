@@ -19,7 +19,7 @@ from ..member.plan import Plan, Verdict
 from ..member.suggestions import suggestion
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import advise
+from ..refusals.advice import advise, in_order
 from ..refusals.preconditions import check_changeable
 from ..refusals.quorum import endpoints_remedy, links_remedy, snapshot_remedy
 from ..refusals.refusal import Refusal, run_checks
@@ -125,10 +125,9 @@ def check_all_ready(cluster: Cluster) -> Refusal | None:
         snapshot_remedy(cluster, cluster.members)
         or endpoints_remedy(cluster, cluster.members)
         or links_remedy(cluster)
-        or advise(
-            "Bring it back ({}), or remove it ({}), then run this again.",
-            terms.START,
-            terms.removal(next(iter(unhealthy))),
+        or in_order(
+            terms.or_removal(advise("Bring it back ({}).", terms.START), next(iter(unhealthy))),
+            "Then run this again.",
         ),
         before=quorum,
         passing=all(is_catching_up(cluster, member) for member in unhealthy),

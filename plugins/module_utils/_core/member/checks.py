@@ -11,7 +11,7 @@ import typing as t
 
 from ..refusals import alarms, terms
 from ..refusals import refusal as codes
-from ..refusals.advice import Advice, advise
+from ..refusals.advice import Advice, advise, either, in_order
 from ..refusals.peer_urls import move_remedy
 from ..refusals.quorum import endpoints_remedy, labels, unhealthy_voters, would_lose_quorum
 from ..refusals.refusal import Refusal
@@ -54,7 +54,7 @@ def no_pending_join(cluster: Cluster, step: Step, target: Member | None) -> Mayb
         return Refusal(
             codes.ANOTHER_LEARNER,
             f"cannot {step}: {learner.label} is a learner that has not been promoted yet",
-            advise("Start and promote it ({}), or remove it ({}).", terms.promotion(learner), terms.removal(learner)),
+            terms.or_removal(advise("Start and promote it ({}).", terms.promotion(learner)), learner),
             before=quorum_of(cluster),
             stall=join_stall(cluster, step, learner),
         )
@@ -67,7 +67,7 @@ def no_unstarted_voter(cluster: Cluster, step: Step) -> MaybeRefusal:
             return Refusal(
                 codes.MEMBER_UNSTARTED,
                 f"cannot {step}: the {voter.label} has not started yet",
-                advise("{}, or remove it ({}).", terms.FIRST_START, terms.removal(voter)),
+                terms.or_removal(terms.FIRST_START + ".", voter),
                 before=quorum_of(cluster),
                 stall=join_stall(cluster, step, voter),
             )
@@ -123,7 +123,10 @@ def peer_url_free(cluster: Cluster, step: Step) -> MaybeRefusal:
         codes.PEER_URL_IN_USE,
         f"cannot {step}: {shared} is a peer address of {owner.label} ({hex_id(owner.member_id)}: "
         f"{', '.join(owner.peer_urls)})",
-        advise("Use different {}, or remove that member first ({}).", terms.option("peer_urls"), terms.removal(owner)),
+        either(
+            advise("Use different {}.", terms.option("peer_urls")),
+            advise("Remove that member first ({}).", terms.removal(owner)),
+        ),
     )
 
 
@@ -196,12 +199,10 @@ def version_allows_add(cluster: Cluster, step: Step) -> MaybeRefusal:
             step, labels(down), ", ".join(old), versions.ADD_NEEDS_EVERY_VOTER.summary
         ),
         endpoints_remedy(cluster, down)
-        or advise(
-            "Start {} again ({}), remove it first ({}), or upgrade to etcd {}.",
-            labels(down),
-            terms.START,
-            terms.removal(down[0]),
-            versions.ADD_NEEDS_EVERY_VOTER.fixed_versions,
+        or either(
+            advise("Start {} again ({}).", labels(down), terms.START),
+            advise("Remove it first ({}).", terms.removal(down[0])),
+            f"Upgrade to etcd {versions.ADD_NEEDS_EVERY_VOTER.fixed_versions}.",
         ),
         before=before,
         after=Quorum(before.voters + 1, before.healthy),
@@ -261,14 +262,16 @@ def new_peer_urls_reachable(cluster: Cluster, step: Step, target: Member) -> May
             step, ", ".join(step.peer_urls), "; ".join(f"{url} {reason}" for url, reason in unverified.items())
         ),
         next(filter(None, remedies), "")
-        or advise(
-            "{} If its host was replaced, remove the old member first ({}), and add the new one.",
+        or in_order(
             Advice(
                 "To add another member, give it a unique name. "
                 f"To move {target.label}, configure it to listen on the new address as well (listen-peer-urls).",
                 f"Check etcd_cluster_address of {target.label}, and that the other hosts can reach its peer port.",
             ),
-            terms.removal(target),
+            advise(
+                "If its host was replaced, remove the old member first ({}), and add the new one.",
+                terms.removal(target),
+            ),
         ),
         before=quorum_of(cluster),
     )

@@ -15,7 +15,8 @@ import re
 import typing as t
 
 from ..refusals import refusal as codes
-from ..refusals.advice import Advice
+from ..refusals import terms
+from ..refusals.advice import Advice, advise, in_order
 from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member, hex_id
 from ..state.peer_urls import addresses, comparable
@@ -170,8 +171,10 @@ def _ambiguous(message: str) -> Refusal:
         Advice(
             "Check the member list (quorum.etcd.etcd_cluster_info), set member_id to the intended member, and omit "
             "any conflicting name or peer_urls.",
-            "Check the member list (quorum.etcd.status). To remove one of these members, give its ID "
-            "(quorum.etcd.remove -e etcd_cluster_member=0xID).",
+            in_order(
+                "Check the member list (quorum.etcd.status).",
+                advise("To remove one of these members, give its ID ({}).", terms.playbook("remove", member=terms.ID)),
+            ),
         ),
     )
 

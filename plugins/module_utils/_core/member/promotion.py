@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import Advice, advise
+from ..refusals.advice import Advice, advise, in_order
 from ..refusals.peer_urls import occupied_remedy, replaced_remedy
 from ..refusals.quorum import endpoints_remedy, snapshot_remedy, would_lose_quorum
 from ..refusals.refusal import Refusal
@@ -54,7 +54,7 @@ def voter_started(cluster: Cluster, target: Member) -> Refusal | None:
         codes.MEMBER_UNSTARTED,
         f"the {target.label} is a voting member but has not started yet",
         occupied_remedy(cluster, target, terms.FIRST_START)
-        or advise("{}, or remove it ({}). {}", terms.FIRST_START, terms.removal(target), _IF_RUNNING),
+        or in_order(terms.or_removal(terms.FIRST_START + ".", target), _IF_RUNNING),
         before=quorum_of(cluster),
     )
 

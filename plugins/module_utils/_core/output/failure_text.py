@@ -9,7 +9,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ..refusals.refusal import sentence
+from ..refusals.advice import PLAYBOOK
+from .failed_result import cause_in, kind_of, standard_message
 from .lines import labeled, wrap
 
 Result = t.Mapping[str, t.Any]
@@ -20,17 +21,21 @@ _PREFIX = " " * len("[ERROR]: Task failed: ")
 
 def failure_text(result: Result) -> str:
     """The cause, the quorum arithmetic and the next step."""
-    reason, message = result.get("refusal") or result.get("error"), str(result.get("msg", ""))
-    # A message may say more than its refusal, for example where a backup was saved.
-    if not reason or not message.endswith(f"{sentence(reason['message'])} {reason['next_step']}"):
-        return _paragraphs(message)
+    if _has_own_message(result):
+        return _paragraphs(str(result.get("msg", "")))
+    reason = result[kind_of(result)]
     arithmetic = reason.get("arithmetic") or {}
     sections = {
         "Now": _quorum(arithmetic.get("before")),
         "After": _quorum(arithmetic.get("after")),
         "Next": [reason["next_step"]],
     }
-    return "\n".join([_paragraphs(message[: -len(reason["next_step"]) - 1]), *labeled(sections)])
+    return "\n".join([_paragraphs(cause_in(result)), *labeled(sections)])
+
+
+def _has_own_message(result: Result) -> bool:
+    """Returns whether `msg` says more than the refusal or the error does."""
+    return not kind_of(result) or result.get("msg") != standard_message(result, PLAYBOOK)
 
 
 def _paragraphs(text: str) -> str:
@@ -50,9 +55,7 @@ def _quorum(quorum: Result | None) -> list[str]:
 
 def brief_result(result: Result) -> dict[str, t.Any]:
     """What remains of the result once its text is shown: the cause, without the next step."""
-    reason, message = result.get("refusal") or result.get("error") or {}, str(result.get("msg", ""))
-    next_step = f" {reason.get('next_step')}"
-    cause = (message[: -len(next_step)] if message.endswith(next_step) else message).partition("\n")[0]
+    cause = str(result.get("msg", "")) if _has_own_message(result) else cause_in(result)
     codes = {kind: {"code": result[kind]["code"]} for kind in ("refusal", "error") if result.get(kind)}
     kept = {name: result[name] for name in ("changed", "ran_on", "warnings", "deprecations") if name in result}
-    return {"failed": True, "msg": cause, **codes, **kept}
+    return {"failed": True, "msg": cause.partition("\n")[0], **codes, **kept}

@@ -126,10 +126,15 @@ def finding_data(finding: CheckResult) -> Data:
     }
 
 
+def cause_text(kind: str, code: str, message: str) -> str:
+    """Returns the part of `msg` before the next step. `kind` is `refusal` or `error`."""
+    return f"Refused ({code}): {sentence(message)}" if kind == "refusal" else f"{message}."
+
+
 def refusal_result(refusal: Refusal) -> dict[str, t.Any]:
     """The keys of a failed task."""
     return {
-        "msg": f"Refused ({refusal.code}): {sentence(refusal.message)} " + refusal.next_step,
+        "msg": cause_text("refusal", refusal.code, refusal.message) + " " + refusal.next_step,
         "refusal": refusal_data(refusal),
     }
 

@@ -46,6 +46,8 @@ class HostData(t.TypedDict):
     changes: dict[str, list[str | None]]
     release: str | None
     past: Past
+    # The settings of a new member, until it has been ready once.
+    first_start: Data | None
     raft_files: Data | None
 
 

@@ -21,13 +21,17 @@ _DEFAULT_MEMBER_ID = 0x8E9E05C52164694D
 _ONE_CLUSTER = "Each is a separate cluster with its own data. " + Advice(
     "Stop etcd and delete its data directory on all hosts but the one whose data you keep, then add the others one at "
     "a time.",
-    "To keep the data of one, run quorum.etcd.backup with only that host in the group. Stop etcd and delete its data "
-    "directory on all of them. Then start them with the same initial-cluster, or run quorum.etcd.deploy, and load "
-    "the backup with quorum.etcd.restore.",
+    advise(
+        "To keep the data of one, run {} with only that host in the group. Stop etcd and delete its data directory on "
+        "all of them. Then start them with the same initial-cluster, or run {}, and load the backup with {}.",
+        terms.playbook("backup"),
+        terms.playbook("deploy"),
+        terms.playbook("restore"),
+    ),
 )
 _STOP_COPY = "Stop etcd on the copy, and delete its data directory. If the original has crashed, " + Advice(
     "remove the member, and add it again with an empty data directory.",
-    advise("rebuild it ({}).", terms.rebuild("NAME")),
+    advise("rebuild it ({}).", terms.rebuild(terms.NAME)),
 )
 
 

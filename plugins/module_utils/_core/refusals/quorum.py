@@ -30,7 +30,7 @@ from ..state.quorum import (
 )
 from ..state.steps import REMOVE, Step
 from . import terms
-from .advice import Advice, Text, advise, joined
+from .advice import Advice, Text, advise, either, in_order
 from .refusal import NOT_A_VOTER, WOULD_LOSE_QUORUM, Refusal
 
 _WILDCARD = re.compile(r"://(0\.0\.0\.0|\[[0:]+\])?:")
@@ -62,7 +62,7 @@ def _remedies(cluster: Cluster, unhealthy: t.Sequence[tuple[Member, Diagnosis]])
     by_kind: dict[str, list[Member]] = {}
     for voter, found in unhealthy:
         by_kind.setdefault(found.kind, []).append(voter)
-    return joined(" ", (_remedy(cluster, kind, voters) for kind, voters in by_kind.items())) if by_kind else ""
+    return in_order(*(_remedy(cluster, kind, voters) for kind, voters in by_kind.items())) if by_kind else ""
 
 
 def _remedy(cluster: Cluster, kind: str, voters: t.Sequence[Member]) -> Text:
@@ -78,9 +78,11 @@ def _remedy(cluster: Cluster, kind: str, voters: t.Sequence[Member]) -> Text:
             Advice("this host, or run the task on a host that can reach all members", "the other members' hosts"),
         )
     remedies: dict[str, Text] = {
-        UNSTARTED: advise("Start the {}, or remove it ({}).", names, removal),
-        UNRESPONSIVE: advise("Start {} again ({}), or remove it first ({}).", names, terms.START, removal),
-        FOREIGN: advise("Remove {} first ({}), or correct the client URLs that it advertises.", names, removal),
+        UNSTARTED: either(f"Start the {names}.", advise("Remove it ({}).", removal)),
+        UNRESPONSIVE: either(
+            advise("Start {} again ({}).", names, terms.START), advise("Remove it first ({}).", removal)
+        ),
+        FOREIGN: either(advise("Remove {} first ({}).", names, removal), "Correct the client URLs that it advertises."),
         NOT_FOLLOWING: f"Check the network between {names} and the leader.",
         ALARMED: advise("Fix the cause of the alarm on {} first, then disarm it ({}).", names, terms.DISARM),
         LAGGING: f"Wait until {names} has caught up.",
@@ -136,12 +138,13 @@ def awaited_voters(cluster: Cluster) -> tuple[Member, ...]:
 def no_quorum_remedy(cluster: Cluster) -> Text:
     """The next step if too few voting members respond."""
     for voter in awaited_voters(cluster):
-        return advise(
+        start = advise(
             "The {} counts towards the quorum, and its first start ends the outage. {}{}.",
             voter.label,
             terms.FIRST_START,
             Advice(f" for peer_urls: [{', '.join(voter.peer_urls)}]", ""),
         )
+        return in_order(start, Advice("", advise("If it cannot be started, run {}.", terms.playbook("status"))))
     return terms.RESTORE_QUORUM
 
 

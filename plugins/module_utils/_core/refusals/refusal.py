@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .advice import Text, joined
+from .advice import Text, in_order
 
 if t.TYPE_CHECKING:
     from ..state.quorum import Progress, Quorum
@@ -289,7 +289,7 @@ def combined(refusals: t.Sequence[Refusal]) -> Refusal:
         return first
     lines = [first.message, *(f"Also ({one.code}): {one.message}" for one in others)]
     message = "\n".join([*map(sentence, lines[:-1]), lines[-1]])
-    return first._replace(message=message, next_step=joined(" ", dict.fromkeys(one.next_step for one in refusals)))
+    return first._replace(message=message, next_step=in_order(*(one.next_step for one in refusals)))
 
 
 def sentence(message: str) -> str:

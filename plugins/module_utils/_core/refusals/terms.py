@@ -10,12 +10,19 @@ from __future__ import annotations
 import shlex
 import typing as t
 
-from .advice import Advice, Text, advise
+from . import remedy
+from .advice import FOREIGN, PLAYBOOK, Advice, Text, advise, either, in_order, wording
+from .remedy import Command
 
 if t.TYPE_CHECKING:
     from ..state.model import Member
 
 _PREFIX = "etcd_cluster_"
+# The placeholders for a member that the operator selects.
+NAME = "NAME"
+ID = "0xID"
+_DISCARDING_PLAYBOOKS = ("replace", "remove", "recover", "restore")
+_DISCARDING_VARIABLES = ("wipe_stale_data", "remove_unlisted", "forget", "recover_from", "recover_database_only")
 
 # The role variables that are not named after the module option.
 VARIABLES = {
@@ -42,7 +49,9 @@ def option(name: str) -> Advice:
 
 def setting(name: str, value: str) -> Advice:
     """An option with its value, as it is written in a task or on the command line."""
-    return Advice(f"{name}: {value}", advise("-e {}={}", option(name), shlex.quote(value)))
+    variables = {VARIABLES.get(name, name): value}
+    texts = [f"-e {wording(option(name), context)}={shlex.quote(value)}" for context in (PLAYBOOK, FOREIGN)]
+    return Advice(f"{name}: {value}", *(_command(text, remedy.RERUN, variables) for text in texts))
 
 
 def accept(code: str) -> Advice:
@@ -52,7 +61,18 @@ def accept(code: str) -> Advice:
 def playbook(name: str, **variables: str) -> Advice:
     """The arguments of ansible-playbook, apart from the inventory. A module names only the playbook."""
     values = (f"-e {_PREFIX}{variable}={shlex.quote(value)}" for variable, value in variables.items())
-    return Advice(f"quorum.etcd.{name}", " ".join((f"quorum.etcd.{name}", *values)))
+    text = " ".join((f"quorum.etcd.{name}", *values))
+    return Advice(f"quorum.etcd.{name}", _command(text, name, variables))
+
+
+def _command(text: str, action: str, variables: t.Mapping[str, str]) -> Command:
+    targets = tuple(variables[name] for name in ("member", "members") if name in variables)
+    discards = (
+        action in _DISCARDING_PLAYBOOKS
+        or any(name in _DISCARDING_VARIABLES for name in variables)
+        or "data_lost" in variables.get("accept", "").split(",")
+    )
+    return Command(text, action, targets, tuple(variables.items()), discards)
 
 
 def managed(command: Text) -> Advice:
@@ -68,12 +88,21 @@ def removal(member: Member) -> Advice:
     )
 
 
+def or_removal(step: Text, member: Member) -> Advice:
+    """Adds the removal of the member as an alternative."""
+    return either(step, advise("Remove it ({}).", removal(member)))
+
+
 def promotion(member: Member) -> Advice:
     return Advice(
         "etcd_member with state: promoted",
-        "quorum.etcd.deploy, with its host in the group",
-        f"etcdctl member promote {member.member_id:x}",
+        playbook("deploy") + ", with its host in the group",
+        manual_promotion(f"{member.member_id:x}"),
     )
+
+
+def manual_promotion(member_id: str) -> Command:
+    return Command(f"etcdctl member promote {member_id}", remedy.PROMOTE, (f"0x{member_id}",))
 
 
 def rebuild(name: str) -> Advice:
@@ -99,7 +128,7 @@ def downgrade(version: str = "VERSION") -> Advice:
 START = Advice("systemctl start", playbook("deploy"), playbook("restart"))
 FIRST_START = Advice(
     "Start etcd on its host with the environment that state: present returns",
-    "Start it (quorum.etcd.deploy, with its host in the group)",
+    advise("Start it ({}, with its host in the group)", playbook("deploy")),
     "Start etcd on its host",
 )
 ADD_MEMBER = managed(
@@ -112,15 +141,25 @@ CANCEL_DOWNGRADE = Advice(
     "etcd_downgrade with state: cancelled", playbook("downgrade", downgrade_cancel="true"), "etcdctl downgrade cancel"
 )
 COMPLETE_DOWNGRADE = downgrade()
-RESTORE_QUORUM = advise(
-    "Start the stopped members ({}). If they are permanently lost, recover the cluster ({}).",
-    START,
-    playbook("recover"),
+RECOVER = playbook("recover")
+RESTORE = playbook("restore", restore_from="FILE")
+IF_MEMBERS_ARE_LOST = advise("If members are permanently lost, run {}.", RECOVER)
+IF_HOSTS_ARE_MISSING = advise(
+    "If the cluster has other members with data, {}.", Command("add their hosts to the group", remedy.ADD_HOST)
+)
+IF_ALL_HOSTS_ARE_LOST = advise(
+    "If the whole cluster is lost, {} and restore a backup ({}).",
+    Command("put new hosts in the group", remedy.REPLACE_HOSTS),
+    RESTORE,
+)
+RESTORE_QUORUM = in_order(
+    advise("Start the stopped members ({}).", START),
+    advise("If they are permanently lost, recover the cluster ({}).", RECOVER),
 )
 FINISH_RESTORE = advise(
     "Finish it with the same snapshot ({}). After a recovery, that is the newest backup. Data from before the restore "
     "is in member-before-restore-*.",
-    Advice("restore_from", playbook("restore", restore_from="FILE")),
+    Advice("restore_from", RESTORE),
 )
 LOG_IN = Advice(
     "Set username and password to those of a user with the root role.",

@@ -10,10 +10,11 @@ from __future__ import annotations
 import typing as t
 
 from ..records.cluster import FindingData
-from ..refusals.advice import Text, wording
+from ..refusals.advice import MODULE, Text, next_step_in, wording
 
 FAILURE = "failure"
 WARNING = "warning"
+_EXPLAINS = "_explains"
 
 # These are transient or may be intended. Any other code is a failure, so that monitoring does not miss a new one.
 WARNINGS = frozenset(
@@ -66,8 +67,15 @@ class Finding(t.NamedTuple):
             "next_step": wording(self.next_step, context),
         }
 
+    def module_data(self, context: str) -> dict[str, t.Any]:
+        """Returns `data` for a module's result. The role also gets the remedies and the symptoms."""
+        if context == MODULE:
+            return dict(self.data(context))
+        return {**self.data(context), "next_step": self.next_step, _EXPLAINS: list(map(list, self.explains))}
+
 
 def finding_of(data: t.Mapping[str, t.Any]) -> Finding:
     """From an item of a module's `findings` or `concerns`."""
     evidence = tuple(data.get("evidence", ()))
-    return Finding(data["code"], data["message"], data.get("next_step", ""), data.get("member") or "", evidence)
+    explains = tuple(Symptom(*symptom) for symptom in data.get(_EXPLAINS, ()))
+    return Finding(data["code"], data["message"], next_step_in(data), data.get("member") or "", evidence, explains)

@@ -9,10 +9,11 @@ from __future__ import annotations
 
 import typing as t
 
+from ...output.failed_result import with_next_step
 from ...records.discovery import Data
 from ...refusals import refusal as codes
 from ...refusals import terms
-from ...refusals.advice import PLAYBOOK, wording
+from ...refusals.advice import PLAYBOOK, Text, wording
 from ...refusals.refusal import Refusal
 from ...rollout.limit import needs_all_hosts
 from ..identity.host_history import identification
@@ -99,5 +100,11 @@ def with_login_step(run: Run, result: t.Mapping[str, t.Any]) -> Data:
     error = result.get("error")
     if not isinstance(error, dict) or error["code"] not in PASSWORD_ERRORS or run.operation.restores:
         return dict(result)
-    step = error["next_step"] if login_step(run) in error["next_step"] else login_step(run)
-    return {**result, "msg": f"{error['message']}. {step}", "error": {**error, "next_step": step}}
+    return with_next_step(result, with_backup_waiver(run, login_step(run)), PLAYBOOK)
+
+
+def with_backup_waiver(run: Run, step: Text) -> Text:
+    """Adds the alternative for an operation that needs to log in only for its backup."""
+    if not (run.operation.backs_up_first and run.options["backup_before_change"]):
+        return step
+    return step + " To continue without another backup, use -e etcd_cluster_backup_before_change=false."

@@ -13,6 +13,8 @@ from ...discovery.instance import urls_of
 from ...records.desired import Desired
 from ...records.hosts import DataDirData, HostData
 from ...refusals import refusal as codes
+from ...refusals import terms
+from ...refusals.advice import Text, advise, in_order
 from ...refusals.refusal import Refusal
 from ...state.hosts import INCOMPLETE
 from ...state.peer_urls import addresses
@@ -38,32 +40,35 @@ def usable_data(run: Run, host: HostData) -> DataDirData:
 
 def check_same_host(run: Run) -> t.Iterator[Refusal]:
     """Only the other tool can configure another host."""
-    name = run.options.get("member")
+    name = run.options.get("member", "")
     if rebuilds_foreign(run) and name not in run.host_of:
         members = ", ".join(f"{member} (on {host})" for member, host in sorted(run.host_of.items()))
         yield Refusal(
             codes.MANAGED_ELSEWHERE,
             f"another tool manages the cluster, so a member can be rebuilt only on its own host, and no host of the "
             f"group has the member {name}",
-            f"Set etcd_cluster_member to one of {members}. If the host is gone, run quorum.etcd.remove -e "
-            f"etcd_cluster_member={name}, then add a new host with that tool.",
+            in_order(
+                f"Set etcd_cluster_member to one of {members}.",
+                advise(
+                    "If the host is gone, run {}, then add a new host with that tool.",
+                    terms.playbook("remove", member=name),
+                ),
+            ),
         )
 
 
-def mixed_group_steps(run: Run, others: t.Iterable[str]) -> t.Iterator[str]:
+def mixed_group_steps(run: Run, others: t.Iterable[str]) -> t.Iterator[Text]:
     """What to do instead of `replace` if another tool manages all but these hosts. `adopt` needs all data."""
     if not run.operation.replaces_member:
         return
     if any(run.options_of[host]["is_deployed"] for host in others):
-        yield (
-            "If a member has lost its data during the adoption, quorum.etcd.deploy rebuilds it and adopts the rest: "
-            "add -e etcd_cluster_accept=data_lost -e etcd_cluster_wipe_stale_data=true."
+        yield advise(
+            "If a member has lost its data during the adoption, rebuild it and adopt the rest ({}).",
+            terms.playbook("deploy", accept=codes.DATA_LOST, wipe_stale_data="true"),
         )
     else:
-        yield (
-            f"To move the member to a new host, run quorum.etcd.remove -e etcd_cluster_member="
-            f"{run.options['member']}, then add the host with that tool."
-        )
+        remove = terms.playbook("remove", member=run.options["member"])
+        yield advise("To move the member to a new host, run {}, then add the host with that tool.", remove)
 
 
 def joining_members(run: Run) -> list[str]:

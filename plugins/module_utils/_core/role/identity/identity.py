@@ -23,7 +23,7 @@ from ...state.cluster_name import composed
 from ...state.hosts import STAGED
 from ...state.model import LOGIN_ERRORS, REJECTIONS
 from ...tls.ca_state import Reader
-from ..clients.root_password import PASSWORD_ERRORS, login_step
+from ..clients.root_password import PASSWORD_ERRORS, login_step, with_backup_waiver
 from ..run.operations import Guard
 from ..run.state import Run
 from .host_history import evidence, history_file, host_cas, identification, recorded_inputs, unloaded_variables
@@ -193,6 +193,4 @@ def _rejection(run: Run, response: Response) -> t.Iterator[Problem]:
     # These need the cluster only for their backup.
     if run.operation.backs_up_first and not run.options["backup_before_change"]:
         return
-    if run.operation.backs_up_first:
-        step += " To continue without another backup, use -e etcd_cluster_backup_before_change=false."
-    yield Problem(Guard.LOGIN, Refusal(error["code"], error["message"], step))
+    yield Problem(Guard.LOGIN, Refusal(error["code"], error["message"], with_backup_waiver(run, step)))

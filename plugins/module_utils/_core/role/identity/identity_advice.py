@@ -11,7 +11,8 @@ import typing as t
 
 from ...identity.clusters import HostedCluster, Identification
 from ...refusals import terms
-from ...refusals.advice import Advice, Text, advise
+from ...refusals.advice import Advice, Text, advise, either, joined
+from ...refusals.remedy import START, STOP, Command
 from ...state.cluster_name import composed
 from ..run.state import Run
 from .host_history import history_file
@@ -46,10 +47,11 @@ def separation(run: Run, found: Identification) -> Text:
     if current is None or not (found.runs_only_current or is_successor):
         return advise(
             "{} Remove the hosts of all but one from the group. To reuse such a host "
-            "instead, stop its etcd, start the cluster that you keep, and run {}. If that is refused too, move the "
+            "instead, {}, start the cluster that you keep, and run {}. If that is refused too, move the "
             "unwanted data directory away first.",
             _UNDECIDED,
-            _rejoin(["NAME"]),
+            Command("stop its etcd", STOP),
+            _rejoin([terms.NAME]),
         )
     if not current.has_data:
         return (
@@ -57,22 +59,26 @@ def separation(run: Run, found: Identification) -> Text:
             f"hosts and restore a backup, or delete {history_file(run)} there to continue with the older cluster."
         )
     hosts = sorted(found.other_hosts)
-    return advise(
-        "{} To keep the cluster on {}, remove {} from the group, or {}let them join it without their data ({}).",
-        f"{current.cluster_id} is the successor." if is_successor else _UNDECIDED,
-        current.labels,
-        ", ".join(hosts),
-        _preparation(current, found.others),
-        _rejoin([run.of(host).member_name for host in hosts]),
+    verdict = f"{current.cluster_id} is the successor." if is_successor else _UNDECIDED
+    rejoin = _rejoin([run.of(host).member_name for host in hosts])
+    return either(
+        f"{verdict} To keep the cluster on {current.labels}, remove {', '.join(hosts)} from the group.",
+        advise("{}let them join it without their data ({}).", _preparation(current, found.others), rejoin),
     )
 
 
-def _preparation(current: HostedCluster, others: t.Sequence[HostedCluster]) -> str:
-    stop = "stop their etcd, " if any(one.is_running for one in others) else ""
-    start = "" if current.is_running else f"start etcd on {current.labels}, "
-    return f"{stop}{start}then " if stop or start else ""
+def _preparation(current: HostedCluster, others: t.Sequence[HostedCluster]) -> Text:
+    commands = []
+    running = tuple(evidence.host for cluster in others for evidence in cluster.hosts if evidence.is_running)
+    if running:
+        commands.append(Command("stop their etcd", STOP, running))
+    if not current.is_running:
+        stopped = tuple(evidence.host for evidence in current.hosts)
+        commands.append(Command(f"start etcd on {current.labels}", START, stopped))
+    return joined(", ", [*commands, "then "]) if commands else ""
 
 
 def _rejoin(names: t.Sequence[str]) -> Advice:
-    rebuild = terms.rebuild(names[0]) + (" " + terms.setting("wipe_stale_data", "true") if names[1:] else "")
+    consent = {"wipe_stale_data": "true"} if names[1:] else {}
+    rebuild = terms.playbook("replace", member=names[0], **consent)
     return Advice(terms.playbook("deploy", wipe_stale_data="true"), foreign=rebuild)

@@ -12,7 +12,7 @@ import typing as t
 from ...records.steps import Comparison, DifferenceData
 from ...refusals import refusal as codes
 from ...refusals import terms
-from ...refusals.advice import Text, advise
+from ...refusals.advice import Text, advise, in_order
 from ...service.jobs import BACKUP, KINDS
 from ...state.finding import Finding
 from ..clients.root_password import login_step
@@ -125,7 +125,7 @@ def repair_step(run: Run, job: str = "") -> Text:
     if _obstacle(run):
         return _obstacle(run)
     if _is_foreign(run):
-        return f"Run quorum.etcd.{KINDS[job].entry_points[0]}."
+        return advise("Run {}.", terms.playbook(KINDS[job].entry_points[0]))
     if _needs_migration(run):
         return "Run quorum.etcd.migrate_tls."
     return _deploy_step(run)
@@ -141,7 +141,7 @@ def enabling_step(run: Run) -> Text:
 def _deploy_step(run: Run) -> Text:
     consents = run.compared_access["consents"] if run.compared_access else []
     if not consents:
-        return "Run quorum.etcd.deploy."
+        return advise("Run {}.", terms.playbook("deploy"))
     command = terms.playbook("deploy", accept=",".join(unique([*run.options["accept"], *consents])))
     return advise("Run {}. {}", command, " ".join(_CONSENTS[code] for code in consents))
 
@@ -184,7 +184,7 @@ def _plain_uploads(run: Run) -> t.Iterator[Finding]:
     message = f"Backups should be encrypted, but the scheduled backup on {hosts} copies plaintext off-site."
     step = repair_step(run, BACKUP) + " Then delete the plain off-site copies."
     if not members[0].desired["jobs"][BACKUP]["calendar"]:
-        step = "Set etcd_cluster_backup_schedule and the off-site command. " + step
+        step = in_order("Set etcd_cluster_backup_schedule and the off-site command.", step)
     yield Finding("offsite_unencrypted", message, step, members[0].member_name if len(members) == 1 else "")
 
 
@@ -203,7 +203,7 @@ def _job_logins(run: Run) -> t.Iterator[Finding]:
 def _others(run: Run) -> t.Iterator[Finding]:
     both = _of_kind(run, BOTH_SCHEMES)
     found = both + _of_kind(run, OTHER)
-    first = "http is still open, so move all clients to https. " if both else "Make sure that the inventory is right. "
+    first = "http is still open, so move all clients to https." if both else "Make sure that the inventory is right."
     if _is_foreign(run):
         groups = {name: some for name, some in _by_subject(found).items() if name in KINDS}
     else:
@@ -212,7 +212,7 @@ def _others(run: Run) -> t.Iterator[Finding]:
         yield from (Finding("drift", text) for text in version_difference(run))
     for job, some in groups.items():
         message = f"The {KINDS[job].title if job else 'cluster'} differs from the inventory."
-        step = _obstacle(run) or first + repair_step(run, job)
+        step = _obstacle(run) or in_order(first, repair_step(run, job))
         yield _finding(run, "drift", message, step, some)
 
 

@@ -16,7 +16,7 @@ from ...discovery.origins import DISTRIBUTIONS, Distribution
 from ...records.discovery import Data
 from ...records.hosts import Observed
 from ...state.finding import Finding
-from ...state.hosts import STAGED
+from ...state.hosts import ABSENT, EMPTY, STAGED
 from ..data.rebuild import usable_data
 from ..existing.ownership import is_operable
 from ..identity.host_history import identification
@@ -83,7 +83,8 @@ def observation(
     """`inspected` has the results of the reachable hosts."""
     # The identification reports these, and knows what to do with them.
     strangers = () if run.maybe_move else identification(run).other_hosts
-    members = (_member_host(run.of(host), found) for host, found in inspected.items() if host not in strangers)
+    members = {host: _member_host(run.of(host), found) for host, found in inspected.items() if host not in strangers}
+    unconfigured = [host for host, member in members.items() if member is None]
     names = {host: options["member_name"] for host, options in run.options_of.items()}
     absent = [host for host in run.group if host not in inspected]
     errors = {host: _inspection_error(run.of(host)) for host in absent}
@@ -92,7 +93,8 @@ def observation(
     return Observation(
         {**cluster, "healthy": False} if identity else cluster,
         results=list(inspected.values()),
-        hosts=[one for one in members if one and _is_of(one, cluster)],
+        hosts=[one for one in members.values() if one and _is_of(one, cluster)],
+        blank_hosts={host: inspected[host]["host"] for host in unconfigured if _is_blank(inspected[host])},
         unreachable={host: names.get(host, host) for host in absent if host not in (*failed, *skipped)},
         failed=failed,
         skipped=skipped,
@@ -120,6 +122,10 @@ def query_options(run: Run, host: str) -> Data:
         if url.partition(":")[0] in [one.partition(":")[0] for one in found["host"]["client_urls"]]
     ]
     return {**given, "endpoints": unique([*given["endpoints"], *in_use]), "expires_within_days": 0}
+
+
+def _is_blank(found: Observed) -> bool:
+    return found["host"]["data_dir"]["state"] in (ABSENT, EMPTY) and not found["host"]["running"]
 
 
 def _is_of(host: MemberHost, cluster: Result) -> bool:

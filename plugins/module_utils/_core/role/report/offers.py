@@ -8,14 +8,17 @@
 from __future__ import annotations
 
 import typing as t
+from dataclasses import replace
 
-from ...diagnosis.observation import Observation
-from ...diagnosis.offers import Objection, Offer, objection_in
+from ...diagnosis.diagnose import Diagnosis, diagnose
+from ...diagnosis.manual import bring_back
+from ...diagnosis.observation import Observation, Result
+from ...diagnosis.offers import Objection, Offer, objection_in, offers_in
 from ...diagnosis.stored_data import other_directory
 from ...output.report import refusal_result
 from ...records.discovery import Data
 from ...refusals import refusal as codes
-from ...refusals.advice import FOREIGN, worded
+from ...refusals.advice import FOREIGN, Advice
 from ...refusals.refusal import Refusal, combined
 from ..data.rebuild import usable_data
 from ..identity.identity import variable_problems
@@ -23,33 +26,100 @@ from ..install.addresses import check_own_address
 from ..run.cluster_checks import mixed_group
 from ..run.host_prerequisites import overridden_settings
 from ..run.operations import OPERATIONS
+from ..run.requests import recovery_host
 from ..run.state import Run, label
 
+# Its other refusals ask for the operator's confirmation, and print the variables for it.
+_AGAINST_RECOVERY = (codes.QUORUM_ALIVE, codes.QUORUM_CAN_RETURN, codes.NO_SURVIVOR)
 
-def preflight_objection(run: Run, seen: Observation, offer: Offer) -> Objection | None:
-    """The refusals that no repair of a member ends."""
-    exempt = next(one.exempt for one in OPERATIONS.values() if one.playbook == offer.playbook)
+
+class Planners(t.NamedTuple):
+    """`ask` runs a module with these options in check mode. `read_data` runs etcd_data_dir_info on a host."""
+
+    ask: t.Callable[[str, Data], Result]
+    read_data: t.Callable[[str], Result]
+
+
+def verified_diagnosis(run: Run, seen: Observation, planners: Planners) -> Diagnosis:
+    """Diagnoses again until every offered playbook was checked, because a refusal can lead to other offers."""
+    answers: dict[Offer, Objection | None] = {}
+    diagnosis = diagnose(seen)
+    while True:
+        offered = [
+            offer
+            for finding in diagnosis.findings
+            for offer in offers_in(finding.next_step, seen.context, finding.code)
+        ]
+        new = {
+            offer: objection_to(run, seen, offer, planners) for offer in dict.fromkeys(offered) if offer not in answers
+        }
+        if not any(new.values()):
+            return diagnosis
+        answers.update(new)
+        diagnosis = diagnose(replace(seen, objections={offer: found for offer, found in answers.items() if found}))
+
+
+def objection_to(run: Run, seen: Observation, offer: Offer, planners: Planners) -> Objection | None:
+    """Returns why the playbook would refuse. None if it accepts the state, or that cannot be verified."""
+    refusals = _preflight(run, seen, offer)
+    if refusals:
+        return objection_in(refusal_result(combined(refusals)), seen.context)
+    # The plan of a restore needs the snapshot, which the operator selects.
+    if offer.is_prepared or offer.playbook == "restore":
+        return None
+    if offer.playbook == "recover":
+        return _objection_to_recovery(run, seen, offer, planners)
+    question = _question(run, seen, offer)
+    return _objection(seen, offer, planners.ask(*question)) if question else None
+
+
+def _preflight(run: Run, seen: Observation, offer: Offer) -> list[Refusal]:
+    """Returns the refusals that no repair of a member ends."""
+    operation = next(operation for operation in OPERATIONS.values() if operation.playbook == offer.playbook)
     accepted = run.options.get("accept", ())
     refusals = [
-        refusal for guard, refusal in variable_problems(run) if not (guard & exempt or refusal.is_accepted(accepted))
+        refusal
+        for guard, refusal in variable_problems(run)
+        if not (guard & operation.exempt or refusal.is_accepted(accepted))
     ]
-    if offer.playbook in ("deploy", "replace", "restart"):
+    if operation.deploys or operation.starts_members:
         refusals += mixed_group(run)
         # The planner finds these too, but only if the inventory lets it query the cluster.
-        moved = (one for host in seen.hosts for one in other_directory(host))
-        refusals += (Refusal(one.code, one.message.rstrip("."), one.next_step) for one in moved)
+        moved = (finding for host in seen.hosts for finding in other_directory(host))
+        refusals += (Refusal(finding.code, finding.message.rstrip("."), finding.next_step) for finding in moved)
+        if seen.unreachable and not (operation.uses_survivor or offer.is_prepared):
+            step = Advice(bring_back(seen.unreachable))
+            refusals.append(Refusal(codes.HOST_UNREACHABLE, "it needs every host of the group", step))
     if offer.playbook in ("deploy", "replace") and seen.context != FOREIGN:
-        refusals += (refusal for one in run.everywhere for refusal in overridden_settings(one))
-        refusals += (refusal for one in run.everywhere for refusal in check_own_address(one) if not offer.is_prepared)
-    return objection_in(worded(refusal_result(combined(refusals)), seen.context)) if refusals else None
+        refusals += (refusal for host in run.everywhere for refusal in overridden_settings(host))
+        if not offer.is_prepared:
+            refusals += (refusal for host in run.everywhere for refusal in check_own_address(host))
+    return refusals
 
 
-def question(run: Run, seen: Observation, offer: Offer) -> tuple[str, Data] | None:
-    """The module and its options. None if the offer cannot be verified."""
-    if offer.is_prepared:
+def _accepted_codes(offer: Offer) -> list[str]:
+    return [code for code in dict(offer.variables).get("accept", "").split(",") if code]
+
+
+def _objection_to_recovery(run: Run, seen: Observation, offer: Offer, planners: Planners) -> Objection | None:
+    """Data that cannot be read is not known to be unusable."""
+    if seen.failed or seen.skipped:
         return None
+    hosts = []
+    for result in seen.results:
+        data = planners.read_data(run.host_of[result["host"]["name"]])
+        if "directory" not in data:
+            return None
+        hosts.append(recovery_host(result["host"], data["directory"]))
+    answer = planners.ask("etcd_recovery_plan", {"hosts": hosts, "accept": _accepted_codes(offer)})
+    found = objection_in(answer, seen.context)
+    return found if found and found.code in _AGAINST_RECOVERY else None
+
+
+def _question(run: Run, seen: Observation, offer: Offer) -> tuple[str, Data] | None:
+    """The module and its options. None if the offer cannot be verified."""
     variables = dict(offer.variables)
-    asked = {"accept": [one for one in variables.get("accept", "").split(",") if one], "wait_timeout": 0}
+    asked = {"accept": _accepted_codes(offer), "wait_timeout": 0}
     name = variables.get("member", "")
     if offer.playbook == "remove":
         return "etcd_member", {**asked, "state": "absent", "member_id" if name.startswith("0x") else "name": name}
@@ -71,8 +141,8 @@ def question(run: Run, seen: Observation, offer: Offer) -> tuple[str, Data] | No
     return "etcd_cluster_plan", {**asked, "hosts": hosts, "rebuild": name or None, "wipe_stale_data": wipes}
 
 
-def objection(seen: Observation, offer: Offer, answer: t.Mapping[str, t.Any]) -> Objection | None:
-    found = objection_in(answer)
+def _objection(seen: Observation, offer: Offer, answer: t.Mapping[str, t.Any]) -> Objection | None:
+    found = objection_in(answer, seen.context)
     if found and found.code == codes.NO_QUORUM and seen.has_quorum:
         urls = ",".join(url for member in seen.cluster["members"] for url in member["client_urls"])
         step = f"Revert the client URLs in the inventory, or set etcd_cluster_endpoints to those in use: {urls}"

@@ -12,9 +12,10 @@ import typing as t
 from ...records.cluster import MemberData, MemberIdentity, StatusData
 from ...refusals import refusal as codes
 from ...refusals import terms
-from ...refusals.advice import Text, advise, joined
+from ...refusals.advice import Text, advise, either, in_order, joined
 from ...refusals.failure import RESTART_FAILED, VERIFICATION_FAILED, Failure
 from ...refusals.refusal import Refusal, from_problems
+from ...refusals.remedy import BRING_BACK, DROP_HOST, Command
 from ...tls.certificates import ROTATE_FIRST
 from ..clients.client_checks import unattended_clients
 from ..data.rebuild import check_same_host, mixed_group_steps, rebuilds_foreign
@@ -29,7 +30,7 @@ from .state import Run, find_named, label
 
 _DEPLOY_PLAINTEXT = "Run quorum.etcd.deploy with -e etcd_cluster_tls=false -e etcd_cluster_allow_plaintext=true first."
 _COMPLETE_GROUP = (
-    "Finish an interrupted quorum.etcd.adopt, install etcd on new hosts with that tool, or remove them from the group. "
+    "Finish an interrupted quorum.etcd.adopt, install etcd on new hosts with that tool, or {}. "
     "If its unit is masked there, run systemctl unmask."
 )
 
@@ -79,7 +80,10 @@ def monitoring_targets(run: Run) -> t.Iterator[Refusal]:
 def reachable_hosts(run: Run) -> t.Iterator[Refusal]:
     if not run.hosts:
         message = f"no host in the group {run.options['group']} is reachable"
-        yield Refusal(codes.HOST_UNREACHABLE, message, "Check the network and Ansible's login, and run this again.")
+        repair = Command("Check the network and Ansible's login, and run this again.", BRING_BACK, tuple(run.group))
+        yield Refusal(
+            codes.HOST_UNREACHABLE, message, in_order(repair, terms.IF_HOSTS_ARE_MISSING, terms.IF_ALL_HOSTS_ARE_LOST)
+        )
     else:
         yield from client_certificate(query_host(run), run.options_of[query_host(run)])
 
@@ -120,10 +124,11 @@ def mixed_group(run: Run) -> t.Iterator[Refusal]:
     others = [host for host in run.reachable if host not in foreign]
     if foreign and others:
         steps = [neighbor_step(run)] if neighbor_step(run) else mixed_group_steps(run, others)
+        leave = Command(f"remove {', '.join(others)} from the group", DROP_HOST, tuple(others))
         yield Refusal(
             codes.MANAGED_ELSEWHERE,
             f"another tool manages etcd on {', '.join(foreign)}, but not on {', '.join(others)}",
-            " ".join([_COMPLETE_GROUP, *steps]),
+            in_order(advise(_COMPLETE_GROUP, leave), *steps),
         )
 
 
@@ -250,15 +255,17 @@ def _replacement(run: Run) -> t.Iterator[Refusal]:
         yield Refusal(
             codes.DATA_LOST,
             f"no member has data from which {name} could be rebuilt",
-            "Mount the disk if it is not mounted. Otherwise restore a snapshot with quorum.etcd.restore.",
+            in_order(
+                "Mount the disk if it is not mounted.", advise("Otherwise, restore a snapshot ({}).", terms.RESTORE)
+            ),
         )
     if others:
         yield Refusal(
             codes.INVENTORY_DIFFERS,
             f"this would also remove {', '.join(map(label, others))}",
-            advise(
-                "Add the hosts of all other members to the group, or remove these members first ({}).",
-                _removals(others),
+            either(
+                "Add the hosts of all other members to the group.",
+                advise("Remove these members first ({}).", _removals(others)),
             ),
         )
     # An existing member that is only started again is not in the sequence.

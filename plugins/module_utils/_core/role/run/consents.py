@@ -7,32 +7,38 @@
 
 from __future__ import annotations
 
-import re
 import typing as t
 
+from ...output.failed_result import kind_of, with_next_step
 from ...records.discovery import Data
 from ...refusals import refusal as codes
+from ...refusals import terms
+from ...refusals.advice import PLAYBOOK, Advice, commands_of, next_step_in, remedies_of
+from ...refusals.remedy import RERUN, Command, Part
 from .state import unique
 
-# The consents of this run do not carry over to a command that names its playbook.
-_COMMAND_OR_OPTION = re.compile(r"quorum\.etcd\.\w+(?: -e \S+)*|(-e etcd_cluster_accept=)([\w,]+)")
 
-
-def with_earlier_consents(result: Data, options: t.Mapping[str, t.Any]) -> Data:
+def with_earlier_consents(result: Data, options: t.Mapping[str, t.Any], context: str) -> Data:
     """`result` is that of a failed task. A code that counts only in an extra variable does not become one."""
+    kind = kind_of(result)
+    if not kind:
+        return result
     accepted = [
         code for code in options.get("accept", ()) if code != codes.ROOT_PASSWORD_LOST or options.get("accept_is_extra")
     ]
+    remedies = tuple(
+        remedy._replace(parts=tuple(_with_consents(part, accepted) for part in remedy.parts))
+        for remedy in remedies_of(next_step_in(result[kind]), context)
+    )
+    return with_next_step(result, Advice(remedies), context)
 
-    def merged(found: re.Match[str]) -> str:
-        return found[1] + ",".join(unique([*accepted, *found[2].split(",")])) if found[1] else found[0]
 
-    if not (accepted and result.get("refusal")):
-        return result
-    step = result["refusal"]["next_step"]
-    completed = _COMMAND_OR_OPTION.sub(merged, step)
-    return {
-        **result,
-        "msg": result["msg"].replace(step, completed),
-        "refusal": {**result["refusal"], "next_step": completed},
-    }
+def _with_consents(part: Part, accepted: t.Sequence[str]) -> Part:
+    """The consents of this run do not carry over to a command that names its playbook."""
+    if not isinstance(part, Command) or part.action != RERUN:
+        return part
+    needed = dict(part.variables).get("accept")
+    if not needed:
+        return part
+    merged = ",".join(unique([*accepted, *needed.split(",")]))
+    return commands_of(terms.accept(merged), PLAYBOOK)[0]

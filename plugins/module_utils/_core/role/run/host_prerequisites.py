@@ -16,6 +16,8 @@ from ...discovery.renewal import blocking_files, renewal_advice
 from ...records.options import Options
 from ...records.snapshots import DirectoryData, Restored
 from ...refusals import refusal as codes
+from ...refusals import terms
+from ...refusals.advice import advise
 from ...refusals.failure import VERIFICATION_FAILED, Failure
 from ...refusals.refusal import Refusal, invalid_variables
 from ...state.finding import Finding
@@ -145,7 +147,7 @@ def dependent_findings(run: Run) -> list[Finding]:
             "dependents_stopped",
             f"A run has stopped etcd on {host}, and has not verified that {', '.join(found['service']['dependents'])} "
             "started again.",
-            "Unless it is still in progress, run quorum.etcd.maintain, which starts them.",
+            advise("Unless it is still in progress, run {}, which starts them.", terms.playbook("maintain")),
             found["host"]["name"],
         )
         for host, found in run.reachable.items()

@@ -12,7 +12,7 @@ import typing as t
 from ...records.cluster import MemberData
 from ...refusals import refusal as codes
 from ...refusals import terms
-from ...refusals.advice import Advice, Text, advise, joined
+from ...refusals.advice import Advice, Text, advise, in_order, joined
 from ...refusals.refusal import Refusal
 from .state import Run
 
@@ -58,23 +58,23 @@ def all_unreachable(run: Run) -> t.Iterator[Refusal]:
         step = (
             f"Check the network and Ansible's login (ansible {','.join(run.play_hosts)} -m ping), and run this again."
         )
-        yield Refusal(codes.HOST_UNREACHABLE, "no host in the group is reachable", step)
+        yield Refusal(
+            codes.HOST_UNREACHABLE, "no host in the group is reachable", in_order(step, terms.IF_ALL_HOSTS_ARE_LOST)
+        )
 
 
 def _choices(run: Run, hosts: str, members: t.Sequence[MemberData]) -> Text:
     own, leave = next(connected(run), None), f"take {hosts} out of the group"
-    restore = terms.playbook("restore", restore_from="FILE")
     if own is None:
-        return advise(
-            "No host of this run is reachable, so check the network and Ansible's login, and run without --limit. If "
-            "the whole cluster is lost, put new hosts in the group and restore a backup ({}).",
-            restore,
+        return in_order(
+            "No host of this run is reachable, so check the network and Ansible's login, and run without --limit.",
+            terms.IF_ALL_HOSTS_ARE_LOST,
         )
     if own.operation.restores and not own.operation.uses_survivor:
         return f"Or make sure that etcd cannot run there, and {leave}."
     if not member_hosts(run):
         template = "No reachable host has a member. For a new cluster, you can {}. For a lost one, do that and run {}."
-        return advise(template, leave, restore)
+        return advise(template, leave, terms.RESTORE)
     recover = advise("recover the cluster from the remaining members ({}).", terms.playbook("recover"))
     if not members:
         template = "No member could be queried. To start stopped ones, {} and run {}. If a majority is lost, {}"

@@ -8,6 +8,7 @@
 from __future__ import annotations
 
 import re
+import typing as t
 
 from ...config.sources import changed_settings
 from ...records.discovery import Data
@@ -77,10 +78,17 @@ def _changes(run: Run, host: HostData) -> dict[str, list[str | None]]:
 
 
 def recovery_hosts(run: Run) -> list[Data]:
-    return [
-        {"name": host["name"], "running": host["running"], "state": host["data_dir"]["state"], "directory": found}
-        for host, found in zip(run.hosts, (one.data_dir["directory"] for one in run.everywhere))
-    ]
+    return [recovery_host(host.observed["host"], host.data_dir["directory"]) for host in run.everywhere]
+
+
+def recovery_host(host: HostData, directory: t.Mapping[str, t.Any]) -> Data:
+    """Returns a host for etcd_recovery_plan. `directory` is from etcd_data_dir_info."""
+    return {
+        "name": host["name"],
+        "running": host["running"],
+        "state": host["data_dir"]["state"],
+        "directory": directory,
+    }
 
 
 def survivor_host(run: Run) -> str:

@@ -10,10 +10,10 @@ import re
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.copies import hosts_to_compare
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.observation import Copy
-from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.offers import discards
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.sides import founders
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstrap_files import new_cluster
 
+from tests.support.next_steps import discards
 from tests.unit.plugins.module_utils._core.diagnosis.incidents import CRC, ORIGINS, Incident
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS
 

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups import HostBackups
-from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.offers import discards
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.evidence import (
     configuration_files,
     evidence_request,
@@ -17,6 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.service.etcd_log
 from hypothesis import given
 from hypothesis import strategies as st
 
+from tests.support.next_steps import discards
 from tests.unit.plugins.module_utils._core.diagnosis.incidents import CRC, NO_RESPONSE, ORIGINS, Incident
 from tests.unit.plugins.module_utils._core.diagnosis.test_fatal_lines import LOGS
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, member, move

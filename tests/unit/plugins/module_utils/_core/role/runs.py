@@ -221,6 +221,7 @@ def _host(number, entry_point, check_mode, overrides):
             "changes": {},
             "data_dir": data_dir,
             "raft_files": None,
+            "first_start": None,
             "past": {"unfinished": False},
         },
         "history": {

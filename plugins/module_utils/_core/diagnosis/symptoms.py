@@ -1,0 +1,159 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The findings of the cluster itself, and the causes on the hosts that explain them."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..health.consistency import DIFFERS
+from ..refusals import refusal as codes
+from ..refusals.advice import Advice, Text, in_order, next_step_in, remedies_of
+from ..refusals.remedy import without
+from ..state.finding import Finding, Symptom, finding_of
+from ..state.model import LOGIN_ERRORS
+from . import manual
+from .observation import Observation
+from .offers import LATER, offer_in
+from .outage import outage_step
+from .roster import Roster, label_of
+
+# These say only that a member does not work.
+_OF_MEMBER = (
+    *("member_unhealthy", "member_unstarted", "vote_lost", "hash_failed"),
+    *("removed_member_answers", "not_a_member", "peer_urls_differ"),
+)
+_OF_OUTAGE = ("no_quorum", "query_failed")
+_OF_CLUSTER = (*_OF_OUTAGE, "too_few_healthy", "no_fault_tolerance")
+# These state the effect on the cluster, so they are reported even if their cause is known.
+EFFECTS = (*_OF_CLUSTER, "alarm")
+# These affect connections, and so other members than their own.
+BETWEEN_HOSTS = (
+    *("peer_unreachable", "name_unresolved", "tls_error"),
+    *("certificate_expired", "certificate_unusable", "tls_disabled"),
+)
+# These compare the hosts with a member list, and each part of a split cluster has its own.
+_OF_SPLIT = (
+    *_OF_MEMBER,
+    *_OF_CLUSTER,
+    *("peer_unreachable", "peer_url_unreachable", "address_changed", "member_removed", "member_unlisted", DIFFERS),
+)
+# The steps for these change the membership, which is no repair.
+_IMPROVEMENTS = ("learner_waiting", "even_size", "member_unlisted")
+_UNEXPLAINED = "The other members are enough for a quorum. If they do not form one within a minute, read their logs."
+_RUNNING = "Its process is running. Check its log, and the network to its client URL."
+_ALL_RUNNING = "etcd is running on all inspected hosts. If they do not form a quorum within a minute, read their logs."
+
+
+def reported(seen: Observation) -> list[Finding]:
+    """Returns the findings of etcd_cluster_info, or its failure."""
+    cluster = seen.cluster
+    if "concerns" in cluster:
+        return list(map(finding_of, cluster.get("findings", cluster["concerns"])))
+    reason = cluster.get("refusal") or cluster.get("error")
+    if not reason:
+        return [Finding("query_failed", f"The cluster cannot be queried: {cluster['msg']}")]
+    code = reason["code"] if reason["code"] in ("no_quorum", *LOGIN_ERRORS) else "query_failed"
+    message = f"The cluster cannot be queried: {reason['message']}."
+    return [Finding(code, message, next_step_in(reason), evidence=tuple(_running(seen)))]
+
+
+def _running(seen: Observation) -> t.Iterator[str]:
+    for host in seen.hosts:
+        if host.is_running and not host.evidence["exit_reason"]:
+            is_waiting = host.observed["service"]["state"] == "activating"
+            state = "is loading its data or waiting for quorum" if is_waiting else "is running"
+            yield ", and logs: ".join((f"{host.name} {state}", *host.evidence["complaints"][-1:]))
+
+
+def with_split_symptoms(finding: Finding) -> Finding:
+    if finding.code != codes.SPLIT_BRAIN:
+        return finding
+    return finding._replace(explains=tuple(map(Symptom, _OF_SPLIT)))
+
+
+def with_symptoms(roster: Roster, cause: Finding, causes: t.Sequence[Finding]) -> Finding:
+    """Sets the findings that one of the causes explains, alone or together with the others."""
+    seen = roster.seen
+    symptoms = [Symptom(code, label) for label in _labels(roster, cause) for code in _OF_MEMBER]
+    is_between_hosts = cause.code in BETWEEN_HOSTS
+    if is_between_hosts:
+        symptoms.append(Symptom("peer_url_unreachable", cause.member))
+    if cause.code == DIFFERS and seen.is_corrupt:
+        symptoms.append(Symptom("alarm"))
+    if is_between_hosts or _explains_lost_quorum(roster, cause, causes):
+        working = [member for member in seen.members if member not in (*roster.missing, *roster.on_blank_hosts)]
+        symptoms += [Symptom("member_unhealthy", label_of(member)) for member in working]
+        symptoms += map(Symptom, _OF_CLUSTER)
+    elif seen.has_quorum and seen.hosts:
+        symptoms += map(Symptom, _OF_CLUSTER)
+    itself = Symptom(cause.code, cause.member)
+    return cause._replace(explains=tuple(symptom for symptom in symptoms if symptom != itself))
+
+
+def _labels(roster: Roster, cause: Finding) -> list[str]:
+    """Returns what the cluster may call the member of this cause."""
+    members = roster.members_of(host for host in roster.seen.hosts if host.name == cause.member)
+    is_named = any(member["name"] == cause.member for member in roster.seen.members)
+    if cause.code == "host_unreachable" and cause.member and not is_named:
+        members += [member for member in roster.unclaimed if member in roster.missing]
+    labels = [cause.member, *(member["id"] for member in members), *(member["name"] for member in members)]
+    return [label for label in labels if label]
+
+
+def _explains_lost_quorum(roster: Roster, cause: Finding, causes: t.Sequence[Finding]) -> bool:
+    """One failed member does not explain why two others have no quorum. An outage ends only with its own step."""
+    seen = roster.seen
+    if seen.has_quorum or not (seen.hosts or seen.blank_hosts):
+        return False
+    if roster.is_outage:
+        return set(remedies_of(outage_step(roster), seen.context)) <= set(remedies_of(cause.next_step, seen.context))
+    names = {other.member for other in causes}
+    return not roster.quorum_without([host for host in seen.hosts if host.name in names]).holds
+
+
+def with_host_evidence(roster: Roster, symptom: Finding, has_causes: bool) -> Finding:
+    """Corrects a next step that the cluster has guessed without seeing the hosts."""
+    seen = roster.seen
+    if symptom.code in _OF_OUTAGE and _is_known_outage(roster):
+        return symptom._replace(next_step=outage_step(roster))
+    if not seen.hosts:
+        return symptom
+    if symptom.code == "no_quorum" and not roster.is_incomplete:
+        return symptom._replace(next_step=_UNEXPLAINED if has_causes else _ALL_RUNNING)
+    if symptom.code in _OF_OUTAGE:
+        return symptom._replace(next_step=_query_step(roster, symptom.next_step))
+    if symptom.code in _IMPROVEMENTS and has_causes:
+        return symptom._replace(next_step=LATER)
+    for host in seen.hosts:
+        member = seen.member_of(host)
+        if symptom.code == "member_unhealthy" and member and member["name"] == symptom.member:
+            step = _without_playbooks(symptom.next_step, seen.context) or _RUNNING
+            return symptom._replace(next_step=step, evidence=(*symptom.evidence, *host.evidence["complaints"][-1:]))
+    return symptom
+
+
+def _query_step(roster: Roster, guess: Text) -> Text:
+    """Returns the next step for a cluster that cannot be queried, although it has enough members."""
+    step = _without_playbooks(guess, roster.seen.context) or _ALL_RUNNING
+    outside = [member for member in roster.running_elsewhere if member in roster.unclaimed]
+    if outside and not roster.seen.is_rejected:
+        return in_order(manual.add_hosts(roster, outside), step)
+    return step
+
+
+def _is_known_outage(roster: Roster) -> bool:
+    """A host without a recognized member may still run one, unless nothing listens at its client URL."""
+    seen = roster.seen
+    is_refused = (seen.cluster.get("error") or {}).get("code") == "connection_refused"
+    are_blank = bool(seen.results) and len(seen.blank_hosts) == len(seen.results)
+    return bool(seen.hosts or (are_blank and is_refused)) and roster.is_outage
+
+
+def _without_playbooks(step: Text, context: str) -> Text:
+    """A member that needs a start or a recovery has a finding of its own."""
+    remedies = without(remedies_of(step, context), lambda remedy: offer_in(remedy) is not None)
+    return Advice(remedies) if remedies else ""

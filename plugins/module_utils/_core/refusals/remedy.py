@@ -1,0 +1,124 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""A next step is an ordered list of remedies. The operator takes the first one that applies."""
+
+from __future__ import annotations
+
+import typing as t
+
+# The actions that are not playbooks.
+RERUN = "rerun"  # run the refused playbook again, with more variables
+WAIT = "wait"  # resolve another finding first
+START = "start"
+STOP = "stop"
+FIRST_START = "first_start"
+PROMOTE = "promote"
+BRING_BACK = "bring_back"
+ADD_HOST = "add_host"
+DROP_HOST = "drop_host"
+REPLACE_HOSTS = "replace_hosts"
+SET_NAME = "set_name"
+
+
+class Command(t.NamedTuple):
+    """Something for the operator to do.
+
+    text: how it is printed.
+    action: the name of a playbook, or one of the actions above.
+    targets: the members or hosts that it acts on, unless it acts on the whole group.
+    variables: role variables without their prefix, and their values.
+    discards: whether it discards data or a member.
+    """
+
+    text: str
+    action: str
+    targets: tuple[str, ...] = ()
+    variables: tuple[tuple[str, str], ...] = ()
+    discards: bool = False
+
+
+Part = t.Union[str, Command]
+
+
+class Remedy(t.NamedTuple):
+    """One or more sentences that are kept or dropped together. Their commands are run in order.
+
+    An alternative continues the last sentence of the previous remedy with "or".
+    """
+
+    parts: tuple[Part, ...]
+    is_alternative: bool = False
+
+    @property
+    def commands(self) -> list[Command]:
+        return [part for part in self.parts if isinstance(part, Command)]
+
+    @property
+    def discards(self) -> bool:
+        return any(command.discards for command in self.commands)
+
+    @property
+    def text(self) -> str:
+        return "".join(part.text if isinstance(part, Command) else part for part in self.parts)
+
+
+Remedies = t.Tuple[Remedy, ...]
+
+
+def printed(remedies: t.Sequence[Remedy]) -> str:
+    """Returns the text of a next step."""
+    text = ""
+    for remedy in remedies:
+        if not text:
+            text = remedy.text
+        elif remedy.is_alternative:
+            text = f"{text.rstrip('.')}, or {remedy.text[0].lower()}{remedy.text[1:]}"
+        else:
+            text = f"{text} {remedy.text}"
+    return text
+
+
+def concatenated(first: Remedies, second: Remedies) -> Remedies:
+    """Appends text: the last remedy of `first` continues with the first of `second`."""
+    if not (first and second):
+        return first or second
+    *before, end = first[-1].parts
+    start, *after = second[0].parts
+    middle: list[Part] = [end + start] if isinstance(end, str) and isinstance(start, str) else [end, start]
+    return (*first[:-1], Remedy((*before, *middle, *after), first[-1].is_alternative), *second[1:])
+
+
+def without(remedies: t.Sequence[Remedy], is_dropped: t.Callable[[Remedy], bool]) -> Remedies:
+    """Drops some remedies. An alternative to dropped ones becomes a sentence of its own."""
+    kept = []
+    begins_sentence = True
+    for remedy in remedies:
+        begins_sentence = begins_sentence or not remedy.is_alternative
+        if not is_dropped(remedy):
+            kept.append(remedy._replace(is_alternative=not begins_sentence))
+            begins_sentence = False
+    return tuple(kept)
+
+
+def remedy_data(remedy: Remedy) -> dict[str, t.Any]:
+    """Converts a remedy to JSON."""
+    parts = [_command_data(part) if isinstance(part, Command) else part for part in remedy.parts]
+    return {"parts": parts, "is_alternative": remedy.is_alternative}
+
+
+def _command_data(command: Command) -> dict[str, t.Any]:
+    return {**command._asdict(), "targets": list(command.targets), "variables": list(map(list, command.variables))}
+
+
+def remedy_of(data: t.Mapping[str, t.Any]) -> Remedy:
+    """Parses the result of `remedy_data`."""
+    parts = tuple(part if isinstance(part, str) else _command_of(part) for part in data["parts"])
+    return Remedy(parts, data["is_alternative"])
+
+
+def _command_of(data: t.Mapping[str, t.Any]) -> Command:
+    variables = tuple((name, value) for name, value in data["variables"])
+    return Command(data["text"], data["action"], tuple(data["targets"]), variables, data["discards"])
