@@ -116,7 +116,7 @@ bare: environment ## Run the demo and the quick tests on a system with only git,
 	@.venv/bin/python -m tools.bare_machine
 
 .PHONY: exhaustive
-exhaustive: environment ## Check the plans for all clusters of up to five members against etcd's rules [MEMBERS=4]
+exhaustive: environment ## Check the plans and the next steps for all clusters of up to five members [MEMBERS=4]
 	@PYTHONPATH=.cache/collections .venv/bin/python -m tests.small_scope $(MEMBERS)
 
 ROBUSTNESS := PYTHONPATH=.cache/collections .venv/bin/python -m tests.robustness

@@ -47,6 +47,7 @@ INTEGRATION = {
     "origins": ("existing/layouts",),
     "adoption": ("existing/adoption",),
     "repairs": ("existing/repairs",),
+    "next-steps": ("next_steps",),
     "clients": ("real_clients",),
     "robustness": ("robustness",),
     "life-cycles": ("life_cycles",),
@@ -145,6 +146,7 @@ TIERS = {
             _integration(part, ONE_RELEASE, "ARGS=-n 3 --dist loadfile", optional=True)
             for part in ("origins", "adoption", "repairs")
         ),
+        _integration("next-steps", ONE_RELEASE, "ARGS=-n 2", optional=True),
         _integration("robustness"),
         _integration("life-cycles", "ARGS=-n 0", optional=True),
         _integration("docs", ONE_RELEASE, "IMAGES="),

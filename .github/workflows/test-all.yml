@@ -35,6 +35,7 @@ jobs:
           - origins
           - adoption
           - repairs
+          - next-steps
           - clients
           - ecosystem
           - oldest-core

@@ -1,13 +1,17 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`python -m tests.small_scope [members]`: holds the core against every cluster of up to so many members (5)."""
+"""`python -m tests.small_scope [members]`: checks the plans and the next steps for clusters of up to 5 members."""
 
 from __future__ import annotations
 
 import sys
 import time
+from concurrent.futures import ProcessPoolExecutor
+from functools import partial
 
+from .advice import search as advice
+from .advice.states import states
 from .search import search
 
 _SECONDS_BETWEEN_NEWS = 10
@@ -31,7 +35,12 @@ def main() -> int:
     start = time.monotonic()
     found = search(range(1, most_members + 1), News())
     print(f"{found}\nin {time.monotonic() - start:.0f} s")
-    return 1 if found.broken else 0
+    print(f"The next steps for every broken cluster of up to {most_members} members ...", flush=True)
+    start = time.monotonic()
+    with ProcessPoolExecutor() as pool:
+        followed = advice.search(states(most_members), partial(pool.map, chunksize=100), News())
+    print(f"{followed}\nin {time.monotonic() - start:.0f} s")
+    return 1 if found.broken or followed.broken else 0
 
 
 if __name__ == "__main__":

@@ -9,6 +9,8 @@ import functools
 import json
 from pathlib import Path
 
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import PLAYBOOK, worded
+
 RECORDED = Path(__file__).with_name("recording") / "results"
 _CHANGED = {"changed": True}
 # For Ansible's modules, for host_copy, which wraps one, and for those that the recorded playbooks do not call.
@@ -79,7 +81,8 @@ def output(stdout="", rc=0, stderr=""):
 
 def refused(code, next_step="Wait.", **fields):
     refusal = {"code": code, "message": code, "next_step": next_step, **fields}
-    return {"failed": True, "msg": f"{code}. {next_step}", "refusal": refusal, "done": []}
+    result = {"failed": True, "msg": f"Refused ({code}): {code}. " + next_step, "refusal": refusal, "done": []}
+    return worded(result, PLAYBOOK, keeps_remedies=True)
 
 
 def error(code):

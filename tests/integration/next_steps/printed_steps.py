@@ -30,7 +30,8 @@ def _playbook(broken, name, variables):
     options = variables.replace("FILE", str(broken.backup)).split()
     failures = _failures(broken, name, options)
     if name in ("recover", "restore"):
-        assert failures and codes(failures) <= set(CONFIRMATIONS), failures
+        assert failures
+        assert codes(failures) <= set(CONFIRMATIONS), failures
         confirmation = " ".join(re.findall(_VARIABLE, step_of(failures[0])))
         failures = _failures(broken, name, [*options, *confirmation.split()])
     assert failures == []

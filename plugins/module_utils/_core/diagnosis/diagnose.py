@@ -43,7 +43,7 @@ def diagnose(seen: Observation) -> Diagnosis:
     if all(finding.severity != FAILURE for finding in found):
         found += membership.blocked_membership(roster)
     found += _other_findings(seen, found, causes)
-    ordered = _ordered(seen, list(dict.fromkeys(found)))
+    ordered = _ordered(seen, symptoms.after_split(list(dict.fromkeys(found)), seen.context))
     keys = {(cause.code, cause.member) for cause in causes}
     return Diagnosis(tuple(ordered), tuple(finding for finding in ordered if (finding.code, finding.member) in keys))
 
@@ -70,7 +70,7 @@ def _combined(roster: Roster, of_hosts: t.Sequence[Finding], host_causes: t.Sequ
     ]
     # Without evidence, nothing is known to be a cause.
     found = [*specific, *of_cluster] if seen.hosts else [*of_cluster, *specific]
-    return [symptoms.with_split_symptoms(finding) for finding in (*seen.identity, *found)]
+    return [*seen.identity, *found]
 
 
 def _is_superseded(seen: Observation, reported: Finding, causes: t.Sequence[Finding]) -> bool:

@@ -195,7 +195,8 @@ def readdress(roster: Roster, host: MemberHost, is_configured: bool) -> Text:
 def unreachable(roster: Roster, host: str) -> Text:
     """Returns the step for a host that Ansible cannot connect to."""
     seen = roster.seen
-    named = [member for member in seen.members if member["name"] == seen.unreachable[host]]
+    hosted = roster.members_of(seen.hosts)
+    named = [member for member in seen.members if member["name"] == seen.unreachable[host] and member not in hosted]
     bring_back = manual.bring_back([host])
     if any(map(responds, named)):
         return "Its member still responds, so check Ansible's address and login for it."

@@ -11,7 +11,7 @@ import typing as t
 
 from ..health.consistency import DIFFERS
 from ..refusals import refusal as codes
-from ..refusals.advice import Advice, Text, in_order, next_step_in, remedies_of
+from ..refusals.advice import Advice, Text, commands_of, in_order, next_step_in, remedies_of
 from ..refusals.remedy import without
 from ..state.finding import Finding, Symptom, finding_of
 from ..state.model import LOGIN_ERRORS
@@ -69,10 +69,16 @@ def _running(seen: Observation) -> t.Iterator[str]:
             yield ", and logs: ".join((f"{host.name} {state}", *host.evidence["complaints"][-1:]))
 
 
-def with_split_symptoms(finding: Finding) -> Finding:
-    if finding.code != codes.SPLIT_BRAIN:
-        return finding
-    return finding._replace(explains=tuple(map(Symptom, _OF_SPLIT)))
+def after_split(findings: t.Sequence[Finding], context: str) -> list[Finding]:
+    """Makes a split the cause of all that follows from the member list. No member is started or rebuilt before it."""
+    splits = [finding for finding in findings if finding.code == codes.SPLIT_BRAIN]
+    if not splits:
+        return list(findings)
+    result = [split._replace(explains=tuple(map(Symptom, _OF_SPLIT))) for split in splits]
+    for finding in findings:
+        if finding not in splits:
+            result.append(finding._replace(next_step=LATER) if commands_of(finding.next_step, context) else finding)
+    return result
 
 
 def with_symptoms(roster: Roster, cause: Finding, causes: t.Sequence[Finding]) -> Finding:

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..refusals.advice import PLAYBOOK
+from ..refusals.advice import PLAYBOOK, wording
 from .failed_result import cause_in, kind_of, standard_message
 from .lines import labeled, wrap
 
@@ -28,7 +28,7 @@ def failure_text(result: Result) -> str:
     sections = {
         "Now": _quorum(arithmetic.get("before")),
         "After": _quorum(arithmetic.get("after")),
-        "Next": [reason["next_step"]],
+        "Next": [wording(reason["next_step"], PLAYBOOK)],
     }
     return "\n".join([_paragraphs(cause_in(result)), *labeled(sections)])
 

@@ -11,8 +11,9 @@ import pytest
 
 from etcd_testbed import releases
 from tests.integration.existing import day_two
-from tests.integration.existing.cluster import Cluster, hosts_without_etcd
+from tests.integration.existing.cluster import Cluster, hosts_without_etcd, origin
 from tests.integration.existing.debian import Debian
+from tests.support.findings import failures_in
 
 pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(900)]
 
@@ -88,3 +89,13 @@ def test_hosts_that_were_configured_too_late_are_refused_and_the_next_step_makes
                 cluster.shell(name, command)
         cluster.wait_healthy(3)
         day_two.succeeds(cluster, "check")
+
+
+def test_a_snapshot_that_was_restored_without_cluster_flags_is_only_a_split(tmp_path):
+    restore = f"etcdutl snapshot restore /root/db --data-dir {Debian.data_dir}; chown -R etcd {Debian.data_dir}"
+    with origin("debian", tmp_path) as cluster:
+        for name in cluster.names:
+            cluster.shell(name, f"etcdctl --endpoints=http://{cluster.address(name)}:2379 snapshot save /root/db")
+        cluster.on_all(f"set -e; {DELETE_DATA}; {restore}; systemctl start etcd")
+        for playbook in ("status", "check"):
+            assert [finding["code"] for finding in failures_in(cluster.run(playbook))] == ["split_brain"]

@@ -14,11 +14,11 @@ from typing import Any
 import pytest
 import trustme
 import yaml
-from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.offers import discards
 
 from etcd_testbed import Cluster
 from tests.integration.modules.test_hashes import change_a_value
 from tests.support.ansible_playbook import PlaybookRun, TaskEnded
+from tests.support.next_steps import discards
 
 Check = Callable[..., tuple[int, str]]
 WELL, FAILED = 0, 2

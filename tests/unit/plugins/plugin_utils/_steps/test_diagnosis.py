@@ -5,10 +5,12 @@
 
 import pytest
 from ansible.errors import AnsibleConnectionFailure
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import terms
 
 from tests.support.module_results import default, error, refused
 from tests.unit.plugins.module_utils._core.diagnosis.incidents import CRC, Incident
 from tests.unit.plugins.module_utils._core.diagnosis.test_copies import HELD
+from tests.unit.plugins.module_utils._core.diagnosis.test_diagnose import playbooks
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS
 from tests.unit.plugins.module_utils._core.role.situations import place
 from tests.unit.plugins.plugin_utils._steps.checked import play
@@ -73,7 +75,7 @@ def test_the_planner_is_asked_once_and_changes_nothing(answer, is_offered):
 
 @pytest.mark.parametrize(("answer", "playbook"), [({}, "replace"), (refused("no_quorum"), "recover")])
 def test_a_refusal_offers_no_rebuild_that_would_be_refused(answer, playbook):
-    lost = refused("data_lost", "Rebuild it (quorum.etcd.replace -e etcd_cluster_member=n2).")
+    lost = refused("data_lost", terms.rebuild("n2"))
     incident = Incident(entry_point="main").emptied("h2").emptied("h3")
     step = diagnosed("plan.cluster", incident, etcd_cluster_plan=[lost, answer], etcd_cluster_info=error("timeout"))
     assert f"quorum.etcd.{playbook}" in step.result["refusal"]["next_step"]
@@ -86,6 +88,16 @@ def test_a_symptom_keeps_its_code_and_gets_its_cause(inspection, causes):
     incident = Incident(entry_point="main").down("h2", CRC)
     step = diagnosed("members.stop", incident, etcd_gate=refused("would_lose_quorum"), **inspection)
     assert (step.outcome, [one["code"] for one in step.result.get("findings", ())][:1]) == ("would_lose_quorum", causes)
+
+
+def test_the_planner_of_a_recovery_gets_the_data_of_every_host():
+    incident = Incident().down("h1", CRC).down("h2", CRC).down("h3", CRC)
+    step = diagnosed("diagnosis.status", incident, etcd_recovery_plan=refused("no_survivor"))
+    assert [(call.host, call.args["count_keys"]) for call in step.all("etcd_data_dir_info")] == [
+        (host, True) for host in HOSTS
+    ]
+    assert [host["name"] for host in step.args("etcd_recovery_plan")["hosts"]] == ["n1", "n2", "n3"]
+    assert playbooks(step.result["findings"][0]) == ["restore"]
 
 
 def test_a_host_that_is_lost_meanwhile_does_not_end_the_diagnosis():

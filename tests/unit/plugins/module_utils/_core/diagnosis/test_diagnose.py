@@ -10,6 +10,8 @@ import re
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.diagnose import diagnose
+from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.offers import is_waiting
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.causes import FOLLOWS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.status_text import check_text, status_text
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.evidence import evidence_request
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.host_prerequisites import credential_findings
@@ -108,6 +110,9 @@ def test_no_pair_of_faults_is_sent_to_a_playbook_that_refuses_it(origin, respons
         found = incident.findings()
         offered = {OPERATIONS["main" if name == "deploy" else name] for name in playbooks(*found)}
         assert all(one["next_step"] for one in found)
+        first = diagnose(incident.seen()).findings[0]
+        assert not is_waiting(first, incident.seen().context), found
+        assert first.next_step != FOLLOWS
         assert not origin or all(one.on_foreign for one in offered)
         assert origin != "k3s" or all(one.on_distribution for one in offered)
         if not incident.seen().has_quorum:
@@ -142,7 +147,7 @@ def test_recovery_is_offered_only_if_the_quorum_cannot_return(incident, offered)
 
 def test_two_of_five_are_rebuilt_together():
     incident = Incident().emptied("h2").emptied("h3")
-    incident.members.update(h4=member(4), h5=member(5))
+    incident.members.update(h4=member(4, reachable=True), h5=member(5, reachable=True))
     assert "accept=data_lost" in incident.findings()[0]["next_step"]
 
 
@@ -184,7 +189,7 @@ def test_member_with_a_new_address_is_not_also_missing_from_the_cluster():
     moved(incident, "h3")
     plan = [move(action, 3) for action in ("remove", "add_learner", "update_peer_urls", "start")]
     incident.response = {**incident.cluster(), "plan": [*plan, move("remove", 4), move("add_learner", 5)]}
-    assert incident.codes() == ["address_changed", "no_fault_tolerance", "not_a_member", "member_unlisted"]
+    assert incident.codes() == ["address_changed", "not_a_member", "no_fault_tolerance", "member_unlisted"]
 
 
 def test_other_peer_urls_in_the_inventory_are_no_damage():
@@ -321,5 +326,5 @@ def test_slow_write_in_the_log_is_reported_unless_the_metrics_show_it():
 
 def test_one_failed_member_does_not_explain_a_lost_quorum():
     incident = Incident().down("h3", CRC).silent("h2")
-    assert incident.codes() == ["data_damaged", "no_quorum", "member_unhealthy"]
-    assert incident.findings(cluster=NO_RESPONSE)[1]["next_step"] == NO_RESPONSE["error"]["next_step"]
+    assert incident.codes() == ["no_quorum", "member_unhealthy", "data_damaged"]
+    assert incident.findings(cluster=NO_RESPONSE)[0]["next_step"] == NO_RESPONSE["error"]["next_step"]

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups import HostBackups
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import terms
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.evidence import (
     configuration_files,
     evidence_request,
@@ -16,7 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.service.etcd_log
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.support.next_steps import discards
+from tests.support.next_steps import arguments_in, discards
 from tests.unit.plugins.module_utils._core.diagnosis.incidents import CRC, NO_RESPONSE, ORIGINS, Incident
 from tests.unit.plugins.module_utils._core.diagnosis.test_fatal_lines import LOGS
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, member, move
@@ -86,9 +87,13 @@ LOOK_ALIKES = {
     "only SSH fails": (lambda: unreachable_only(Incident(), "h3"), "host_unreachable"),
     "SSH and the login fail": (
         lambda: without_response(unreachable_only(Incident(), "h3"), REJECTED),
-        "host_unreachable",
+        "auth_failed",
     ),
-    "renamed and unreachable": (lambda: renamed(Incident(), "h3").gone("h3"), "host_unreachable"),
+    "SSH fails twice, and the login too": (
+        lambda: without_response(unreachable_only(unreachable_only(Incident(), "h2"), "h3"), REJECTED),
+        "auth_failed",
+    ),
+    "renamed, and only SSH fails": (lambda: unreachable_only(renamed(Incident(), "h3"), "h3"), "host_unreachable"),
     "new addresses": (lambda: without_response(renumbered(Incident(), *HOSTS)), "query_failed"),
 }
 
@@ -127,8 +132,13 @@ def test_a_host_that_does_not_answer_may_be_lost():
     assert (found["code"], discards(found["next_step"])) == ("host_unreachable", True)
 
 
+def test_the_member_of_a_lost_host_is_removed_by_its_own_name():
+    found = renamed(Incident(), "h3").gone("h3").findings()[0]
+    assert arguments_in(found["next_step"], "remove") == ["-e", "etcd_cluster_member=n3"]
+
+
 def test_a_running_member_is_not_to_be_started():
-    symptom = {"code": "member_unhealthy", "member": "n3", "message": "", "next_step": "Run quorum.etcd.deploy."}
+    symptom = {"code": "member_unhealthy", "member": "n3", "message": "", "next_step": terms.START}
     (found,) = Incident().findings(cluster={"concerns": [symptom]})
     assert "quorum.etcd" not in found["next_step"]
 

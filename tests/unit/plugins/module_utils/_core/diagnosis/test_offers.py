@@ -6,103 +6,155 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.diagnose import diagnose
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.failures import discarding_offer
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.offers import (
-    LATER,
     Objection,
     Offer,
     objection_in,
-    offer_in,
-    offer_of,
+    offers_in,
+    without_refused,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.offers import (
-    objection,
-    preflight_objection,
-    question,
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import terms
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import (
+    PLAYBOOK,
+    advise,
+    commands_of,
+    either,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.remedy import STOP, Command
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.offers import Planners, objection_to
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.finding import Finding
 
-from tests.unit.plugins.module_utils._core.diagnosis.incidents import IN_USE, Incident
+from tests.small_scope.advice import modules
+from tests.small_scope.advice.states import HEALTHY, LEARNER, STOPPED, UNSTARTED, Node, State
+from tests.support.module_results import refused
+from tests.unit.plugins.module_utils._core.diagnosis.incidents import CRC, IN_USE, Incident
 from tests.unit.plugins.module_utils._core.role.instances import instance
 from tests.unit.plugins.module_utils._core.role.runs import move
 
-DEPLOY, REPLACE = Offer("deploy"), Offer("replace", (("member", "n3"),))
+DEPLOY = Offer("deploy")
+REPLACE = Offer("replace", (("member", "n3"),))
 RESTART = Offer("restart", (("members", "n2"),))
-OBJECTION = Objection("version_bug", "it would fail", "Upgrade first.")
+RECOVER = Offer("recover")
+OBJECTION = Objection("version_bug", "it would fail", terms.upgrade())
 
 
-def refusal(code, step="Step."):
-    return {"refusal": {"code": code, "message": "no", "next_step": step}}
+def actions(step):
+    return [command.action for command in commands_of(step, PLAYBOOK)]
+
+
+def findings(incident, **fields):
+    return diagnose(incident.seen(**fields)).findings
+
+
+def objection(incident, offer, answer, data=None):
+    planners = Planners(lambda _module, _args: answer, lambda _host: data or {"directory": {}})
+    return objection_to(incident.context(), incident.seen(), offer, planners)
 
 
 def asked(incident, offer):
-    return question(incident.context(), incident.seen(), offer)
+    """Returns the module and its options, or None."""
+    questions = [None]
+    planners = Planners(lambda *question: questions.append(question) or {}, lambda _host: {"directory": {}})
+    objection_to(incident.context(), incident.seen(), offer, planners)
+    return questions[-1]
 
 
 @pytest.mark.parametrize(
-    ("step", "offer"),
+    ("step", "offers"),
     [
-        ("Run quorum.etcd.deploy.", DEPLOY),
-        ("Rebuild it (quorum.etcd.replace -e etcd_cluster_member=n3), or run quorum.etcd.deploy.", REPLACE),
-        ("Run quorum.etcd.remove -e etcd_cluster_member='a b'.", Offer("remove", (("member", "a b"),))),
-        ("Stop n3. Run quorum.etcd.replace -e etcd_cluster_member=n3.", REPLACE._replace(is_prepared=True)),
-        ("Run quorum.etcd.recover, and then quorum.etcd.deploy.", None),
-        ("Read the log.", None),
+        (either(terms.rebuild("n3"), terms.START), [REPLACE, DEPLOY]),
+        (terms.RECOVER + " and then " + terms.START, [RECOVER]),
+        (advise("{}, {}", Command("halt", STOP), terms.rebuild("n3")), [REPLACE._replace(is_prepared=True)]),
+        ("Stop worrying. " + terms.rebuild("n3"), [REPLACE]),
+        (terms.rebuild(terms.NAME), [Offer("replace", (("member", "NAME"),), is_prepared=True)]),
+        ("Read the log of the member quorum.etcd.deploy.", []),
     ],
 )
-def test_the_offer_is_the_first_command(step, offer):
-    assert offer_in(step) == offer
+def test_each_remedy_offers_its_first_playbook_whatever_its_words(step, offers):
+    assert offers_in(step, PLAYBOOK) == offers
 
 
 def test_a_playbook_that_repairs_before_it_plans_is_not_planned():
-    offer = offer_of(Finding("certificate_expired", "", "Run quorum.etcd.deploy."), "playbook")
+    (offer,) = offers_in(terms.START, PLAYBOOK, "certificate_expired")
     assert asked(Incident(), offer) is None
 
 
 def test_a_member_is_started_by_hand_if_the_playbook_refuses():
-    found = Incident().down("h3").findings(objections={DEPLOY: OBJECTION})[0]
-    assert (offer_in(found["next_step"]), "systemctl start" in found["next_step"]) == (None, True)
+    assert actions(findings(Incident().down("h3"), objections={DEPLOY: OBJECTION})[0].next_step) == ["start"]
 
 
 def test_a_start_after_a_repair_does_not_depend_on_the_plan_before_it():
-    found = Incident().down("h3", "invalid downgrade").findings(objections={DEPLOY: OBJECTION})[0]
-    assert offer_in(found["next_step"]) == DEPLOY
-
-
-def test_a_refused_offer_gives_way_to_the_next_step_of_the_refusal():
-    found = Incident().emptied("h3").findings(objections={REPLACE: OBJECTION})[0]
-    assert found["next_step"].endswith(f"mounted. {OBJECTION.next_step}")
-    assert OBJECTION.code in found["evidence"][-1]
+    found = findings(Incident().down("h3", "invalid downgrade"), objections={DEPLOY: OBJECTION})[0]
+    assert actions(found.next_step) == ["deploy"]
 
 
 @pytest.mark.parametrize(
-    ("incident", "step"), [(Incident().down("h3", IN_USE), LATER), (Incident(), OBJECTION.next_step)]
+    ("offers", "expected"), [([DEPLOY], ["replace"]), ([REPLACE], ["deploy"]), ([DEPLOY, REPLACE], ["upgrade"])]
 )
-def test_a_refused_offer_waits_only_for_a_finding_with_a_step(incident, step):
-    drift = Finding("drift", "It differs.", "Run quorum.etcd.deploy.")
-    objections = dict.fromkeys((DEPLOY, DEPLOY._replace(is_prepared=True), REPLACE), OBJECTION)
-    assert incident.findings(others=[drift], objections=objections)[-1]["next_step"] == step
+def test_a_refused_remedy_is_dropped_alone(offers, expected):
+    finding = Finding("member_unhealthy", "", either(terms.START, terms.rebuild("n3")))
+    (found,) = without_refused([finding], dict.fromkeys(offers, OBJECTION), PLAYBOOK)
+    assert actions(found.next_step) == expected
+    assert [OBJECTION.code in line for line in found.evidence] == [True] * len(offers)
 
 
-@pytest.mark.parametrize("step", ["Run quorum.etcd.recover.", "If it is lost, add -e etcd_cluster_accept=data_lost."])
-def test_a_refusal_adds_no_step_that_discards_data(step):
-    assert objection_in(refusal("data_lost", f"Mount it. {step}")).next_step == "Mount it."
-    assert objection_in(refusal("data_lost", step)).next_step.endswith("#data_lost.")
+def test_the_remedy_of_a_refusal_is_checked_too():
+    objections = {REPLACE: OBJECTION._replace(next_step=terms.START), DEPLOY: OBJECTION}
+    found = findings(Incident().emptied("h3"), objections=objections)[0]
+    assert (actions(found.next_step), "#version_bug" in found.text(PLAYBOOK)) == ([], True)
 
 
-@pytest.mark.parametrize("answer", [{}, {"error": {"code": "timeout"}}, refusal("cluster_unsettled")])
+@pytest.mark.parametrize(("incident", "action"), [(Incident().down("h3", IN_USE), "wait"), (Incident(), "upgrade")])
+def test_a_refused_offer_waits_only_for_a_finding_with_a_step(incident, action):
+    drift = Finding("drift", "It differs.", terms.START)
+    assert actions(findings(incident, others=[drift], objections={DEPLOY: OBJECTION})[-1].next_step) == [action]
+
+
+@pytest.mark.parametrize(
+    ("third", "code"),
+    [
+        (Node(STOPPED), "would_lose_quorum"),
+        (Node(HEALTHY, LEARNER), "another_learner"),
+        (Node(UNSTARTED), "member_unstarted"),
+    ],
+)
+def test_a_refusal_keeps_its_safe_remedy_and_loses_the_one_that_discards(third, code):
+    state = State((Node(HEALTHY), Node(HEALTHY), third))
+    answer = modules.call(state, PLAYBOOK, "etcd_member", {"state": "absent", "name": "n2"})
+    found = objection_in(answer, PLAYBOOK)
+    assert "quorum.etcd.remove" in answer["refusal"]["next_step"]
+    assert (found.code, actions(found.next_step)) == (code, ["deploy"])
+
+
+@pytest.mark.parametrize("answer", [{}, {"error": {"code": "timeout"}}, refused("cluster_unsettled")])
 def test_an_error_or_a_passing_refusal_is_no_objection(answer):
-    assert objection(Incident().seen(), DEPLOY, answer) is None
+    assert objection(Incident(), DEPLOY, answer) is None
+
+
+def test_a_recovery_is_ruled_out_only_if_all_data_was_read():
+    assert objection(Incident(), RECOVER, refused("no_survivor"))
+    assert not objection(Incident(), RECOVER, refused("no_survivor"), data={"failed": True})
+    assert not objection(Incident().failed("h3"), RECOVER, refused("no_survivor"))
+    assert not objection(Incident(), RECOVER, refused("recovery_unconfirmed"))
+
+
+@pytest.mark.parametrize(("code", "action"), [("no_survivor", "restore"), ("quorum_can_return", "deploy")])
+def test_a_restore_replaces_a_recovery_only_for_lack_of_a_survivor(code, action):
+    incident = Incident().down("h1", CRC).down("h2", CRC).down("h3", CRC)
+    found = findings(incident, objections={RECOVER: Objection(code, "", terms.START)})[0]
+    assert actions(found.next_step) == [action]
 
 
 def test_endpoints_that_the_inventory_lacks_are_named():
-    assert "https://10.0.0.3:2379" in objection(Incident().seen(), DEPLOY, refusal("no_quorum")).next_step
+    assert "https://10.0.0.3:2379" in objection(Incident(), DEPLOY, refused("no_quorum")).next_step
 
 
 @pytest.mark.parametrize(("origin", "is_refused"), [(None, True), ("unit", False)])
 def test_restart_starts_only_the_members_of_another_tool(origin, is_refused):
     answer = {"plan": [move("start", 3), move("restart", 2)], "sequence": [move("restart", 2)]}
-    assert bool(objection(Incident(origin).seen(), RESTART, answer)) == is_refused
+    assert bool(objection(Incident(origin), RESTART, answer)) == is_refused
 
 
 def test_each_playbook_has_its_planner():
@@ -111,12 +163,12 @@ def test_each_playbook_has_its_planner():
     assert asked(incident, REPLACE)[1]["rebuild"] == "n3"
     assert asked(incident, Offer("remove", (("member", "0xa3"),)))[1]["member_id"] == "0xa3"
     assert asked(incident, Offer("maintain"))[0] == "etcd_alarm"
-    assert asked(incident.gone("h3"), DEPLOY) is None
+    assert asked(incident.failed("h3"), DEPLOY) is None
 
 
 def test_the_preflight_is_asked_too():
     def codes(incident):
-        found = (preflight_objection(incident.context(), incident.seen(), one) for one in (REPLACE, Offer("remove")))
+        found = (objection(incident, one, {}) for one in (REPLACE, Offer("remove")))
         return [one and one.code for one in found]
 
     overridden, mixed = Incident(), Incident()
@@ -128,8 +180,9 @@ def test_the_preflight_is_asked_too():
         ["settings_overridden", None],
         ["managed_elsewhere", None],
     ]
+    assert codes(Incident().gone("h2")) == ["host_unreachable", None]
 
 
 def test_a_refusal_that_offers_a_rebuild_is_verified():
-    assert discarding_offer(refusal("data_lost", "Run quorum.etcd.replace -e etcd_cluster_member=n3.")) == REPLACE
-    assert discarding_offer(refusal("data_lost", "Run quorum.etcd.deploy.")) is None
+    assert discarding_offer(refused("data_lost", terms.rebuild("n3")), PLAYBOOK) == REPLACE
+    assert discarding_offer(refused("data_lost", terms.START), PLAYBOOK) is None

@@ -7,13 +7,13 @@ import itertools
 from dataclasses import replace
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.offers import discards
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health import consistency
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import known_faults
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Status
 from hypothesis import given
 from hypothesis import strategies as st
 
+from tests.support.next_steps import discards
 from tests.unit.plugins.module_utils._core.clusters import cluster, founded, id_of, learner, voters
 
 

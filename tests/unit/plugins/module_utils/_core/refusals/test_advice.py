@@ -33,7 +33,7 @@ OPTIONS = set(re.findall(r"(?m)^  (\w+):$", DOCUMENTATION))
 ROLE_ONLY = re.compile(
     r"_core/(role|options|config|discovery|service|tls)/|_operations/(service|tls|clients)/|/member_\w+\.py"
     r"|client_files|_module/release_archive|image_binary|job_status|health/unattended"
-    r"|diagnosis/(certificates|repairs)|backup/point_in_time"
+    r"|diagnosis/(certificates|manual|outage|rejoin|repairs)|backup/point_in_time"
 )
 # Code that validates a module's options, or that the role never reaches.
 MODULE_ONLY = re.compile(
@@ -140,10 +140,22 @@ def test_playbooks_and_variables_in_advice_exist():
     calls = literal_calls("playbook")
     everywhere = [text for _name, text, _contexts in TEXTS]
     named = {name for text in everywhere for name in re.findall(r"quorum\.etcd\.(?!etcd_)(\w+)", text)}
-    variables = {f"etcd_cluster_{one.arg}" for call in calls for one in call.keywords}
+    variables = {f"etcd_cluster_{one.arg}" for call in calls for one in call.keywords if one.arg}
     variables |= {name for text in everywhere for name in ROLE_VARIABLE.findall(text) if "__" not in name}
     assert named <= PLAYBOOKS
     assert variables <= {*TYPES, *SECRETS}
+
+
+def test_planners_name_a_playbook_that_discards_data_only_as_a_command():
+    """The diagnosis would not recognize it in a sentence, and would pass it on without evidence."""
+    in_sentence = re.compile(r" .*quorum\.etcd\.(replace|remove|recover|restore)\b")
+    elsewhere = re.compile(r"^(?!_core/(backup|deploy|diagnosis|health|member|refusals)/)")
+    assert found(in_sentence, advice.PLAYBOOK, elsewhere) == []
+
+
+def test_templates_have_one_field_for_each_value():
+    for call in literal_calls("advise"):
+        assert call.args[0].value.count("{}") == len(call.args) - 1, ast.unparse(call)
 
 
 def test_templates_are_literal():

@@ -6,6 +6,7 @@
 import json
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import terms
 
 from tests.support.module_results import error, inspection, refused
 from tests.support.recorder import SUMMARY
@@ -119,7 +120,7 @@ def test_plan_gets_the_members_within_the_limit():
 
 
 def test_planner_is_asked_about_an_offered_rebuild_without_waiting():
-    lost = refused("data_lost", "Rebuild it (quorum.etcd.replace -e etcd_cluster_member=n3).")
+    lost = refused("data_lost", terms.rebuild("n3"))
     step = record("plan.cluster", cluster().context("h2"), etcd_cluster_plan=[lost, {}])
     question = step.all("etcd_cluster_plan")[1]
     assert (question.host, question.check_mode) == ("h1", True)
@@ -134,7 +135,7 @@ def test_planner_is_asked_about_an_offered_rebuild_without_waiting():
 
 
 def test_planner_is_asked_about_an_offered_removal_without_waiting():
-    lost = refused("data_lost", "Remove it (quorum.etcd.remove -e etcd_cluster_member=n3).")
+    lost = refused("data_lost", terms.playbook("remove", member="n3"))
     question = record("plan.cluster", cluster().context("h2"), etcd_cluster_plan=lost).all("etcd_member")[0]
     assert (question.host, question.check_mode) == ("h1", True)
     assert question.args == {**connection("h1"), "accept": [], "wait_timeout": 0, "state": "absent", "name": "n3"}

@@ -20,6 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.cluster
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.requests import planned_hosts
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.sequence import moves
 
+from tests.support.next_steps import playbook_step
 from tests.unit.plugins.module_utils._core.role.instances import instance, packaged
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, move, summarized
 
@@ -99,7 +100,7 @@ def test_a_group_that_another_tool_manages_in_part(is_adopted, playbook):
     run = foreign(hosts=("h1", "h2"))
     run.of["h3"]["options"]["is_deployed"] = is_adopted
     (refusal,) = cluster_preflight(run.context())
-    assert (refusal.code, playbook in refusal.next_step) == ("managed_elsewhere", True)
+    assert (refusal.code, playbook in playbook_step(refusal)) == ("managed_elsewhere", True)
 
 
 def test_no_cluster_is_created_and_no_member_is_moved():

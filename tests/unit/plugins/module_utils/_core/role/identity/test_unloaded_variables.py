@@ -11,7 +11,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity.ho
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity.identity_report import identity_findings
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report import drift_findings
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.differences import difference
-from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.offers import preflight_objection
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.offers import Planners, objection_to
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.operations import OPERATIONS
 
 from tests.support.next_steps import arguments_in, playbook_step
@@ -110,5 +110,6 @@ def test_adopt_records_what_it_saves():
 
 def test_status_offers_no_playbook_that_would_refuse_for_the_variables():
     run = after(SITE, "status").context()
-    found = [preflight_objection(run, Observation({}), Offer(name)) for name in ("deploy", "maintain")]
+    accepting = Planners(lambda _module, _args: {}, lambda _host: {})
+    found = [objection_to(run, Observation({}), Offer(name), accepting) for name in ("deploy", "maintain")]
     assert [one and one.code for one in found] == ["variables_not_loaded", None]

@@ -4,7 +4,11 @@
 """Following two refusals in a row does not bring the first one back."""
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import terms
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import PLAYBOOK, worded
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.consents import with_earlier_consents
+
+from tests.support.module_results import refused
 
 OPTION = "-e etcd_cluster_accept="
 
@@ -12,16 +16,23 @@ OPTION = "-e etcd_cluster_accept="
 @pytest.mark.parametrize(
     ("step", "accepted", "is_extra", "expected"),
     [
-        (f"Use {OPTION}b.", [], True, "b"),
-        (f"Use ({OPTION}b).", ["a"], False, "a,b"),
-        (f"Use {OPTION}a,b", ["b"], True, "b,a"),
-        (f"Run quorum.etcd.deploy -e x=y {OPTION}b.", ["a"], True, "b"),
-        (f"Use {OPTION}b.", ["root_password_lost"], True, "root_password_lost,b"),
-        (f"Use {OPTION}b.", ["root_password_lost"], False, "b"),
+        (terms.accept("b"), [], True, "b"),
+        (terms.setting("compact", "true") + " " + terms.accept("b"), ["a"], False, "a,b"),
+        (terms.accept("a,b"), ["b"], True, "b,a"),
+        (terms.playbook("deploy", accept="b"), ["a"], True, "b"),
+        (terms.accept("b"), ["root_password_lost"], True, "root_password_lost,b"),
+        (terms.accept("b"), ["root_password_lost"], False, "b"),
     ],
 )
 def test_a_next_step_keeps_the_accepted_codes(step, accepted, is_extra, expected):
-    failed = {"msg": f"Refused. {step}", "refusal": {"next_step": step}}
-    result = with_earlier_consents(failed, {"accept": accepted, "accept_is_extra": is_extra})
+    failed = refused("b", "Use " + step)
+    result = worded(
+        with_earlier_consents(failed, {"accept": accepted, "accept_is_extra": is_extra}, PLAYBOOK), PLAYBOOK
+    )
     texts = result["msg"], result["refusal"]["next_step"]
     assert {text.partition(OPTION)[2].rstrip(").") for text in texts} == {expected}
+    assert set(result["refusal"]) == {"code", "message", "next_step"}
+
+
+def test_a_failure_without_a_code_stays_as_it_is():
+    assert with_earlier_consents({"msg": "Failed."}, {"accept": ["a"]}, PLAYBOOK) == {"msg": "Failed."}

@@ -1,0 +1,59 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The next steps lead out of every state of up to three members, and the check notices if they do not."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis import manual, outage, repairs
+from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.offers import LATER
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import terms
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import Advice
+
+from tests.small_scope.advice import effects
+from tests.small_scope.advice.judge import DEAD_END
+from tests.small_scope.advice.search import CIRCLE, search
+from tests.small_scope.advice.states import DAMAGED, EMPTIED, HEALTHY, LOST, STOPPED, UNSTARTED, Node, State, states
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("is_foreign", [False, True])
+def test_the_next_steps_lead_to_a_healthy_cluster(is_foreign):
+    found = search([state for state in states(3) if state.is_foreign == is_foreign])
+    assert not found.broken, str(found)
+    assert found.initial > 2000
+    assert all(successors or state.is_healthy for state, successors in found.successors.items())
+
+
+def start_the_first_host(roster, *_arguments):
+    return Advice(manual.start(roster.seen.hosts[0], has_quorum=True))
+
+
+def drop_the_host(_roster, host, *_arguments):
+    return Advice(manual.drop_hosts([host.host]))
+
+
+def always(step):
+    return lambda *_arguments, **_keywords: step
+
+
+@pytest.mark.parametrize(
+    ("module", "name", "fault", "conditions", "requirement"),
+    [
+        (outage, "_last_resort", always(LATER), [HEALTHY, UNSTARTED], DEAD_END),
+        (outage, "_last_resort", always(""), [HEALTHY, UNSTARTED], DEAD_END),
+        (repairs, "_retire", always(""), [HEALTHY, HEALTHY, LOST], DEAD_END),
+        (outage, "_last_resort", always(terms.RESTORE), [EMPTIED, HEALTHY], effects.DISCARDS),
+        (outage, "_restoration", always(terms.RESTORE), [EMPTIED, LOST], DEAD_END),
+        (repairs, "start", always(terms.playbook("deploy")), [HEALTHY, HEALTHY, STOPPED], effects.REFUSED),
+        (repairs, "start", start_the_first_host, [HEALTHY, HEALTHY, STOPPED], effects.STARTS_RUNNING),
+        (repairs, "rebuild", start_the_first_host, [DAMAGED, HEALTHY, HEALTHY], effects.FAILS),
+        (repairs, "start", drop_the_host, [HEALTHY, HEALTHY, STOPPED], CIRCLE),
+    ],
+)
+def test_a_planted_fault_is_found(monkeypatch, module, name, fault, conditions, requirement):
+    state = State(tuple(map(Node, conditions)), is_foreign=True)
+    assert not search([state]).broken
+    monkeypatch.setattr(module, name, fault)
+    assert requirement in {broken.requirement for broken in search([state]).broken}
