@@ -12,6 +12,7 @@ import typing as t
 
 from .._client.errors import EtcdError
 from .._core.health import consistency
+from .._core.health.causes import causes_first
 from .._core.health.concerns import concerns, name_of, unverified_links
 from .._core.health.performance import performance_findings
 from .._core.member.join import EXISTING, initial_cluster, initial_cluster_names
@@ -21,6 +22,7 @@ from .._core.state.finding import Finding
 from .._core.state.model import Cluster, hex_id
 from .._core.state.quorum import is_healthy_cluster
 from .._core.state.version_skew import versions_data
+from .._operations.cluster.disks import with_slow_disks
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.keyspace import KeyspaceComparison, compare_keyspaces
 from .._operations.cluster.liveness import with_broken_links_probed
@@ -66,6 +68,7 @@ def describe_cluster(params: t.Mapping[str, t.Any]) -> Result:
     connection = connection_of(params)
     with EndpointPool(connection) as pool:
         cluster = with_metrics(pool, with_broken_links_probed(pool, observe(pool, all_links=True)))
+        cluster = with_slow_disks(pool, cluster)
         revisions = compare_revisions(pool, cluster)
         comparison = compare_keyspaces(pool, cluster) if params["hash"] else None
         counted = {"key_count": _key_count(pool, cluster)} if params.get("count_keys") else {}
@@ -93,17 +96,22 @@ def _key_count(pool: EndpointPool, cluster: Cluster) -> int | None:
 def _cluster_state(cluster: Cluster, found: t.Sequence[Finding]) -> Result:
     context = advice_context()
     # Not a concern, because nothing is known to be wrong.
-    warned = (*found, *unverified_links(cluster))
+    unverified = list(unverified_links(cluster))
+    measured = performance_findings(cluster, time.time())
+    # A concern refers to its cause for the next step, so the cause is a concern too.
+    causes = [finding for finding in measured if any(map(finding.is_cause_of, found))]
+    concerning = causes_first([*causes, *found])
+    findings = causes_first([*causes, *found, *unverified, *(finding for finding in measured if finding not in causes)])
     return {
         **cluster_data(cluster),
         "members": [member_status_data(cluster, member) for member in sorted_members(cluster)],
         "has_quorum": cluster.has_quorum,
         **versions_data(cluster),
         "healthy": is_healthy_cluster(cluster) and not cluster.disconnected_pairs,
-        "concerns": [{"code": concern.code, "message": concern.text(context)} for concern in found],
-        "findings": [one.data(context) for one in (*warned, *performance_findings(cluster, time.time()))],
+        "concerns": [{"code": concern.code, "message": concern.text(context)} for concern in concerning],
+        "findings": [finding.data(context) for finding in findings],
         # The role reports them itself.
-        "warnings": [concern.text(context) for concern in warned if context == MODULE],
+        "warnings": [concern.text(context) for concern in (*concerning, *unverified) if context == MODULE],
         "initial_cluster": initial_cluster(cluster, initial_cluster_names(cluster)),
         "initial_cluster_state": EXISTING,
     }

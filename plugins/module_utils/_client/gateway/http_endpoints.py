@@ -66,7 +66,7 @@ def fetch_metrics(url: str, connection: Connection, timeout: float) -> EndpointM
     with HttpSession(url, connection, timeout) as session:
         cluster_version = _version(session.json("/version"), "etcdcluster")
         content = session.read("/metrics")
-    names = (_FEATURE, _QUOTA, _FSYNCS, _COMMITS, _ROUND_TRIPS, _LEADERS, _STARTED)
+    names = (_FEATURE, _QUOTA, _FSYNCS, _COMMITS, _ROUND_TRIPS, _LEADERS, _STARTED, _SERVER_ID)
     found = [one for one in samples(content, names) if 0 <= one.value < 1 << 63]
     features = [one for one in found if one.name == _FEATURE]
     numbers = {one.name: int(one.value) for one in found}
@@ -80,7 +80,14 @@ def fetch_metrics(url: str, connection: Connection, timeout: float) -> EndpointM
         round_trips=tuple(round_trips.items()),
         leaders_seen=numbers.get(_LEADERS, 0),
         started_at=numbers.get(_STARTED, 0),
+        member_id=_member_id(found),
     )
+
+
+def _member_id(found: t.Iterable[Sample]) -> int:
+    """Returns 0 if it is unknown."""
+    text = next((sample.label("server_id") for sample in found if sample.name == _SERVER_ID), "")
+    return int(text, 16) if re.fullmatch(r"[0-9a-f]{1,16}", text) else 0
 
 
 def _histograms(found: t.Sequence[Sample], name: str) -> dict[str, Histogram]:
@@ -96,9 +103,8 @@ def fetch_process_metrics(url: str, connection: Connection, timeout: float) -> R
     """The member ID, start time and allocation count of the process. Raises EtcdError; the ID is 0 if unknown."""
     with HttpSession(url, connection, timeout) as session:
         found = {one.name: one for one in samples(session.read("/metrics"), (_SERVER_ID, _STARTED, _ALLOCATIONS))}
-    member_id = found[_SERVER_ID].label("server_id") if _SERVER_ID in found else ""
     return Reading(
-        int(member_id, 16) if re.fullmatch(r"[0-9a-f]{1,16}", member_id) else 0,
+        _member_id(found.values()),
         found[_STARTED].value if _STARTED in found else None,
         (found[_ALLOCATIONS].value,) if _ALLOCATIONS in found else (),
     )

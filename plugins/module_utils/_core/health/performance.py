@@ -14,24 +14,17 @@ import typing as t
 
 from ..refusals.advice import Advice, advise
 from ..state.finding import Finding
-from ..state.model import Cluster, EndpointMetrics, Histogram, hex_id
+from ..state.model import Cluster, EndpointMetrics, hex_id
+from . import disks
 from .concerns import name_of
-
-
-class _Limit(t.NamedTuple):
-    """It is reached when so many events, and this share of all, took longer than `seconds`, a bound of a bucket."""
-
-    seconds: float
-    events: int
-    share: float
-
+from .histograms import Limit, excess
 
 # A disk that stalls, and one that is always slow.
-_FSYNC = (_Limit(0.128, 10, 0.01), _Limit(0.032, 50, 0.5))
-_COMMIT = (_Limit(0.256, 10, 0.01),)
+_FSYNC = (Limit(0.128, 10, 0.01), Limit(0.032, 50, 0.5))
+_COMMIT = (Limit(0.256, 10, 0.01),)
 # etcd records two smoothed round-trip times for each peer every 30 seconds. Its default heartbeat interval is 0.1 s.
 # The first two are from a single probe, while the members are still starting.
-_ROUND_TRIP = (_Limit(0.1024, 4, 0.25),)
+_ROUND_TRIP = (Limit(0.1024, 4, 0.25),)
 _LEADER_CHANGES, _LEADER_CHANGES_PER_HOUR = 4, 1
 
 _TIMEOUTS = Advice(
@@ -45,37 +38,32 @@ def performance_findings(cluster: Cluster, now: float) -> list[Finding]:
     """`now` is in seconds since the epoch."""
     named = ((name_of(cluster, number), metrics) for number, metrics in cluster.metrics if cluster.member(number))
     members = sorted(named, key=lambda pair: pair[0])
-    return [*_disks(members), *_peers(cluster, members), *_elections(members, now)]
+    return [*_disks(cluster), *_peers(cluster, members), *_elections(members, now)]
 
 
-def _excess(events: str, histogram: Histogram, limits: t.Sequence[_Limit]) -> str:
-    """The figures for the first limit that is reached, if any."""
-    total = max((count for _bound, count in histogram), default=0)
-    for limit in limits:
-        slow = total - min((count for bound, count in histogram if bound >= limit.seconds), default=total)
-        if slow >= max(limit.events, limit.share * total):
-            return f"{slow} of {total} {events} took over {limit.seconds * 1000:.0f} ms"
-    return ""
-
-
-def _disks(members: t.Sequence[tuple[str, EndpointMetrics]]) -> t.Iterator[Finding]:
-    for name, metrics in members:
-        found = (_excess("WAL fsyncs", metrics.fsyncs, _FSYNC), _excess("backend commits", metrics.commits, _COMMIT))
-        if any(found):
-            yield Finding(
-                "slow_disk",
-                f"The disk of {name} has delayed writes since the member started.",
-                "Move other workloads off that disk, or give etcd a faster one.",
-                name,
-                tuple(filter(None, found)),
-            )
+def _disks(cluster: Cluster) -> t.Iterator[Finding]:
+    """Only a disk that is slow now explains other findings."""
+    slow_now = {disk.member_id: disk.evidence for disk in cluster.slow_disks}
+    metrics_of = dict(cluster.metrics)
+    for member in sorted(cluster.members, key=lambda member: member.name):
+        name = name_of(cluster, member.member_id)
+        metrics = metrics_of.get(member.member_id, EndpointMetrics())
+        figures = (excess("WAL fsyncs", metrics.fsyncs, _FSYNC), excess("backend commits", metrics.commits, _COMMIT))
+        evidence = tuple(filter(None, figures))
+        if member.member_id in slow_now:
+            message = f"The disk of {name} is delaying writes."
+            evidence = (*slow_now[member.member_id], *evidence)
+            yield Finding("slow_disk", message, disks.remedy(name), name, evidence, disks.symptoms_of(cluster, member))
+        elif evidence:
+            message = f"The disk of {name} has delayed writes since the member started."
+            yield Finding("slow_disk", message, disks.remedy(name), name, evidence)
 
 
 def _peers(cluster: Cluster, members: t.Sequence[tuple[str, EndpointMetrics]]) -> t.Iterator[Finding]:
     # The metrics also keep removed members.
     peers = {hex_id(member.member_id): member.name for member in cluster.members if member.is_started}
     links = {
-        (name, peers[peer]): _excess(f"round trips from {name} to {peers[peer]}", histogram, _ROUND_TRIP)
+        (name, peers[peer]): excess(f"round trips from {name} to {peers[peer]}", histogram, _ROUND_TRIP)
         for name, metrics in members
         for peer, histogram in metrics.round_trips
         if peer in peers

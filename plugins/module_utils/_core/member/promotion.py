@@ -19,6 +19,7 @@ from ..state.quorum import (
     LAGGING,
     READY_LAG,
     Quorum,
+    delaying_disks,
     diagnosis,
     is_healthy,
     lag_of,
@@ -90,6 +91,8 @@ def learner_live(cluster: Cluster, target: Member) -> Refusal | None:
         description = found.description
     elif _is_behind(cluster, target) or target.member_id in cluster.live_learner_ids:
         return None
+    elif delaying_disks(cluster, target):
+        description = "responds, but a slow disk delays its raft entries"
     else:
         description = "responds, but its raft index is not advancing: it is disconnected from the leader"
     return Refusal(

@@ -16,6 +16,8 @@ CORRUPT = "CORRUPT"
 # The error codes with which a running member rejects a client.
 LOGIN_ERRORS = ("auth_failed", "auth_required", "permission_denied")
 REJECTIONS = (*LOGIN_ERRORS, "tls_error")
+# Those of a request that the client or the member has given up.
+TIMEOUTS = ("timeout", "request_timed_out")
 
 
 def hex_id(number: int) -> str:
@@ -123,6 +125,15 @@ class EndpointMetrics(t.NamedTuple):
     round_trips: tuple[tuple[str, Histogram], ...] = ()
     leaders_seen: int = 0
     started_at: int = 0
+    member_id: int = 0
+
+
+class SlowDisk(t.NamedTuple):
+    """A member whose syncs were slow while it was watched. `is_stalling`: slow enough for requests to time out."""
+
+    member_id: int
+    evidence: tuple[str, ...]
+    is_stalling: bool
 
 
 class FeatureGates(t.NamedTuple):
@@ -282,6 +293,7 @@ class Cluster:
     transfers: empty unless the links include those of the leader, and it serves metrics.
     lost_vote_ids: members that are listed as voting members, but that Raft treats as learners.
     disconnected_pairs: the IDs of members that both follow the leader, but cannot reach each other.
+    slow_disks: empty unless the disks were watched.
     removed_ids: members that respond but are no longer in the member list.
     cluster_version, feature_gates, metrics (by member ID): empty unless requested. The version has the form 3.6.0.
     """
@@ -305,6 +317,7 @@ class Cluster:
     disconnected_pairs: tuple[tuple[int, int], ...] = ()
     transfers: tuple[Transfer, ...] = ()
     lost_vote_ids: tuple[int, ...] = ()
+    slow_disks: tuple[SlowDisk, ...] = ()
     removed_ids: tuple[int, ...] = ()
     authenticated: bool = False
     cluster_version: str = ""

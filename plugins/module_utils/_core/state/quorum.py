@@ -11,7 +11,7 @@ import itertools
 import re
 import typing as t
 
-from .model import Alarm, Cluster, Member, Status
+from .model import TIMEOUTS, Alarm, Cluster, Member, Status
 
 # A member that lags by more entries does not count towards quorum. etcd itself rejects requests at this gap
 # (server/etcdserver/v3_server.go maxGapBetweenApplyAndCommitIndex).
@@ -150,6 +150,58 @@ def diagnosis(cluster: Cluster, member: Member) -> Diagnosis | None:
     A healthy member has started, responds, follows the leader and can reach it, has no alarm and is within LAG_LIMIT.
     A member that is receiving a snapshot only lags, although it may serve no request until it has all of it.
     """
+    found = _symptom(cluster, member)
+    if found is None or not cluster.slow_disks or not may_wait_for_disk(cluster, member):
+        return found
+    owners = delaying_disks(cluster, member)
+    if member in owners:
+        return found._replace(description="is delayed by its slow disk")
+    if owners:
+        names = " and ".join(sorted(owner.label for owner in owners))
+        return found._replace(description=f"is delayed by the slow disk of {names}")
+    return found
+
+
+def may_wait_for_disk(cluster: Cluster, member: Member) -> bool:
+    """Whether the member is unhealthy in a way that a slow disk can cause.
+
+    A member sends no raft message while it syncs its WAL, and its status waits for a commit of its database.
+    """
+    found = _symptom(cluster, member)
+    if found is None or cluster.is_receiving_snapshot(member.member_id):
+        return False
+    error = cluster.status_error_of(member.member_id)
+    return found.kind in (NOT_FOLLOWING, LAGGING) or (error is not None and error.code in TIMEOUTS)
+
+
+def delaying_disks(cluster: Cluster, member: Member) -> list[Member]:
+    """Returns the members for whose disks this member's requests wait. Its status needs only its own disk."""
+    if member in _with_stalling_disk(cluster):
+        return [member]
+    status = cluster.status_of(member.member_id)
+    if status is None or (cluster.has_quorum and status.leader_id != cluster.leader_id):
+        return []
+    return disks_delaying_quorum(cluster)
+
+
+def disks_delaying_quorum(cluster: Cluster) -> list[Member]:
+    """Returns the members whose disks delay every request: the leader, or those without which there is no majority."""
+    stalling = [member for member in _with_stalling_disk(cluster) if member.is_voter]
+    others = [voter for voter in cluster.voters if cluster.status_of(voter.member_id) and voter not in stalling]
+    if not Quorum(len(cluster.voters), len(stalling) + len(others)).holds:
+        return []
+    if not Quorum(len(cluster.voters), len(others)).holds:
+        return stalling
+    leader_ids = {cluster.leader_id or status.leader_id for status in cluster.statuses}
+    return [member for member in stalling if member.member_id in leader_ids]
+
+
+def _with_stalling_disk(cluster: Cluster) -> list[Member]:
+    member_ids = {disk.member_id for disk in cluster.slow_disks if disk.is_stalling}
+    return [member for member in cluster.members if member.member_id in member_ids]
+
+
+def _symptom(cluster: Cluster, member: Member) -> Diagnosis | None:
     if cluster.is_receiving_snapshot(member.member_id):
         return Diagnosis(LAGGING, "is receiving a snapshot from the leader")
     if not member.is_started:

@@ -20,7 +20,7 @@ from ..._client.errors import TIMEOUT, EtcdError
 from ..._client.net.addresses import parse_endpoint
 from ..._client.open_endpoint import open_endpoint
 from ..._client.parallel import in_parallel
-from ..._core.state.model import RaftMetrics
+from ..._core.state.model import EndpointMetrics, RaftMetrics
 
 if t.TYPE_CHECKING:
     from ..._client.endpoint import Connection, Endpoint
@@ -121,6 +121,16 @@ class EndpointPool:
         except EtcdError as error:
             return None if error.code == TIMEOUT else RaftMetrics()
 
+    def metrics(self, url: str, timeout: float) -> EndpointMetrics:
+        """The endpoint's metrics. Empty if it does not serve them in time."""
+        # Imported lazily: only needed for a report, or to explain a refusal.
+        from ..._client.gateway.http_endpoints import fetch_metrics  # pylint: disable=import-outside-toplevel
+
+        try:
+            return fetch_metrics(url, self.connection, timeout)
+        except EtcdError:
+            return EndpointMetrics()
+
     def separate_cluster_id(self, url: str, timeout: float) -> int:
         """The cluster ID that the endpoint gives after a login of its own, or 0. It is asked once."""
         if url not in self._separate_ids:
@@ -128,6 +138,11 @@ class EndpointPool:
             with suppress(EtcdError), closing(self._opener(url, self.connection, None)) as endpoint:
                 self._separate_ids[url] = endpoint.status(timeout=timeout).cluster_id
         return self._separate_ids[url]
+
+    @property
+    def timed_out(self) -> list[str]:
+        """The URLs whose last request has timed out."""
+        return sorted(self._timed_out - self._removed)
 
     def has_timed_out(self, url: str) -> bool:
         return url in self._timed_out

@@ -12,7 +12,7 @@ import typing as t
 from dataclasses import replace
 
 from ..._client.errors import NOT_ETCD, EtcdError
-from ..._client.gateway.http_endpoints import fetch_health, fetch_metrics
+from ..._client.gateway.http_endpoints import fetch_health
 from ..._client.parallel import in_parallel
 from ..._core.state.model import Cluster, EndpointHealth, EndpointMetrics, FeatureGates, Status
 
@@ -54,15 +54,8 @@ def with_metrics(pool: EndpointPool, cluster: Cluster) -> Cluster:
 
     Takes at most one request timeout.
     """
-    connection, limit = pool.connection, pool.connection.request_timeout
-
-    def query(url: str) -> EndpointMetrics:
-        try:
-            return fetch_metrics(url, connection, limit)
-        except EtcdError:
-            return EndpointMetrics()
-
-    by_url = in_parallel(list(pool.found), query, limit)
+    limit = pool.connection.request_timeout
+    by_url = in_parallel(list(pool.found), lambda url: pool.metrics(url, limit), limit)
     by_member = {pool.found[url]: metrics for url, metrics in by_url.items()}
     ranked = sorted(by_member, key=lambda member_id: member_id != cluster.leader_id)
     return replace(

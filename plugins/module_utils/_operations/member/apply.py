@@ -114,7 +114,8 @@ class _Loop:
                 try:
                     self._wait_out(verdict, cluster)
                 except Refused as refused:
-                    raise Refused(self._explained(refused.refusal, cluster)) from refused
+                    of_disk = self._explained_by_disk(refused.refusal, cluster)
+                    raise Refused(of_disk or self._explained(refused.refusal, cluster)) from refused
                 continue
             cluster = verdict.assumed or cluster
             self._progress.record_plan(cluster, verdict)
@@ -123,6 +124,20 @@ class _Loop:
             executor = self._get_executor()
             if executor.ensure_lock(cluster):
                 self._execute(executor, verdict.steps[0], cluster)
+
+    def _explained_by_disk(self, refusal: Refusal, cluster: Cluster) -> Refusal | None:
+        """Watches the disks only after the wait, because they change the explanation and never the decision."""
+        from ..._core.health import disks  # pylint: disable=import-outside-toplevel
+        from ..cluster.disks import with_slow_disks  # pylint: disable=import-outside-toplevel
+
+        if not disks.may_explain(cluster, refusal):
+            return None
+        cluster = with_slow_disks(self._pool, cluster)
+        self._progress.latest = cluster
+        verdict = plan(cluster, self._goal)
+        if isinstance(verdict, Refusal) and verdict.code == refusal.code:
+            refusal = verdict
+        return disks.with_disk_as_cause(cluster, refusal, self._target(cluster), self._goal.state == ABSENT)
 
     def _explained(self, refusal: Refusal, cluster: Cluster) -> Refusal:
         """Probes only after the wait, because this host may be barred from a peer port that works."""

@@ -17,6 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint impor
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import (
     Alarm,
+    EndpointMetrics,
     Member,
     MemberList,
     PeerCounters,
@@ -68,6 +69,9 @@ class ScriptedPool(EndpointPool):
             return RaftMetrics()
         peers = {one: self._cluster.link(member_id, one) for one in self._cluster.members if one != member_id}
         return RaftMetrics(peers, is_learner=member_id in self._cluster.raft_learners)
+
+    def metrics(self, url: str, timeout: float) -> EndpointMetrics:
+        return EndpointMetrics()
 
     def probe_peer_url(self, url: str, cluster_id: int, timeout: float) -> Probe:
         self._cluster.calls.append("probe")

@@ -1,0 +1,136 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Decides from two readings of a member's metrics whether its disk is slow now, and what that explains.
+
+One reading cannot tell. It counts from the start of the process, and a slow disk completes few syncs.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..refusals import refusal as codes
+from ..refusals.refusal import Refusal
+from ..state.finding import Symptom
+from ..state.model import Cluster, EndpointMetrics, Member, SlowDisk
+from ..state.quorum import delaying_disks, disks_delaying_quorum, is_healthy, may_wait_for_disk
+from .histograms import Limit, excess, since, slower_than, total, upper_bound
+
+# etcd itself logs each sync that takes over a second. Shorter delays must repeat.
+_VERY_SLOW = Limit(1.024, 1, 0.5)
+_SLOW = Limit(0.128, 3, 0.5)
+# A request waits for several syncs in a row.
+_STALLING = Limit(0.512, 1, 0.5)
+MAX_WATCH_SECONDS = 12.0
+
+_OF_TARGET = (codes.LEARNER_NOT_LIVE, codes.LEARNER_NOT_READY, codes.LEARNER_STALLED, codes.MEMBER_UNHEALTHY)
+_OF_UNHEALTHY_MEMBERS = (codes.WOULD_LOSE_QUORUM, codes.REMOVE_UNHEALTHY_FIRST, codes.CLUSTER_UNSETTLED)
+
+
+class DiskWatch(t.NamedTuple):
+    """The first and the latest reading of one process."""
+
+    first: EndpointMetrics
+    latest: EndpointMetrics
+
+    def updated(self, reading: EndpointMetrics) -> DiskWatch:
+        """Ignores a failed reading, and one of another process, as after a restart or behind a load balancer."""
+        if (reading.member_id, reading.started_at) != (self.first.member_id, self.first.started_at):
+            return self
+        return self._replace(latest=reading)
+
+    def slow_disk(self) -> SlowDisk | None:
+        fsyncs = since(self.first.fsyncs, self.latest.fsyncs)
+        commits = since(self.first.commits, self.latest.commits)
+        figures = (
+            excess("new WAL fsyncs", fsyncs, (_VERY_SLOW, _SLOW)),
+            excess("new backend commits", commits, (_VERY_SLOW,)),
+        )
+        if not any(figures):
+            return None
+        is_stalling = _STALLING.is_reached(fsyncs) or _VERY_SLOW.is_reached(commits)
+        return SlowDisk(self.first.member_id, tuple(filter(None, figures)), is_stalling)
+
+    def needs_reading(self, cluster: Cluster, seconds: float) -> bool:
+        """Whether the watch continues after so many seconds. A member that receives no entries never syncs."""
+        slowest = max(upper_bound(self.first.fsyncs), upper_bound(self.first.commits))
+        if self.slow_disk() or seconds >= min(1 + _SLOW.events * slowest, MAX_WATCH_SECONDS):
+            return False
+        fsyncs = since(self.first.fsyncs, self.latest.fsyncs)
+        if total(fsyncs) == slower_than(fsyncs, _SLOW.seconds):
+            return True
+        # The database may be on another disk than the WAL. An idle member need not commit, so this takes a symptom.
+        has_committed = total(self.latest.commits) > total(self.first.commits)
+        was_slow = slower_than(self.first.commits, _VERY_SLOW.seconds) > 0
+        return was_slow and not has_committed and has_symptom(cluster)
+
+
+def has_been_slow(metrics: EndpointMetrics) -> bool:
+    """Whether the disk is worth watching."""
+    return (
+        slower_than(metrics.fsyncs, _SLOW.seconds) >= _SLOW.events
+        or slower_than(metrics.fsyncs, _VERY_SLOW.seconds) > 0
+        or slower_than(metrics.commits, _VERY_SLOW.seconds) > 0
+    )
+
+
+def has_symptom(cluster: Cluster) -> bool:
+    return not cluster.has_quorum or any(may_wait_for_disk(cluster, member) for member in cluster.members)
+
+
+def remedy(names: str) -> str:
+    return f"Move other workloads off the disk of {names}, or give etcd a faster one."
+
+
+def symptoms_of(cluster: Cluster, owner: Member) -> tuple[Symptom, ...]:
+    """Returns the findings that the member's disk explains. The evidence for a broken link depends on no disk."""
+    if owner not in delaying_disks(cluster, owner):
+        return ()
+    symptoms = [Symptom("lag", owner.name), Symptom("leader_changes")]
+    for member in cluster.members:
+        if owner in delaying_disks(cluster, member):
+            symptoms.append(Symptom("data_not_compared", member.name))
+            if may_wait_for_disk(cluster, member):
+                symptoms.append(Symptom("member_unhealthy", member.name))
+    unhealthy = [voter for voter in cluster.voters if not is_healthy(cluster, voter)]
+    if any(Symptom("member_unhealthy", voter.name) in symptoms for voter in unhealthy):
+        symptoms += [Symptom("no_fault_tolerance"), Symptom("too_few_healthy")]
+    if owner in disks_delaying_quorum(cluster):
+        symptoms.append(Symptom("no_quorum"))
+    return tuple(symptoms)
+
+
+def may_explain(cluster: Cluster, refusal: Refusal) -> bool:
+    """Whether the disks are worth watching for this refusal."""
+    if refusal.code in _OF_TARGET:
+        return True
+    return refusal.code in (codes.NO_QUORUM, *_OF_UNHEALTHY_MEMBERS) and has_symptom(cluster)
+
+
+def with_disk_as_cause(cluster: Cluster, refusal: Refusal, target: Member | None, removes: bool) -> Refusal | None:
+    """Returns the refusal with the slow disks that cause it, if any do. `removes`: the goal is to remove `target`."""
+    if refusal.code == codes.NO_QUORUM:
+        owners = disks_delaying_quorum(cluster)
+    else:
+        waiting = _obstacles(cluster, refusal, target, removes)
+        owners = [owner for member in waiting for owner in delaying_disks(cluster, member)]
+    if not owners:
+        return None
+    labels = {owner.member_id: owner.label for owner in owners}
+    figures = [
+        f"on {labels[disk.member_id]}, {disk.evidence[0]}" for disk in cluster.slow_disks if disk.member_id in labels
+    ]
+    return refusal._replace(
+        message="; ".join((refusal.message, *figures)), next_step=remedy(" and ".join(sorted(labels.values())))
+    )
+
+
+def _obstacles(cluster: Cluster, refusal: Refusal, target: Member | None, removes: bool) -> list[Member]:
+    """Returns the members that the refusal is about, and that may be waiting for a disk."""
+    if refusal.code in _OF_TARGET and target is not None:
+        return [] if cluster.is_receiving_snapshot(target.member_id) else [target]
+    remaining = [voter for voter in cluster.voters if not (removes and voter == target)]
+    return [voter for voter in remaining if may_wait_for_disk(cluster, voter)]

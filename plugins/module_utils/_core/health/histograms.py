@@ -1,0 +1,51 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Arithmetic on etcd's histograms of durations."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..state.model import Histogram
+
+
+class Limit(t.NamedTuple):
+    """It is reached when so many events, and this share of all, took longer than `seconds`, a bound of a bucket."""
+
+    seconds: float
+    events: int
+    share: float
+
+    def is_reached(self, histogram: Histogram) -> bool:
+        return slower_than(histogram, self.seconds) >= max(self.events, self.share * total(histogram))
+
+
+def total(histogram: Histogram) -> int:
+    return max((count for _bound, count in histogram), default=0)
+
+
+def slower_than(histogram: Histogram, seconds: float) -> int:
+    return total(histogram) - min((count for bound, count in histogram if bound >= seconds), default=total(histogram))
+
+
+def upper_bound(histogram: Histogram, share: float = 1.0) -> float:
+    """Returns the seconds within which this share of the events ended, which may be infinite."""
+    return min((bound for bound, count in histogram if count >= share * total(histogram)), default=0.0)
+
+
+def since(earlier: Histogram, later: Histogram) -> Histogram:
+    """Returns the events between two readings of one process."""
+    before = dict(earlier)
+    return tuple((bound, count - before.get(bound, 0)) for bound, count in later)
+
+
+def excess(events: str, histogram: Histogram, limits: t.Sequence[Limit]) -> str:
+    """Returns the figures for the first limit that is reached, if any."""
+    for limit in limits:
+        if limit.is_reached(histogram):
+            slow = slower_than(histogram, limit.seconds)
+            return f"{slow} of {total(histogram)} {events} took over {limit.seconds * 1000:.0f} ms"
+    return ""
