@@ -204,6 +204,11 @@ due:
   type: str
   returned: success
   sample: it expires in 12 days
+can_wait:
+  description: Whether the certificate is RV(due) only because it expires soon.
+  type: bool
+  returned: success
+  sample: true
 loses_trust:
   description: With O(certificate), whether the installed C(ca.crt) verifies C(client.crt) and the new one does not.
   type: bool

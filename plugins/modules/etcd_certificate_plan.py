@@ -193,6 +193,13 @@ ca_problem:
   type: str
   returned: success
   sample: ""
+ca_causes:
+  description: The sentences of RV(ca_problem), one for each CA, without the next step.
+  type: list
+  elements: str
+  returned: success
+  version_added: 0.5.0
+  sample: []
 cut_off:
   description: A message that lists the certificates to replace before the cluster can be queried. Empty if the members
     with usable certificates form a quorum, unless an expired CA has to be recovered.

@@ -1002,6 +1002,12 @@ backups:
       type: str
       returned: always
       sample: null
+    unreadable:
+      description: V(true), because the result of the last run is unknown.
+      type: bool
+      returned: if C(last_run.json) cannot be read
+      version_added: 0.5.0
+      sample: true
     newest:
       description: The latest backup, or V(null) if there is none. See RV(quorum.etcd.etcd_snapshot#module:snapshot) for
         the structure.

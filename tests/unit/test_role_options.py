@@ -120,7 +120,7 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
         (["https://n1:2379/path"], "unexpected text '/path' after the port"),
     ],
     "etcd_cluster_listen_peer_urls": [
-        (["https://n1:2380"], "etcd listens only on IP addresses, but 'n1' is a host name; use one of"),
+        (["https://n1:2380"], "'n1' is a host name, but etcd listens only on IP addresses; use one of"),
         (["https://10.0.0.1:0"], "The port '0' is not a number"),
         ([], "etcd_cluster_listen_peer_urls is empty"),
     ],

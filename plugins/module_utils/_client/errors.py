@@ -99,9 +99,11 @@ class EtcdError(Exception):
     `sent`: the request may have reached the server, so a change may still be applied.
     `next_step`: how to fix the problem; empty if unknown.
     `lacks_token`: the request failed only because no token could be fetched, for example without quorum.
+    `reason`: the cause alone, if the call failed without a response from etcd.
     """
 
     lacks_token = False
+    reason = ""
 
     def __init__(
         self,

@@ -46,7 +46,7 @@ def failure(
     code: str, rpc: Rpc, url: str, reason: str, sent: bool = True, next_step: Text = "", server_message: str = ""
 ) -> errors.EtcdError:
     """The error for a call that failed without a response from etcd."""
-    return errors.EtcdError(
+    error = errors.EtcdError(
         code,
         f"{rpc.attempt} {url}: {reason}",
         endpoint=url,
@@ -54,3 +54,5 @@ def failure(
         sent=sent,
         next_step=next_step,
     )
+    error.reason = reason
+    return error

@@ -96,10 +96,9 @@ class AutoTransport(Transport):
 
 
 def _neither_protocol(gateway: errors.EtcdError, grpc: errors.EtcdError, rpc: rpcs.Rpc) -> errors.EtcdError:
-    cause = grpc.message.partition(f"{grpc.endpoint}: ")[2]
     return errors.EtcdError(
         gateway.code,
-        f"{gateway.message}; the fallback to gRPC failed: {cause}",
+        f"{gateway.message}; the fallback to gRPC failed: {grpc.reason}",
         gateway.endpoint,
         gateway.server_message,
         sent=gateway.sent or not rpc.is_read,

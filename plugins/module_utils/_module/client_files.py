@@ -14,7 +14,7 @@ import typing as t
 from .._client.errors import PREFLIGHT_FAILED, EtcdError
 from .._core.config.client_config import CA_FILE, CERTIFICATE_FILE, ENVIRONMENT_FILE, GENERIC, KUBE_APISERVER, PATRONI
 from .._core.config.client_processes import Delivered, address_of, client_processes
-from .._operations.clients.certificate import handshake_problem, renewal_reason, would_lose_trust
+from .._operations.clients.certificate import handshake_problem, renewal_of, would_lose_trust
 from .._operations.clients.delivery import Client, Delivery
 from .._operations.clients.history import History
 from .._operations.clients.processes import running_processes
@@ -80,8 +80,7 @@ def deliver(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Res
             return {"changed": found["installed"] and delivery.request_reload(check_mode)}
         warning = "" if check_mode else _apply(delivery, params)
     except HostFileProblem as problem:
-        cause, _dot, next_step = str(problem).rpartition(". ")
-        raise EtcdError(PREFLIGHT_FAILED, cause, next_step=f"{next_step}.") from problem
+        raise EtcdError(PREFLIGHT_FAILED, problem.cause, next_step=f"{problem.next_step}.") from problem
     except OSError as error:
         message = f"cannot access {error.filename}: {error.strerror}"
         raise EtcdError(PREFLIGHT_FAILED, message, next_step="Check the path, and run the task with become.") from error
@@ -139,10 +138,12 @@ def _processes(params: t.Mapping[str, t.Any]) -> Result:
 def _certificate(params: t.Mapping[str, t.Any]) -> Result:
     dest, wanted, bundle = params["dest"], params["certificate"], params["files"].get(CA_FILE)
     if wanted is None:
-        return {"due": "", "loses_trust": False, "tls_problem": ""}
+        return {"due": "", "can_wait": False, "loses_trust": False, "tls_problem": ""}
     urls = wanted["accepted_by"]
+    renewal = renewal_of(dest, wanted["ca"], wanted["common_name"], wanted["renew_before_days"], time.time())
     return {
-        "due": renewal_reason(dest, wanted["ca"], wanted["common_name"], wanted["renew_before_days"], time.time()),
+        "due": renewal.reason,
+        "can_wait": renewal.can_wait,
         "loses_trust": bool(bundle) and would_lose_trust(dest, bundle),
         "tls_problem": handshake_problem(dest, urls, params["request_timeout"]) if urls else "",
     }

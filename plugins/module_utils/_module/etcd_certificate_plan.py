@@ -18,7 +18,7 @@ from .._core.refusals.refusal import Refusal
 from .._core.state.hosts import DATA
 from .._core.tls.ca_state import CA_OF, CA_PATHS, LEAF_FILES, given_cas, private_cas
 from .._core.tls.certificate_plan import CertificatePlan, HostCertificates, Intent
-from .._core.tls.certificates import plan_certificates
+from .._core.tls.certificates import ROTATE_FIRST, plan_certificates
 from .._core.tls.expiry import expiring_on
 from .._core.tls.trust import BUNDLE_OF, Chain
 from .._formats.pki.pem import certificate_texts
@@ -60,7 +60,8 @@ def _data(plan: CertificatePlan, hosts: t.Sequence[HostCertificates], found: t.S
         "cut_off": plan.cut_off,
         "expired_cas": list(plan.recovery.extend),
         "restart_together": list(plan.recovery.restart),
-        "ca_problem": plan.recovery.problem,
+        "ca_problem": " ".join(f"{cause} {ROTATE_FIRST}" for cause in plan.recovery.causes),
+        "ca_causes": list(plan.recovery.causes),
         "due": [
             {"name": host.name, "file": file, "reason": reason}
             for host in plan.hosts

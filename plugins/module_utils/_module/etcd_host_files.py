@@ -94,7 +94,7 @@ def wanted_files(params: t.Mapping[str, t.Any]) -> tuple[list[Directory], list[F
     directories = [Directory(one["path"], _access(one), one["exclusive"]) for one in params["directories"]]
     files = [_file(one, secrets) for one in params["files"]]
     for path in sorted({*secrets} - {file.path for file in files}):
-        raise HostFileProblem(f"{path} is in secrets but not in files. List it in both")
+        raise HostFileProblem(f"{path} is in secrets but not in files", "List it in both")
     return directories, files, [Rename(**one) for one in params["renames"]]
 
 
@@ -108,9 +108,7 @@ def settled(params: t.Mapping[str, t.Any], check: bool) -> Result:
 def _access(one: t.Mapping[str, t.Any]) -> Access:
     if not re.fullmatch("0?[0-7]{3}", one["mode"]):
         raise HostFileProblem(
-            "{}: the mode {} is not a three-digit octal number. Use a mode such as 0644".format(
-                one["path"], one["mode"]
-            )
+            f"{one['path']}: the mode {one['mode']} is not a three-digit octal number", "Use a mode such as 0644"
         )
     return Access(one["owner"], one["group"], int(one["mode"], 8))
 
@@ -121,7 +119,7 @@ def _file(one: t.Mapping[str, t.Any], secrets: t.Mapping[str, str]) -> File:
     found = [kind for kind, content in given.items() if content is not None]
     if len(found) != 1:
         seen = f"both {' and '.join(found)}" if found else "neither content nor secret"
-        raise HostFileProblem(f"{path} has {seen}. Set exactly one")
+        raise HostFileProblem(f"{path} has {seen}", "Set exactly one")
     kind, content = found[0], str(given[found[0]])
     if kind == "program":
         return File(path, base64.b64decode(content), _access(one), kind)

@@ -73,8 +73,8 @@ def _verify(archive: str, checksum: str) -> None:
     found = checksum if "://" in checksum else checksum_of(archive, checksum.partition(":")[0])
     if found.lower() != checksum.lower():
         raise HostFileProblem(
-            f"The archive has the checksum {found}, but {checksum} was expected. Correct etcd_cluster_archive or "
-            "etcd_cluster_archive_checksum"
+            f"The archive has the checksum {found}, but {checksum} was expected",
+            "Correct etcd_cluster_archive or etcd_cluster_archive_checksum",
         )
 
 
@@ -86,12 +86,13 @@ def _stage(params: t.Mapping[str, t.Any], run: Runner) -> Result:
     version = binary_version(run, f"{unpacked}/etcd")
     if not version:
         raise HostFileProblem(
-            f"The archive's etcd does not run in {params['staging_dir']}. Use an archive for {os.uname().machine}, "
-            "and a file system without noexec"
+            f"The archive's etcd does not run in {params['staging_dir']}",
+            f"Use an archive for {os.uname().machine}, and a file system without noexec",
         )
     if wanted and not same_release(version, wanted):
         raise HostFileProblem(
-            f"The archive's binary is etcd {version}, but etcd {wanted} was requested. Use the archive of that version"
+            f"The archive's binary is etcd {version}, but etcd {wanted} was requested",
+            "Use the archive of that version",
         )
     return {"changed": True, "binaries": names, "version": version}
 

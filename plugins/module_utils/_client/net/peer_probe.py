@@ -42,9 +42,10 @@ _MAX_LIST_BYTES = 1024 * 1024
 class _Unreachable(Exception):
     """Why other members could not use the address, and what listens there."""
 
-    def __init__(self, reason: str, listener: str = "") -> None:
+    def __init__(self, reason: str, listener: str = "", cluster_id: str = "") -> None:
         super().__init__(reason)
         self.listener = listener
+        self.cluster_id = cluster_id
 
 
 class _Unverified(Exception):
@@ -71,7 +72,7 @@ def probe_peer_url(
     except InvalidEndpoint as error:
         return Probe(url, False, str(error))
     except _Unreachable as error:
-        return Probe(url, False, str(error), error.listener)
+        return Probe(url, False, str(error), error.listener, error.cluster_id)
     except _Unverified as note:
         return Probe(url, True, str(note), UNIDENTIFIED)
     return Probe(url, True, listener=PEER_PORT)
@@ -151,7 +152,7 @@ def _check_cluster(sock: socket.socket, address: Address, expected: int | None, 
         raise _Unreachable(reason, OTHER_SERVER)
     if expected is not None and found.lower() != hex_id(expected):
         reason = f"it belongs to a member of another cluster: cluster ID {found:.16}, not {hex_id(expected)}"
-        raise _Unreachable(reason, OTHER_CLUSTER)
+        raise _Unreachable(reason, OTHER_CLUSTER, found[:16])
     return response
 
 

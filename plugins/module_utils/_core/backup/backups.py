@@ -12,7 +12,6 @@ import typing as t
 from ..output.lines import wrap
 from ..refusals import terms
 from ..refusals.advice import advise
-from ..refusals.refusal import FORMAT_TOO_NEW, RECORD_UNREADABLE
 from ..state.finding import Finding
 from ..state.peer_urls import addresses
 from ..state.sizes import size_text
@@ -34,7 +33,7 @@ class HostBackups(t.NamedTuple):
     """A host's backup status. `is_on` means that the timer is active, and `is_late` that a backup is overdue.
 
     `taken_at` (such as 2026-12-18T03:02:11Z) and `size` (bytes) describe the newest backup, if there is one, as do
-    `path`, `cluster_id` and `raft_index`.
+    `path`, `cluster_id` and `raft_index`. With `is_unreadable`, `error` is about the status file.
     """
 
     host: str
@@ -51,6 +50,7 @@ class HostBackups(t.NamedTuple):
     path: str = ""
     cluster_id: str | None = None
     raft_index: int | None = None
+    is_unreadable: bool = False
 
 
 class WalSpan(t.NamedTuple):
@@ -77,7 +77,7 @@ def backup_findings(found: t.Iterable[HostBackups]) -> t.Iterator[Finding]:
 
 
 def _last_run(one: HostBackups) -> t.Iterator[Finding]:
-    if one.error.startswith((FORMAT_TOO_NEW, RECORD_UNREADABLE)):
+    if one.is_unreadable:
         yield Finding("job_failed", f"The result of the last backup on {one.host} is unknown: {one.error}")
     elif one.error:
         yield Finding("job_failed", f"The last backup on {one.host} failed: {one.error}")
@@ -170,4 +170,5 @@ def from_status(host: str, status: t.Mapping[str, t.Any]) -> HostBackups:
         path=newest.get("path", ""),
         cluster_id=newest.get("cluster_id"),
         raft_index=newest.get("raft_index"),
+        is_unreadable=bool(status.get("unreadable")),
     )

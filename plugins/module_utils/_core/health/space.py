@@ -52,7 +52,7 @@ def _needed(size: int) -> int:
 
 
 def after_failure(cluster: Cluster, step: Step, error: str) -> Text:
-    """The next step after a defragmentation has failed or was not confirmed."""
+    """The next step after a defragmentation has failed or was not confirmed. `error` is etcd's own text."""
     needed = size_text(_needed(t.cast(Status, cluster.status_of(step.member_id)).db_size_in_use))
     is_full = "no space left" in error or "quota exceeded" in error
     first = "" if is_full else f"Look in the log of {step.name} for the cause, or wait until it shows the end. "

@@ -64,7 +64,7 @@ def between(minimum: int, maximum: int, expected: str) -> Check:
 def _sentence(problem: str) -> str:
     if not problem:
         return ""
-    return f"{problem}." if problem.startswith("etcd ") else f"{problem[0].upper()}{problem[1:]}."
+    return f"{problem[0].upper()}{problem[1:]}."
 
 
 def member_url(value: t.Any) -> str:

@@ -47,7 +47,7 @@ class CertificatePlanData(t.TypedDict):
     unusable: list[str]
     expired_cas: list[str]
     restart_together: list[str]
-    ca_problem: str
+    ca_causes: list[str]
     cut_off: str
     due: list[Data]
     has_arrived: bool

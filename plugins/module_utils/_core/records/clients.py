@@ -57,6 +57,7 @@ class ClientState(t.TypedDict, total=False):
     changed_paths: list[str]
     interrupted: bool
     due: str
+    can_wait: bool
     loses_trust: bool
     tls_problem: str
     access_problem: str

@@ -71,7 +71,7 @@ def occupied_remedy(cluster: Cluster, member: Member, start: Text) -> Text:
             "Another cluster responds at {} ({}). If that is the new member's host and the cluster is not needed, "
             "stop etcd there and move its data directory away. {}. If the URL is wrong, {}.",
             probe.url,
-            probe.reason.partition(": ")[2],
+            f"cluster ID {probe.cluster_id}, not {hex_id(cluster.cluster_id)}",
             start,
             correct,
         )

@@ -39,8 +39,11 @@ _DEFAULT_QUOTA = 2 * 1024**3
 
 
 class PreflightFailed(Exception):
-    def __init__(self, message: str, next_step: str) -> None:
+    """`logged` is the cause in etcd's own words, if it has logged one."""
+
+    def __init__(self, message: str, next_step: str, logged: str = "") -> None:
         super().__init__(message)
+        self.logged = logged
         self.next_step = next_step
 
 

@@ -184,13 +184,14 @@ UNIDENTIFIED = "unidentified"
 class Probe(t.NamedTuple):
     """The result of probing a peer URL. `reason` explains a failed or only partly verified probe.
 
-    `listener` is empty if nothing accepted the connection.
+    `listener` is empty if nothing accepted the connection. `cluster_id` is that of another cluster, in hexadecimal.
     """
 
     url: str
     reachable: bool
     reason: str = ""
     listener: str = ""
+    cluster_id: str = ""
 
 
 class PeerCounters(t.NamedTuple):

@@ -83,7 +83,7 @@ def url_error(url: str, to_listen: bool = False) -> str:
     if is_address or not to_listen:
         return ""
     return (
-        f"etcd listens only on IP addresses, but {host!r} is a host name; use one of the host's addresses, or 0.0.0.0 "
+        f"{host!r} is a host name, but etcd listens only on IP addresses; use one of the host's addresses, or 0.0.0.0 "
         "or [::] for all of them"
     )
 

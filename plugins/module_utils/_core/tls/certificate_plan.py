@@ -109,12 +109,12 @@ class HostPlan:
 class CaRecovery:
     """The recovery from expired private CAs: the paths of the CAs to `extend`, and the members to `restart` together.
 
-    `problem` names the expired CAs that running members depend on.
+    `causes` has a sentence for each of the expired CAs that running members depend on.
     """
 
     extend: tuple[str, ...] = ()
     restart: tuple[str, ...] = ()
-    problem: str = ""
+    causes: tuple[str, ...] = ()
 
     @property
     def text(self) -> str:

@@ -171,7 +171,7 @@ def _plan_recovery(expired: tuple[str, ...], hosts: t.Sequence[HostCertificates]
     return CaRecovery(
         extend=() if intent.renew == DUE else expired,
         restart=tuple(host.name for host in hosts if host.name in restart),
-        problem=" ".join(expiry_lines(in_use, ROTATE_FIRST)),
+        causes=expiry_lines(in_use, advice=""),
     )
 
 

@@ -36,14 +36,16 @@ def days_left(issued: IssuedCertificate, now: float) -> int:
     return math.floor((issued.not_after - now) / SECONDS_PER_DAY)
 
 
-def expiry_lines(found: t.Iterable[Expiring], advice: str = "") -> tuple[str, ...]:
+def expiry_lines(found: t.Iterable[Expiring], advice: str | None = None) -> tuple[str, ...]:
     """One sentence per certificate with all affected hosts, the earliest expiry first.
 
     `advice` follows each sentence. Without it, only an expired CA gets a next step.
     """
     hosts: dict[tuple[int, str, str], list[str]] = {}
     for one in found:
-        next_step = advice or (_RECOVER_CA if one.is_expired_ca else "")
+        next_step = advice or ""
+        if advice is None and one.is_expired_ca:
+            next_step = _RECOVER_CA
         hosts.setdefault((one.days, _subject(one), next_step), []).append(one.host)
     return tuple(
         f"{subject} on {', '.join(sorted(names))} {_when(days)}. {next_step}".rstrip()

@@ -45,7 +45,6 @@ class Requirement:
 
 
 CA_REPLACED = "the CA that signed it has been replaced"
-EXPIRES_SOON = "it expires in"
 
 
 def reason_to_renew(issued: IssuedCertificate, required: Requirement, now: float) -> str:
@@ -61,7 +60,7 @@ def _reasons(issued: IssuedCertificate, required: Requirement, now: float) -> t.
     if required.ca is not None and not issued.signed.is_signed_by(required.ca):
         yield CA_REPLACED
     if days <= required.renew_before_days:
-        yield f"{EXPIRES_SOON} {int(days)} days"
+        yield f"it expires in {int(days)} days"
     missing = sorted({comparable(name) for name in required.names} - issued.names)
     if missing:
         yield f"it does not cover {', '.join(missing)}"

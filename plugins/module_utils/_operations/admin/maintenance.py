@@ -194,7 +194,7 @@ class _Run:
             endpoint.defragment(timeout=DEFRAG_START_SECONDS + before / SLOWEST_BYTES_PER_SECOND)
         except EtcdError as error:
             if error.code in (errors.SERVER_ERROR, *errors.UNCERTAIN):
-                error.next_step = after_failure(cluster, step, error.message)
+                error.next_step = after_failure(cluster, step, error.server_message)
             raise
         seconds = round(self._clock.monotonic() - began, 3)
         self._freed.append(DefragResult(step.member_id, step.name, before, endpoint.status().db_size, seconds))

@@ -28,15 +28,24 @@ def _chain(text: str | None) -> Chain:
     return tuple(map(signed, _read(text)))
 
 
-def renewal_reason(directory: str, signing_ca: str, common_name: str | None, within_days: float, now: float) -> str:
-    """Why the certificate must be issued; empty if it need not. With `common_name` None, any name is accepted."""
+class Renewal(t.NamedTuple):
+    """Why a certificate must be issued; empty if it need not. `can_wait`: the only reason is that it expires soon."""
+
+    reason: str
+    can_wait: bool = False
+
+
+def renewal_of(directory: str, signing_ca: str, common_name: str | None, within_days: float, now: float) -> Renewal:
+    """With `common_name` None, any name is accepted."""
     path = f"{directory}/{CERTIFICATE_FILE}"
     spec = CertificateSpec(renew_before_days=0, key=f"{directory}/{KEY_FILE}", ca=signing_ca)
     reason = certificate_due(path, spec, now)
-    if not reason and common_name not in (None, _read(text_of(path))[0].common_name):
-        return "its common name has changed"
-    # Last, because it is the only reason that can wait.
-    return reason or certificate_due(path, CertificateSpec(renew_before_days=within_days), now)
+    if reason:
+        return Renewal(reason)
+    if common_name not in (None, _read(text_of(path))[0].common_name):
+        return Renewal("its common name has changed")
+    reason = certificate_due(path, CertificateSpec(renew_before_days=within_days), now)
+    return Renewal(reason, can_wait=bool(reason))
 
 
 def would_lose_trust(directory: str, bundle: str) -> bool:

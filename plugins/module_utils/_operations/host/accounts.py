@@ -27,5 +27,5 @@ def ensure_account(run: Runner, user: str, group: str, home: str, check: bool) -
     for name, command in () if check else commands.items():
         code, _output, errors = run(command)
         if code:
-            raise HostFileProblem(f"cannot create the {name}: {errors.strip()}. Create it, then retry")
+            raise HostFileProblem(f"cannot create the {name}: {errors.strip()}", "Create it, then retry")
     return [Difference(name, "absent", "present") for name in commands]

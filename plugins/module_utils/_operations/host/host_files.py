@@ -24,7 +24,12 @@ _TEMPORARY_SUFFIX = ".new"
 
 
 class HostFileProblem(Exception):
-    """The desired state cannot be reached. The message states the path, the cause and the next step."""
+    """The desired state cannot be reached. `cause` names the path. Neither part ends with a period."""
+
+    def __init__(self, cause: str, next_step: str) -> None:
+        super().__init__(f"{cause}. {next_step}")
+        self.cause = cause
+        self.next_step = next_step
 
 
 @dataclass(frozen=True)
@@ -97,7 +102,7 @@ def ensure_files(
         return differences
     except OSError as error:
         raise HostFileProblem(
-            f"{error.filename or 'a file'}: {error.strerror or error}. Fix the error, then retry"
+            f"{error.filename or 'a file'}: {error.strerror or error}", "Fix the error, then retry"
         ) from error
 
 
@@ -106,7 +111,7 @@ def _is_pending(rename: Rename) -> bool:
     if os.path.lexists(rename.source):
         return True
     if not os.path.lexists(rename.path):
-        raise HostFileProblem(f"neither {rename.source} nor {rename.path} exists. Copy the file to the host first")
+        raise HostFileProblem(f"neither {rename.source} nor {rename.path} exists", "Copy the file to the host first")
     return False
 
 
@@ -141,7 +146,7 @@ def _directory_diff(wanted: Directory, files: t.Sequence[File]) -> t.Iterator[Di
 def _require_creatable(path: str) -> None:
     """Raises HostFileProblem if the path or one of its ancestors exists and is not a directory."""
     if os.path.lexists(path):
-        raise HostFileProblem(f"{path} exists and is not a directory. Move it away, then retry")
+        raise HostFileProblem(f"{path} exists and is not a directory", "Move it away, then retry")
     parent = os.path.dirname(path)
     if parent != path and not os.path.isdir(parent):
         _require_creatable(parent)
@@ -229,7 +234,7 @@ def _content_diff(wanted: File, before: bytes | None) -> Difference:
 
 def _content(path: str) -> bytes | None:
     if os.path.isdir(path):
-        raise HostFileProblem(f"{path} is a directory and not a file. Move it away, then retry")
+        raise HostFileProblem(f"{path} is a directory and not a file", "Move it away, then retry")
     if os.path.islink(path):
         # Replace the link itself. Its target's content, owner and permissions must not change.
         return None
@@ -286,7 +291,7 @@ def _group_id(name: str) -> int:
 
 def _number(name: str, kind: str) -> int:
     if not name.isdigit():
-        raise HostFileProblem(f"there is no {kind} {name} on this host. Create it first")
+        raise HostFileProblem(f"there is no {kind} {name} on this host", "Create it first")
     return int(name)
 
 

@@ -76,7 +76,7 @@ def _last_run_or_error(directory: str) -> dict[str, t.Any]:
     try:
         return read_last_run(directory)
     except Refused as refused:
-        return {"error": warning_text(refused.refusal), "newest": None}
+        return {"error": warning_text(refused.refusal), "newest": None, "unreadable": True}
 
 
 def _mtime(path: str) -> float:

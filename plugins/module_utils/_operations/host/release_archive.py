@@ -41,9 +41,9 @@ def unpack(run: Runner, archive: str, directory: str) -> list[str]:
                     _write(t.cast("t.BinaryIO", packed.extractfile(member)), member.size, os.path.join(directory, name))
                     names.append(name)
     except (tarfile.TarError, EOFError, zlib.error) as error:
-        raise HostFileProblem(f"The file is not an intact tar archive ({error}). Use a release archive") from error
+        raise HostFileProblem(f"The file is not an intact tar archive ({error})", "Use a release archive") from error
     if "etcd" not in names:
-        raise HostFileProblem("The archive contains no file named etcd. Use a release archive for Linux")
+        raise HostFileProblem("The archive contains no file named etcd", "Use a release archive for Linux")
     return sorted(names)
 
 
@@ -54,7 +54,7 @@ def _without_zstd(run: Runner, archive: str) -> str:
             return archive
     code, _output, errors = run(["zstd", "--decompress", "--force", "-o", f"{archive}.tar", archive])
     if code:
-        raise HostFileProblem(f"zstd cannot decompress the archive: {errors.strip()}. Install zstd, or use gzip")
+        raise HostFileProblem(f"zstd cannot decompress the archive: {errors.strip()}", "Install zstd, or use gzip")
     return f"{archive}.tar"
 
 
@@ -63,8 +63,8 @@ def _write(source: t.BinaryIO, size: int, path: str) -> None:
     free = shutil.disk_usage(os.path.dirname(path)).free
     if free < size:
         raise HostFileProblem(
-            f"Not enough disk space for {path}: {size_text(size)} needed, {size_text(free)} free. Free some space "
-            "without deleting etcd's data, and run this again"
+            f"Not enough disk space for {path}: {size_text(size)} needed, {size_text(free)} free",
+            "Free some space without deleting etcd's data, and run this again",
         )
     with open(path, "wb") as file:
         shutil.copyfileobj(source, file, _CHUNK)

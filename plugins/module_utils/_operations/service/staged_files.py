@@ -244,7 +244,7 @@ def _lock(directory: int, record: str, seconds: float) -> None:
         except BlockingIOError:
             if time.monotonic() >= deadline:
                 raise HostFileProblem(
-                    f"waited {seconds:.0f} s for a task of another run to release {record}. Run this again later"
+                    f"waited {seconds:.0f} s for a task of another run to release {record}", "Run this again later"
                 ) from None
             time.sleep(_POLL_SECONDS)
 

@@ -81,7 +81,7 @@ class _Trial:
         if failure:
             # A failed probe quotes its URL and files, which need not be the cause.
             is_start = isinstance(failure.__cause__, NotReady)
-            names = (named_in(str(failure), settings) if is_start else []) or self._find_bad_settings(settings)
+            names = (named_in(failure.logged, settings) if is_start else []) or self._find_bad_settings(settings)
             raise PreflightFailed(
                 f"a trial of etcd {self._version} with the new configuration failed: {failure}".rstrip("."),
                 correction(names) if names else failure.next_step,
@@ -166,7 +166,7 @@ class _Trial:
                 cause = failure_cause(output.splitlines())
                 step = "Check the load of the host and etcd_cluster_settings, or raise etcd_cluster_wait_timeout."
             message = f"{error}; etcd logged: {cause}" if cause else str(error)
-            raise PreflightFailed(trial.with_originals(message), step) from error
+            raise PreflightFailed(trial.with_originals(message), step, trial.with_originals(cause)) from error
 
 
 def _cause(output: str) -> str:

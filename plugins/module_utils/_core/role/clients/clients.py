@@ -13,7 +13,6 @@ from ...options.clients import hosts_of, passwords
 from ...records.clients import ClientData, ClientState, TargetData, Update
 from ...records.discovery import Data
 from ...refusals.refusal import WOULD_LOCK_OUT_CLIENTS
-from ...tls.renewal import EXPIRES_SOON
 from ..run.state import Run
 from ..tls.host_certificates import ca_bundle
 from ..tls.signing import cannot_sign, keeps_trust, own_bundles
@@ -147,11 +146,15 @@ def postpones_certificates(run: Run) -> bool:
 
 def unsigned_clients(run: Run) -> dict[str, str]:
     """The targets that do not work without a certificate that cannot be signed, by label, each with the reason."""
-    reasons = {
-        target["label"]: "the members do not trust its CA" if state.get("loses_trust") else state.get("due", "")
-        for target, state in (inspected(run) if postpones_certificates(run) else ())
-    }
-    return {label: reason for label, reason in reasons.items() if reason and not reason.startswith(EXPIRES_SOON)}
+    if not postpones_certificates(run):
+        return {}
+    reasons = {}
+    for target, state in inspected(run):
+        if state.get("loses_trust"):
+            reasons[target["label"]] = "the members do not trust its CA"
+        elif state.get("due") and not state.get("can_wait"):
+            reasons[target["label"]] = state["due"]
+    return reasons
 
 
 def client_updates(run: Run) -> list[Update]:

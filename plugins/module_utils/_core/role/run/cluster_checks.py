@@ -102,8 +102,8 @@ def cluster_preflight(run: Run) -> t.Iterator[Refusal]:
     yield from limit.check_hosts(run)
     if desired["manages_certificates"] and desired["private_ca"]:
         yield from _private_cas(run)
-    elif not desired["manages_certificates"] and certificates["ca_problem"]:
-        problem = certificates["ca_problem"].replace(f" {ROTATE_FIRST}", "")
+    elif not desired["manages_certificates"] and certificates["ca_causes"]:
+        problem = " ".join(certificates["ca_causes"])
         yield from from_problems(codes.UNUSABLE_CERTIFICATE, [problem], ROTATE_FIRST)
     unknown = [name for name in run.options["members"] if name not in run.host_of]
     if unknown and run.operation.selects_members:

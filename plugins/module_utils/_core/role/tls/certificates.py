@@ -34,7 +34,7 @@ NO_CA: Ca = {
 }  # fmt: skip
 NO_CERTIFICATES: CertificatePlanData = {
     "hosts": [], "due": [], "renews": [], "rolling": [], "unusable": [], "expired_cas": [], "restart_together": [],
-    "planned_hosts": [], "has_arrived": True, "switches_ca": False, "cut_off": "", "ca_problem": "", "text": "",
+    "planned_hosts": [], "has_arrived": True, "switches_ca": False, "cut_off": "", "ca_causes": [], "text": "",
 }  # fmt: skip
 
 

@@ -93,10 +93,10 @@ def test_a_rotation_extends_only_the_cas_that_it_still_needs(ca, leaf, extended,
 def test_a_retired_ca_affects_only_the_hosts_with_its_certificates():
     ca = cas("old-expired", "new-signing", "new")
     done, behind = host("n1", ca, "leaf-of-new"), host("n2", ca, due={"peer": CA_REPLACED})
-    assert not plan(ca, done, renew=DUE).recovery.problem
+    assert not plan(ca, done, renew=DUE).recovery.causes
     made = plan(ca, done, behind, renew=DUE)
     assert (made.unusable, made.rolling, made.recovery.restart) == (("n2",), (), ())
-    assert "n2" in made.recovery.problem
+    assert "n2" in made.recovery.causes[0]
 
 
 def test_a_resumed_recovery_skips_recovered_and_disabled_members():

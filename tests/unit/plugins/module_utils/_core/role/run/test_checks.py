@@ -65,7 +65,7 @@ def test_only_the_first_host_reports_a_problem_of_the_cluster():
 def test_restart_refuses_an_expired_ca_and_unknown_members():
     run = Run("restart", members=["n1"])
     assert check(cluster_checks.preflight, run, list) == ""
-    run.certificates["ca_problem"] = f"A CA has expired. {ROTATE_FIRST}"
+    run.certificates["ca_causes"] = ["A CA has expired."]
     assert check(cluster_checks.preflight, run, list) == f"unusable_certificate: A CA has expired. {ROTATE_FIRST}"
     assert_names(check(cluster_checks.preflight, Run("restart", members=["h1"]), list), "h1", "invalid_variable")
 

@@ -114,7 +114,7 @@ def test_clients_get_only_a_bundle_that_all_members_have():
 
 
 @pytest.mark.parametrize(
-    ("state", "works"), [({"due": "it expires in 3 days"}, True), (DUE, False), ({"loses_trust": True}, False)]
+    ("state", "works"), [({**DUE, "can_wait": True}, True), (DUE, False), ({"loses_trust": True}, False)]
 )
 def test_a_client_keeps_a_certificate_that_works(state, works):
     run = lost(with_clients("main", {**CURRENT, **state, "changed_paths": ["/k/client.env"]}))
