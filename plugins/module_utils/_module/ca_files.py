@@ -50,7 +50,7 @@ def main() -> None:
     except UnusableKey as problem:
         module.fail_json(msg=str(problem))
     except (OSError, ValueError) as error:
-        module.fail_json(msg=f"Cannot write the CAs: {error}. Correct that, or use another directory for them.")
+        module.fail_json(msg=f"Cannot write the CAs: {error}. Correct that, or change etcd_cluster_ca_dir.")
     module.exit_json(changed=bool(is_new or missing or params["encrypt"]))
 
 

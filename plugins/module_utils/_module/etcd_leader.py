@@ -27,7 +27,11 @@ def move_leadership(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     state = LEADER if params["member"] is not None else FOLLOWER
     text = params["member"] or params["away_from"]
     if not text:
-        raise Refused(Refusal(codes.AMBIGUOUS_IDENTITY, "the member name is empty", "Specify a member name or ID."))
+        raise Refused(
+            Refusal(
+                codes.AMBIGUOUS_IDENTITY, "the member name is empty", "Set member or away_from to a member name or ID."
+            )
+        )
     with EndpointPool(connection_of(params)) as pool:
         goal = Goal(state, _identity(pool, text))
         return outcome_data(apply(pool, goal, params["wait_timeout"], params["wait_timeout"], check_mode), check_mode)

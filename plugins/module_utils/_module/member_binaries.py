@@ -87,12 +87,12 @@ def _stage(params: t.Mapping[str, t.Any], run: Runner) -> Result:
     if not version:
         raise HostFileProblem(
             f"The archive's etcd does not run in {params['staging_dir']}",
-            f"Use an archive for {os.uname().machine}, and a file system without noexec",
+            f"Set etcd_cluster_archive to one for {os.uname().machine}, and use a file system without noexec",
         )
     if wanted and not same_release(version, wanted):
         raise HostFileProblem(
             f"The archive's binary is etcd {version}, but etcd {wanted} was requested",
-            "Use the archive of that version",
+            "Set etcd_cluster_archive to the archive of that version",
         )
     return {"changed": True, "binaries": names, "version": version}
 

@@ -81,7 +81,7 @@ groups:
           summary: "etcd {{ $labels.cluster }}: the database of {{ $labels.member }} is almost full"
           description: >-
             {{ $value | humanizePercentage }} of its quota is used. At 100% the cluster rejects writes. Run
-            quorum.etcd.maintain to free space, or raise quota-backend-bytes.
+            quorum.etcd.maintain to free space, or raise quota-backend-bytes in etcd_cluster_settings.
       - alert: EtcdDatabaseFragmented
         expr: >-
           etcd_mvcc_db_total_size_in_use_in_bytes{job="etcd"} / etcd_mvcc_db_total_size_in_bytes{job="etcd"} < 0.5

@@ -51,7 +51,11 @@ def choose(backup: Backup, logs: t.Sequence[tuple[str, LogData]], until: str, ag
     """`logs` has the host of each. Data that a restore has set aside is used only to restore `again`."""
     if until != END and int(until) < backup.raft_index:
         message = f"etcd_cluster_restore_until is {until}, but the backup already ends with entry {backup.raft_index}"
-        return Refusal(codes.INVALID_VARIABLE, message, "Use an older backup, or a later entry.")
+        return Refusal(
+            codes.INVALID_VARIABLE,
+            message,
+            "Set etcd_cluster_restore_from to an older backup, or raise etcd_cluster_restore_until.",
+        )
     related = [(host, log) for host, log in logs if _is_of(backup, log)]
     usable = [(host, log) for host, log in related if again or not log["suffix"]]
     if not usable:
@@ -92,7 +96,9 @@ def _no_log(backup: Backup, logs: t.Sequence[tuple[str, LogData]], kept: t.Seque
     ]
     message = "; ".join([f"no host has a readable WAL of {cluster}", *others])
     if others:
-        return Refusal(codes.WAL_MISMATCH, message, f"Use a backup of that cluster. {_WITHOUT_REPLAY}")
+        return Refusal(
+            codes.WAL_MISMATCH, message, f"Set etcd_cluster_restore_from to a backup of that cluster. {_WITHOUT_REPLAY}"
+        )
     return Refusal(codes.WAL_INCOMPLETE, message, f"Add a host with its data to the group. {_WITHOUT_REPLAY}")
 
 
@@ -106,7 +112,7 @@ def _not_committed(index: int, committed: int) -> Refusal:
 
 def incomplete(start: int, last_index: int, problem: str) -> Refusal:
     message = f"the WAL does not have the entries {start + 1} to {last_index}: {problem}"
-    return Refusal(codes.WAL_INCOMPLETE, message, f"Use a newer backup. {_WITHOUT_REPLAY}")
+    return Refusal(codes.WAL_INCOMPLETE, message, f"Set etcd_cluster_restore_from to a newer backup. {_WITHOUT_REPLAY}")
 
 
 def other_history(directory: str, difference: str) -> Refusal:
@@ -114,7 +120,7 @@ def other_history(directory: str, difference: str) -> Refusal:
         codes.WAL_MISMATCH,
         f"the WAL in {directory} does not continue the backup, as happens if a cluster is created again with the same "
         f"IDs: {difference}",
-        f"Use a backup that was taken since then. {_WITHOUT_REPLAY}",
+        f"Set etcd_cluster_restore_from to a backup that was taken since then. {_WITHOUT_REPLAY}",
     )
 
 

@@ -11,7 +11,7 @@ import typing as t
 
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import advise
+from ..refusals.advice import Advice, advise
 from ..refusals.refusal import Refusal
 from ..state import peer_urls, versions
 
@@ -67,7 +67,9 @@ def check_unique_addresses(initial_cluster: t.Mapping[str, tuple[str, ...]]) -> 
                 return Refusal(
                     codes.INVALID_PEER_URL,
                     f"initial_cluster gives the address {address} to both {owners[address]} and {name}",
-                    "Give each member its own peer URL.",
+                    advise(
+                        "Give each member its own peer URL in {}.", Advice("initial_cluster", terms.option("peer_urls"))
+                    ),
                 )
     return None
 

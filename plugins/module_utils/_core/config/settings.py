@@ -48,7 +48,7 @@ RESERVED_FLAGS: t.Mapping[str, str] = {
         "At each start the member would drop all other members and form its own cluster. Remove the flag. To recover "
         "from quorum loss, run quorum.etcd.recover."
     ),
-    "config-file": "etcd would ignore all other settings. Set each flag directly.",
+    "config-file": "etcd would ignore all other settings. Set each flag in etcd_cluster_settings.",
     "version": "It is a command, not a setting. Remove it.",
     "proxy": "A proxy is not a member. Remove the flag.",
     "cert-file": "Use etcd_cluster_server_cert instead, with etcd_cluster_certificates set to given.",

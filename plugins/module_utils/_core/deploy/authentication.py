@@ -16,7 +16,7 @@ from dataclasses import dataclass
 
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import advise
+from ..refusals.advice import Advice, advise
 from ..refusals.refusal import Refusal, run_checks
 
 ROOT = "root"
@@ -82,7 +82,10 @@ def plan_reset(state: Authentication, cluster_id: str, expected_id: str) -> Auth
         return Refusal(
             codes.CLUSTER_ID_MISMATCH,
             f"cannot reset the root password: cluster {cluster_id} responds, but the data is of cluster {expected_id}",
-            "Correct the addresses and ports, so that they belong to one cluster.",
+            advise(
+                "Correct {}, so that they belong to one cluster.",
+                Advice("endpoints", "etcd_cluster_client_urls and etcd_cluster_endpoints"),
+            ),
         )
     return AuthenticationPlan((SET_ROOT_PASSWORD,) if state.has_other_password else ())
 

@@ -243,7 +243,11 @@ def _check_unique_identities(desired: t.Sequence[DesiredMember]) -> Refusal | No
                 return Refusal(
                     codes.AMBIGUOUS_IDENTITY,
                     f"two of the desired members share a name or an address: {_describe(other)} and {_describe(one)}",
-                    "Give every desired member a unique name and unique peer URLs.",
+                    advise(
+                        "Give every desired member a unique {} and unique {}.",
+                        terms.option("name"),
+                        terms.option("peer_urls"),
+                    ),
                 )
     return None
 
@@ -288,8 +292,9 @@ def _name_in_use(cluster: Cluster, member: Member | None, one: DesiredMember) ->
         codes.AMBIGUOUS_IDENTITY,
         f"the host of {_describe(one)} holds no data, and {one.name} runs at {where}",
         advise(
-            "Replace the member with this host ({}). To add the host as another member, give it a different name.",
+            "Replace the member with this host ({}). To add the host as another member, give it a different {}.",
             terms.managed(terms.rebuild(one.name)),
+            terms.option("name"),
         ),
         before=quorum_of(cluster),
     )

@@ -271,7 +271,11 @@ def check_data_ownership(cluster: Cluster, host: Host, overrides: Overrides) -> 
         return Refusal(
             codes.AMBIGUOUS_IDENTITY,
             f"the data directory of {host.name} belongs to member {member.name} ({hex_id(member.member_id)})",
-            f"Set this host's member name to {member.name}, or move the data back to its original host.",
+            advise(
+                "Set {} to {} for this host, or move the data back to its original host.",
+                terms.option("name"),
+                member.name,
+            ),
         )
     return None
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import advise
+from ..refusals.advice import Advice, advise
 from ..refusals.refusal import Refusal
 from ..state import versions
 from ..state.model import Cluster
@@ -28,7 +28,9 @@ def version_compatible(cluster: Cluster, step: Step, release: str) -> Refusal | 
     if joiner is None or oldest is None:
         what = f"{release!r} is not an etcd version" if joiner is None else "no member reports its version"
         return Refusal(
-            codes.VERSION_UNSUPPORTED, f"cannot {step}: {what}", "Specify the version as etcd --version prints it."
+            codes.VERSION_UNSUPPORTED,
+            f"cannot {step}: {what}",
+            advise("Set {} to the version as etcd --version prints it.", Advice("release", "etcd_cluster_version")),
         )
     if oldest <= joiner <= (oldest[0], oldest[1] + 1):
         return None

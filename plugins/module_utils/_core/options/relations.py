@@ -27,7 +27,7 @@ def _https_without_tls(tls: bool, *lists: t.Sequence[str]) -> str:
     urls = [url for urls in lists for url in urls if url.lower().startswith("https:")]
     if not urls or tls:
         return ""
-    return f"etcd_cluster_tls is false, but {urls[0]} uses https. Use http URLs, or enable TLS."
+    return f"etcd_cluster_tls is false, but {urls[0]} uses https. Use http URLs, or set it to true."
 
 
 def _plaintext(allowed: bool, *lists: t.Sequence[str]) -> str:

@@ -131,3 +131,8 @@ USE_HTTPS = Advice(
     "Set etcd_cluster_tls to true, and use https:// in etcd_cluster_endpoints and the URLs.",
     "Use https:// in etcd_cluster_endpoints and etcd_cluster_client_urls, or unset them.",
 )
+# The second variable of each overrides the first.
+UPGRADE_TARGET = Advice("upgrade_to", "etcd_cluster_version (and etcd_cluster_upgrade_to, if it is set)")
+DOWNGRADE_TARGET = Advice(
+    "release (downgrade_to in etcd_cluster_plan)", "etcd_cluster_version (and etcd_cluster_downgrade_to, if it is set)"
+)

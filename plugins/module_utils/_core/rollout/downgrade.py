@@ -48,7 +48,7 @@ def invalid_target(target: str) -> Refusal:
     return Refusal(
         codes.VERSION_UNSUPPORTED,
         f"{target!r} is not an etcd version",
-        f"Specify a version number, for example {versions.EXAMPLE_VERSION}.",
+        advise("Set {} to a version number, for example {}.", terms.DOWNGRADE_TARGET, versions.EXAMPLE_VERSION),
     )
 
 
@@ -158,7 +158,10 @@ def refused_by_etcd(cluster: Cluster, minor: Minor, server_error: str) -> Refusa
     return Refusal(
         codes.VERSION_UNSUPPORTED,
         f"cannot downgrade to {format_minor(minor)}: etcd responded with '{server_error}'",
-        "Specify the minor version just below the cluster version (etcdcluster at /version).",
+        advise(
+            "Set {} to a release of the minor version just below the cluster version (etcdcluster at /version).",
+            terms.DOWNGRADE_TARGET,
+        ),
         before=quorum_of(cluster),
     )
 

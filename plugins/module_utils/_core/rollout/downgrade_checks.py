@@ -158,7 +158,11 @@ def would_upgrade(cluster: Cluster, members: t.Sequence[Member], release: str) -
     return Refusal(
         codes.VERSION_UNSUPPORTED,
         f"cannot downgrade to {release}: {names} would be upgraded",
-        "Specify the version of the oldest member, and run quorum.etcd.upgrade afterwards.",
+        advise(
+            "Set {} to the version of the oldest member, and upgrade afterwards ({}).",
+            terms.DOWNGRADE_TARGET,
+            terms.upgrade(),
+        ),
     )
 
 

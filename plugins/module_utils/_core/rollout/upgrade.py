@@ -24,6 +24,8 @@ from ..deploy.upgrade_checks import UpgradeRequest
 from ..member import checks, gate
 from ..member.plan_warnings import promotion_warnings, untested_warnings
 from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import advise
 from ..refusals.check_table import CheckResult
 from ..refusals.preconditions import check_changeable
 from ..refusals.refusal import Check, Refusal, run_checks
@@ -56,7 +58,7 @@ def upgrade(
         return Refusal(
             codes.VERSION_UNSUPPORTED,
             f"{release!r} is not an etcd version",
-            "Specify a full version number, for example 3.5.30.",
+            advise("Set {} to a full version number, for example 3.5.30.", terms.UPGRADE_TARGET),
         )
     if cluster is None:
         return Refusal(
@@ -159,8 +161,11 @@ class _Upgrade:
         return request.refused(
             codes.VERSION_UNSUPPORTED,
             f"{request.listed(higher)} would be downgraded",
-            "Specify a version at least as new as every member's. To downgrade, run quorum.etcd.downgrade (see "
-            "docs/guides/downgrade.md).",
+            advise(
+                "Set {} to a version at least as new as every member's, or downgrade ({}; see docs/guides/downgrade.md).",
+                terms.UPGRADE_TARGET,
+                terms.downgrade(),
+            ),
         )
 
     def _check_known_bugs(self) -> Refusal | None:

@@ -18,8 +18,8 @@ from ..._client.errors import EtcdError
 from ..._core.health.alarms import KIND_OF
 from ..._core.health.space import after_failure
 from ..._core.member.plan import Plan, Verdict
-from ..._core.refusals import server
-from ..._core.refusals.advice import Text
+from ..._core.refusals import server, terms
+from ..._core.refusals.advice import Text, advise
 from ..._core.refusals.refusal import Refusal
 from ..._core.state import steps
 from ..._core.state.model import Alarm, Cluster
@@ -188,7 +188,12 @@ class _Run:
         endpoint = t.cast("Endpoint", self._pool.member(step.member_id))
         if endpoint.status().member_id != step.member_id:
             message = f"a member other than {step.name} now responds at {endpoint.url}, which may be a load balancer"
-            raise EtcdError(errors.SERVER_ERROR, message, endpoint.url, next_step="Use the members' own client URLs.")
+            raise EtcdError(
+                errors.SERVER_ERROR,
+                message,
+                endpoint.url,
+                next_step=advise("Use the members' own client URLs in {}.", terms.option("endpoints")),
+            )
         began = self._clock.monotonic()
         try:
             endpoint.defragment(timeout=DEFRAG_START_SECONDS + before / SLOWEST_BYTES_PER_SECOND)

@@ -24,4 +24,8 @@ def copy_offsite(command: t.Sequence[str], snapshot: Snapshot, timeout: float) -
     values = {"path": snapshot.path, "directory": directory, "name": name}
     arguments = [re.sub(r"\{(path|directory|name)\}", lambda match: values[match[1]], one) for one in command]
     seconds = offsite_seconds(snapshot.size, timeout)
-    return run_user_command(arguments, seconds, "Check the destination, or raise the off-site timeout")
+    return run_user_command(
+        arguments,
+        seconds,
+        "Check the destination, or raise etcd_cluster_backup_offsite_timeout (offsite_timeout of etcd_backup)",
+    )

@@ -27,7 +27,7 @@ from ..service.static_pod import StaticPod
 RELOAD_MARKER = ".reload-pending"
 _OPTIONAL, _REQUIRED = "optional\n", "required\n"
 _POLL_SECONDS = 0.5
-_IF_SLOW = "Check the client, or raise the wait timeout"
+_IF_SLOW = "Check the client, or raise etcd_cluster_wait_timeout"
 
 
 @dataclass(frozen=True)
@@ -146,7 +146,8 @@ def _files(client: Client) -> list[File]:
         group = str(user.pw_gid)
     except KeyError:
         if not client.owner.isdigit():
-            message, next_step = f"there is no user {client.owner}", "Create the user, or correct the client's owner."
+            message = f"there is no user {client.owner}"
+            next_step = "Create the user, or correct the client's owner in etcd_cluster_clients."
             raise EtcdError(PREFLIGHT_FAILED, message, next_step=next_step) from None
         group = client.owner
     return [

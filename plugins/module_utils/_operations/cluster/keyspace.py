@@ -17,6 +17,8 @@ from dataclasses import dataclass
 from ..._client import errors
 from ..._client.endpoint import KeyspaceHash
 from ..._client.errors import EtcdError
+from ..._core.refusals import terms
+from ..._core.refusals.advice import advise
 from ..._core.state.model import Cluster, Status
 from ..._core.state.sizes import SLOWEST_BYTES_PER_SECOND
 from .endpoint_pool import EndpointPool
@@ -116,4 +118,9 @@ def _wrong_member_error(pool: EndpointPool, member_id: int) -> EtcdError:
     """This can happen behind a load balancer."""
     url = pool.url_of[member_id]
     message = f"a different member now responds at {url}"
-    return EtcdError(errors.SERVER_ERROR, message, url, next_step="Use the members' own client URLs.")
+    return EtcdError(
+        errors.SERVER_ERROR,
+        message,
+        url,
+        next_step=advise("Use the members' own client URLs in {}.", terms.option("endpoints")),
+    )

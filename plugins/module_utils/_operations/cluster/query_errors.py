@@ -73,4 +73,9 @@ def combined_error(failures: dict[str, EtcdError]) -> EtcdError:
 def only_learners_error(endpoints: t.Iterable[str]) -> EtcdError:
     urls = ", ".join(sorted(endpoints))
     why = f"only learners respond at {urls}, and a learner cannot list the members"
-    return EtcdError(errors.SERVER_ERROR, why, urls, next_step="Add a voting member's client URL to the endpoints.")
+    return EtcdError(
+        errors.SERVER_ERROR,
+        why,
+        urls,
+        next_step=advise("Add a voting member's client URL to {}.", terms.option("endpoints")),
+    )

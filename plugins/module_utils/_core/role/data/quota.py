@@ -33,6 +33,10 @@ def quota_of(run: Run) -> int:
     return quota_bytes(str(by_flag.get(_FLAG) or ""))
 
 
+def _place(run: Run) -> str:
+    return "the configuration of each member" if run.desired["is_foreign"] else "etcd_cluster_settings"
+
+
 def _fits(size: int, quota: int) -> bool:
     return quota < 0 or size + min(_MAX_RESERVE_BYTES, quota // _RESERVE_DIVISOR) <= quota
 
@@ -44,7 +48,6 @@ def check_snapshot(run: Run) -> Refusal | None:
     if not too_small:
         return None
     quotas = ", ".join(f"{size_text(quota_of(host))} on {host.host}" for host in too_small)
-    place = "the configuration of each member" if run.desired["is_foreign"] else "etcd_cluster_settings"
     suggested = (size * 5 // 4 // _MIB + 1) * _MIB
     return Refusal(
         codes.QUOTA_EXCEEDED,
@@ -54,7 +57,7 @@ def check_snapshot(run: Run) -> Refusal | None:
             "Set {} to {} or more in {}. To continue with this quota and free space afterwards, use {}.",
             _FLAG,
             str(suggested),
-            place,
+            _place(run),
             terms.accept(codes.QUOTA_EXCEEDED),
         ),
     )
@@ -72,5 +75,5 @@ def exceeded_text(run: Run) -> str:
         return ""
     return (
         "The restored database fills the quota, so writes raise a NOSPACE alarm. Run quorum.etcd.maintain to free the "
-        f"space of its history. If that is not enough, raise {_FLAG}."
+        f"space of its history. If that is not enough, raise {_FLAG} in {_place(run)}."
     )
