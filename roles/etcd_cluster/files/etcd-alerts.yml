@@ -117,7 +117,8 @@ groups:
           summary: "etcd {{ $labels.cluster }}: the network between {{ $labels.member }} and {{ $labels.To }} is slow"
           description: >-
             The p99 round-trip time is {{ $value | humanizeDuration }}. If the members are far apart,
-            set etcd_cluster_preset to wan.
+            set heartbeat-interval in etcd_cluster_settings to at least that many milliseconds, and election-timeout
+            to ten times as many.
 
   # These metrics come from node_exporter, if etcd_cluster_textfile_dir is set.
   - name: etcd-hosts

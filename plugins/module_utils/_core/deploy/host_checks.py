@@ -42,7 +42,7 @@ def check_unique_identities(hosts: t.Sequence[Host]) -> Refusal | None:
                     f"{other.name} and {host.name} both have the peer address {address}",
                     Advice(
                         "Give each host unique peer_urls.",
-                        "Give each host a unique etcd_cluster_address or unique etcd_cluster_peer_urls.",
+                        "Give each host a unique etcd_cluster_address, or unique etcd_cluster_peer_urls if it has any.",
                         "Give each member its own initial-advertise-peer-urls in its configuration.",
                     ),
                 )

@@ -10,14 +10,16 @@ The metrics count from the start of each process. A finding therefore needs both
 
 from __future__ import annotations
 
+import math
 import typing as t
 
+from ..refusals import terms
 from ..refusals.advice import Advice, advise
 from ..state.finding import Finding
-from ..state.model import Cluster, EndpointMetrics, hex_id
+from ..state.model import Cluster, EndpointMetrics, Histogram, hex_id
 from . import disks
 from .concerns import name_of
-from .histograms import Limit, excess
+from .histograms import Limit, excess, upper_bound
 
 # A disk that stalls, and one that is always slow.
 _FSYNC = (Limit(0.128, 10, 0.01), Limit(0.032, 50, 0.5))
@@ -27,11 +29,17 @@ _COMMIT = (Limit(0.256, 10, 0.01),)
 _ROUND_TRIP = (Limit(0.1024, 4, 0.25),)
 _LEADER_CHANGES, _LEADER_CHANGES_PER_HOUR = 4, 1
 
-_TIMEOUTS = Advice(
-    "raise heartbeat-interval and election-timeout",
-    "set etcd_cluster_preset to wan, and run quorum.etcd.deploy",
-    "raise heartbeat-interval and election-timeout",
+# etcd rejects an election timeout above 50 s.
+_MAX_HEARTBEAT_MS = 5000
+_HEARTBEATS_PER_ELECTION = 10
+
+# The metrics do not show the timeouts, so the advice must hold for any. These settings override every preset.
+_WHERE = Advice(
+    "on every member, and restart one at a time",
+    advise("in etcd_cluster_settings of every host, and apply that ({})", terms.playbook("deploy")),
+    advise("in the configuration of every member, and restart them ({})", terms.playbook("restart")),
 )
+_DEFAULTS = Advice("100 and 1000", "100 and 1000, or 300 and 3000 with the preset wan", "100 and 1000")
 
 
 def performance_findings(cluster: Cluster, now: float) -> list[Finding]:
@@ -63,22 +71,36 @@ def _peers(cluster: Cluster, members: t.Sequence[tuple[str, EndpointMetrics]]) -
     # The metrics also keep removed members.
     peers = {hex_id(member.member_id): member.name for member in cluster.members if member.is_started}
     links = {
-        (name, peers[peer]): excess(f"round trips from {name} to {peers[peer]}", histogram, _ROUND_TRIP)
+        (name, peers[peer]): histogram
         for name, metrics in members
         for peer, histogram in metrics.round_trips
         if peer in peers
     }
-    slow = sorted(link for link, excess in links.items() if excess)
+    figures = {link: excess("round trips from {} to {}".format(*link), links[link], _ROUND_TRIP) for link in links}
+    slow = sorted(link for link in links if figures[link])
     if slow:
+        heartbeat = max(_heartbeat_for(links[link]) for link in slow)
         common = set(slow[0]).intersection(*slow)
         member = common.pop() if len(common) == 1 else ""
         yield Finding(
             "slow_peer",
             f"Round trips between {f'{member} and its peers' if member else 'members'} have been slow.",
-            advise("Check the network and the load of the hosts. If they are far apart, {}.", _TIMEOUTS),
+            advise(
+                "Check the network and the load of the hosts. If they are far apart, they need at least "
+                "heartbeat-interval: {} and election-timeout: {}. If either is lower, raise it {}.",
+                str(heartbeat),
+                str(_HEARTBEATS_PER_ELECTION * heartbeat),
+                _WHERE,
+            ),
             member,
-            tuple(links[link] for link in slow),
+            tuple(figures[link] for link in slow),
         )
+
+
+def _heartbeat_for(round_trips: Histogram) -> int:
+    """Returns the milliseconds that cover nine of ten round trips, rounded up to a multiple of 100."""
+    milliseconds = min(1000 * upper_bound(round_trips, 0.9), _MAX_HEARTBEAT_MS)
+    return 100 * math.ceil(milliseconds / 100)
 
 
 def _elections(members: t.Sequence[tuple[str, EndpointMetrics]], now: float) -> t.Iterator[Finding]:
@@ -92,6 +114,11 @@ def _elections(members: t.Sequence[tuple[str, EndpointMetrics]], now: float) -> 
         yield Finding(
             "leader_changes",
             "The leader has changed often, and each election pauses writes.",
-            advise("Unless maintenance explains it, check the disks and the network. On slow links, {}.", _TIMEOUTS),
+            advise(
+                "Unless maintenance explains it, check the disks and the network. On slow links, double "
+                "heartbeat-interval and election-timeout {}. Unless they are set, they are {}.",
+                _WHERE,
+                _DEFAULTS,
+            ),
             evidence=tuple(evidence),
         )

@@ -146,7 +146,10 @@ def peer_urls_routable(cluster: Cluster, step: Step) -> MaybeRefusal:
             elsewhere[0].label,
             Advice(
                 "etcd_member with state: present",
-                terms.managed("etcd_cluster_address, and quorum.etcd.deploy without the new host"),
+                terms.managed(
+                    "etcd_cluster_address, or etcd_cluster_peer_urls and etcd_cluster_listen_peer_urls if they are "
+                    "set, and quorum.etcd.deploy without the new host"
+                ),
             ),
         ),
         before=quorum_of(cluster),
@@ -266,7 +269,8 @@ def new_peer_urls_reachable(cluster: Cluster, step: Step, target: Member) -> May
             Advice(
                 "To add another member, give it a unique name. "
                 f"To move {target.label}, configure it to listen on the new address as well (listen-peer-urls).",
-                f"Check etcd_cluster_address of {target.label}, and that the other hosts can reach its peer port.",
+                f"Check etcd_cluster_address and etcd_cluster_peer_urls of {target.label}, and that the other hosts "
+                "can reach its peer port.",
             ),
             terms.removal(target),
         ),

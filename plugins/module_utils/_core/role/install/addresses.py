@@ -79,7 +79,8 @@ def address_warnings(options: Options) -> t.Iterator[str]:
     if network and is_kept and kept not in [one.ip for one in addresses_on(host, network)]:
         yield (
             f"{options['member_name']} is configured with {kept}, which is not on {network}. etcd_cluster_network "
-            "applies only to new members. To move an existing one, set etcd_cluster_address."
+            "applies only to new members. To move an existing one, set etcd_cluster_address, and change any "
+            "etcd_cluster_*_urls that have the old address."
         )
 
 

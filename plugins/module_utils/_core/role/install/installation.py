@@ -143,8 +143,8 @@ def check_source(run: Run) -> t.Iterator[Refusal]:
         yield Refusal(
             BINARY_UNAVAILABLE,
             f"{system['name']} on {run.host} has no package of etcd 3.4 or newer",
-            f"Set etcd_cluster_version, for example to {EXAMPLE_VERSION}. If you have your own repository, set "
-            "etcd_cluster_packages.",
+            f"Set etcd_cluster_version, for example to {EXAMPLE_VERSION}, and leave etcd_cluster_install_from unset. "
+            "If you have your own repository, set etcd_cluster_packages.",
         )
 
 
