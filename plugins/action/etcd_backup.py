@@ -97,14 +97,16 @@ class ActionModule(Action):
         if not recipients:
             with staging_file(directory, taken["snapshot"]["size"]) as path:
                 snapshot = store_snapshot(self._fetch(arguments, path, taken), directory)
-            return _finish(snapshot, taken, arguments)
+            return _finish(snapshot, taken, arguments, self.context)
         # The backup directory may be mirrored off-site, so it never has plaintext.
         with _plaintext.temporary_directory() as work, staging_file(work, taken["snapshot"]["size"]) as path:
             fetched = self._fetch(arguments, path, taken)
             with progress(lambda: "Encrypting the backup"):
                 snapshot = store_encrypted(fetched, directory, recipients)
         _warn(plain_backup_warnings(directory))
-        return _finish(snapshot, {**taken, **self._rehearse_decryption(snapshot, taken, arguments)}, arguments)
+        return _finish(
+            snapshot, {**taken, **self._rehearse_decryption(snapshot, taken, arguments)}, arguments, self.context
+        )
 
     def _run_on_host(self, arguments: Result, task_vars: Result | None, **more: t.Any) -> Result:
         """The host logs module arguments, and does not need those that only the controller uses."""
@@ -162,11 +164,11 @@ def _parse(given: Result) -> Result:
     return arguments
 
 
-def _finish(snapshot: Snapshot, taken: Result, arguments: Result) -> Result:
+def _finish(snapshot: Snapshot, taken: Result, arguments: Result, context: str) -> Result:
     """Copies a fetched backup off-site, records the results, and applies retention unless the rehearsal failed."""
     result = {**taken, "snapshot": snapshot_data(snapshot), "removed": [], "diff": _diff(snapshot.path)}
     rehearsal_error = taken["msg"] if "refusal" in taken else None
-    offsite_error = copy_offsite(arguments["offsite_command"], snapshot, arguments.get("offsite_timeout", 0))
+    offsite_error = copy_offsite(arguments["offsite_command"], snapshot, arguments.get("offsite_timeout", 0), context)
     status = {"offsite_error": offsite_error, "damaged_members": taken["damaged_members"]}
     if rehearsal_error or taken["rehearsed"]:
         status.update(rehearsal_status(snapshot.path, rehearsal_error))

@@ -11,11 +11,13 @@ short_description: Retrieve the members, health and quorum of an etcd cluster
 version_added: 0.1.0
 description:
   - Reads the member list, through a quorum if possible, and queries the status of all members in parallel. Any number
-    of unresponsive members delays the query by one O(request_timeout).
+    of unresponsive members delays the query by one O(request_timeout), and one second for their metrics.
   - The module also works if the cluster has lost quorum, and reports this in RV(has_quorum).
   - If authentication is enabled, the member list requires a login, which is impossible without a quorum. In this case,
     the module refuses with V(no_quorum) and returns the unauthenticated status of each endpoint in RV(endpoints).
   - If there is a quorum, it compares the members' revisions, which finds a member that has skipped or repeated writes.
+  - If a member's metrics show slow disk syncs, it watches that disk for up to 12 seconds. To cause a sync, it may list
+    the alarms, which writes a Raft entry and changes no data.
   - With O(desired_members), it also returns a safe plan from the current to the desired membership.
 author:
   - The quorum.etcd founders (@quorum-etcd)
@@ -379,6 +381,7 @@ concerns:
           V(duplicate_name), V(version_skew), V(downgrade), V(quota), V(fragmented), V(lag), V(certificate_expires),
           V(peer_url_unreachable), V(receiving_snapshot), V(vote_lost), V(data_differs) and V(data_not_compared).
         - With O(hash=true), also V(hash_failed).
+        - V(slow_disk) is included, before its symptoms, if it causes another concern.
       type: str
       returned: always
       sample: even_size
@@ -389,11 +392,11 @@ concerns:
       sample: 4 voters tolerate no more failures than 3 would.
 findings:
   description:
-    - The problems in RV(concerns), in the same order, with their parts as separate values.
+    - The problems in RV(concerns), with their parts as separate values. Failures come first, and causes precede the
+      findings that they explain.
     - V(links_unverified) follows, and is also shown as a warning, if the fault tolerance depends on connections between
       members that serve no metrics at their client URLs.
-    - The last are those in etcd's metrics, which cover the time since each member started and are not shown as
-      warnings.
+    - The others are from etcd's metrics, and are not shown as warnings.
   type: list
   elements: dict
   returned: success

@@ -22,8 +22,9 @@ from .._core.state.finding import Finding
 from .._core.state.model import Cluster, hex_id
 from .._core.state.quorum import is_healthy_cluster
 from .._core.state.version_skew import versions_data
-from .._operations.cluster.disks import with_slow_disks
+from .._operations.cluster.disks import explained_login, with_slow_disks
 from .._operations.cluster.endpoint_pool import EndpointPool
+from .._operations.cluster.exceptions import Refused
 from .._operations.cluster.keyspace import KeyspaceComparison, compare_keyspaces
 from .._operations.cluster.liveness import with_broken_links_probed
 from .._operations.cluster.observe import observe
@@ -67,8 +68,7 @@ def describe_cluster(params: t.Mapping[str, t.Any]) -> Result:
     wanted = None if desired is None else _wanted(desired)
     connection = connection_of(params)
     with EndpointPool(connection) as pool:
-        cluster = with_metrics(pool, with_broken_links_probed(pool, observe(pool, all_links=True)))
-        cluster = with_slow_disks(pool, cluster)
+        cluster = _observe(pool)
         revisions = compare_revisions(pool, cluster)
         comparison = compare_keyspaces(pool, cluster) if params["hash"] else None
         counted = {"key_count": _key_count(pool, cluster)} if params.get("count_keys") else {}
@@ -83,6 +83,14 @@ def describe_cluster(params: t.Mapping[str, t.Any]) -> Result:
         **({} if comparison is None else {"hash": _hash_data(comparison, revisions)}),
         **({} if wanted is None else _plan_membership(cluster, wanted)),
     }
+
+
+def _observe(pool: EndpointPool) -> Cluster:
+    try:
+        cluster = observe(pool, all_links=True)
+    except Refused as refused:
+        raise Refused(explained_login(pool, refused), refused.healths) from refused
+    return with_slow_disks(pool, with_metrics(pool, with_broken_links_probed(pool, cluster)))
 
 
 def _key_count(pool: EndpointPool, cluster: Cluster) -> int | None:

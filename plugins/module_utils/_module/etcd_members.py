@@ -20,7 +20,14 @@ from .etcd_cluster_info import describe_cluster
 from .results import Result, failure
 
 # Concerns that make the member list unreliable or its names unstable. Member health is reported in host variables.
-_WARNING_CODES = ("cluster_id_mismatch", "split_brain", "removed_member_answers", "no_quorum", "duplicate_name")
+_WARNING_CODES = (
+    "cluster_id_mismatch",
+    "split_brain",
+    "removed_member_answers",
+    "no_quorum",
+    "duplicate_name",
+    "slow_disk",
+)
 
 
 class InventoryError(Exception):

@@ -120,7 +120,7 @@ _URLS = Advice("endpoints", "etcd_cluster_client_urls and etcd_cluster_endpoints
 _NEXT_STEPS: t.Mapping[str, Text] = {
     "connection_refused": advise("Start etcd there ({}), or correct {}.", terms.START, _URLS),
     "timeout": advise(
-        "Check the network to the members and their logs, or raise {}; then run this again.",
+        "Check the members' logs, their disks and the network to them, or raise {}; then run this again.",
         terms.option("request_timeout"),
     ),
     "tls_error": advise("Check the TLS files, and the scheme in {}.", _URLS),

@@ -61,11 +61,11 @@ def fetch_health(url: str, connection: Connection, timeout: float) -> EndpointHe
         )
 
 
-def fetch_metrics(url: str, connection: Connection, timeout: float) -> EndpointMetrics:
+def fetch_metrics(url: str, connection: Connection, timeout: float, with_version: bool = True) -> EndpointMetrics:
     """Reads the metrics that a member's status lacks, within `timeout` seconds. Raises EtcdError."""
     with HttpSession(url, connection, timeout) as session:
-        cluster_version = _version(session.json("/version"), "etcdcluster")
         content = session.read("/metrics")
+        cluster_version = _cluster_version(session) if with_version else ""
     names = (_FEATURE, _QUOTA, _FSYNCS, _COMMITS, _ROUND_TRIPS, _LEADERS, _STARTED, _SERVER_ID)
     found = [one for one in samples(content, names) if 0 <= one.value < 1 << 63]
     features = [one for one in found if one.name == _FEATURE]
@@ -82,6 +82,16 @@ def fetch_metrics(url: str, connection: Connection, timeout: float) -> EndpointM
         started_at=numbers.get(_STARTED, 0),
         member_id=_member_id(found),
     )
+
+
+def _cluster_version(session: HttpSession) -> str:
+    """Empty after a timeout. From 3.6, /version reads the database, and so waits for a slow disk."""
+    try:
+        return _version(session.json("/version"), "etcdcluster")
+    except errors.EtcdError as error:
+        if error.code != errors.TIMEOUT:
+            raise
+        return ""
 
 
 def _member_id(found: t.Iterable[Sample]) -> int:

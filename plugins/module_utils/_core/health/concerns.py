@@ -212,7 +212,7 @@ def _remedy(cluster: Cluster, member: Member, kind: str) -> Text:
     if kind == FOREIGN:
         return "Stop the other cluster's etcd at its client URL, and start the member with its own data."
     if kind == NOT_FOLLOWING:
-        return "Check that the other members run, and that the peer URLs can be reached in both directions."
+        return "Check that the other members run, that no disk hangs, and that the peer URLs work in both directions."
     error = cluster.status_error_of(member.member_id)
     if error and error.code in REJECTIONS:
         return "Check its certificates, and the credentials that were sent to it."

@@ -54,7 +54,7 @@ class DiskWatch(t.NamedTuple):
         is_stalling = _STALLING.is_reached(fsyncs) or _VERY_SLOW.is_reached(commits)
         return SlowDisk(self.first.member_id, tuple(filter(None, figures)), is_stalling)
 
-    def needs_reading(self, cluster: Cluster, seconds: float) -> bool:
+    def needs_reading(self, seconds: float, has_symptom: bool) -> bool:
         """Whether the watch continues after so many seconds. A member that receives no entries never syncs."""
         slowest = max(upper_bound(self.first.fsyncs), upper_bound(self.first.commits))
         if self.slow_disk() or seconds >= min(1 + _SLOW.events * slowest, MAX_WATCH_SECONDS):
@@ -65,7 +65,7 @@ class DiskWatch(t.NamedTuple):
         # The database may be on another disk than the WAL. An idle member need not commit, so this takes a symptom.
         has_committed = total(self.latest.commits) > total(self.first.commits)
         was_slow = slower_than(self.first.commits, _VERY_SLOW.seconds) > 0
-        return was_slow and not has_committed and has_symptom(cluster)
+        return was_slow and not has_committed and has_symptom
 
 
 def has_been_slow(metrics: EndpointMetrics) -> bool:
@@ -110,27 +110,29 @@ def may_explain(cluster: Cluster, refusal: Refusal) -> bool:
     return refusal.code in (codes.NO_QUORUM, *_OF_UNHEALTHY_MEMBERS) and has_symptom(cluster)
 
 
-def with_disk_as_cause(cluster: Cluster, refusal: Refusal, target: Member | None, removes: bool) -> Refusal | None:
-    """Returns the refusal with the slow disks that cause it, if any do. `removes`: the goal is to remove `target`."""
+def with_disk_as_cause(cluster: Cluster, refusal: Refusal, target: Member | None, leaves: bool) -> Refusal | None:
+    """Returns the refusal with the slow disks that cause it, if any do. `leaves`: `target` is to stop or be removed."""
     if refusal.code == codes.NO_QUORUM:
         owners = disks_delaying_quorum(cluster)
     else:
-        waiting = _obstacles(cluster, refusal, target, removes)
+        waiting = _obstacles(cluster, refusal, target, leaves)
         owners = [owner for member in waiting for owner in delaying_disks(cluster, member)]
-    if not owners:
+    slow = {disk.member_id: disk for disk in cluster.slow_disks}
+    return blaming(refusal, {owner.label: slow[owner.member_id] for owner in owners})
+
+
+def blaming(refusal: Refusal, disks: t.Mapping[str, SlowDisk]) -> Refusal | None:
+    """Returns the refusal with the figures and the next step for the disks that stall, which are by name or URL."""
+    names = sorted(name for name, disk in disks.items() if disk.is_stalling)
+    if not names:
         return None
-    labels = {owner.member_id: owner.label for owner in owners}
-    figures = [
-        f"on {labels[disk.member_id]}, {disk.evidence[0]}" for disk in cluster.slow_disks if disk.member_id in labels
-    ]
-    return refusal._replace(
-        message="; ".join((refusal.message, *figures)), next_step=remedy(" and ".join(sorted(labels.values())))
-    )
+    figures = [f"on {name}, {disks[name].evidence[0]}" for name in names]
+    return refusal._replace(message="; ".join((refusal.message, *figures)), next_step=remedy(" and ".join(names)))
 
 
-def _obstacles(cluster: Cluster, refusal: Refusal, target: Member | None, removes: bool) -> list[Member]:
+def _obstacles(cluster: Cluster, refusal: Refusal, target: Member | None, leaves: bool) -> list[Member]:
     """Returns the members that the refusal is about, and that may be waiting for a disk."""
     if refusal.code in _OF_TARGET and target is not None:
         return [] if cluster.is_receiving_snapshot(target.member_id) else [target]
-    remaining = [voter for voter in cluster.voters if not (removes and voter == target)]
+    remaining = [voter for voter in cluster.voters if not (leaves and voter == target)]
     return [voter for voter in remaining if may_wait_for_disk(cluster, voter)]

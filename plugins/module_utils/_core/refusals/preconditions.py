@@ -54,7 +54,7 @@ def _check_quorum(cluster: Cluster) -> Refusal | None:
         return Refusal(
             codes.NO_QUORUM,
             f"the cluster has no leader with quorum, although {responding} of {quorum.voters} voters respond",
-            "Check the member logs and the network between the peer URLs.",
+            "Check the member logs, the disks and the network between the peer URLs.",
             before=quorum,
         )
     # Imported lazily: most clusters have quorum, and every import slows down each task.

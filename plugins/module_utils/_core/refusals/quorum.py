@@ -81,7 +81,7 @@ def _remedy(cluster: Cluster, kind: str, voters: t.Sequence[Member]) -> Text:
         UNSTARTED: advise("Start the {}, or remove it ({}).", names, removal),
         UNRESPONSIVE: advise("Start {} again ({}), or remove it first ({}).", names, terms.START, removal),
         FOREIGN: advise("Remove {} first ({}), or correct the client URLs that it advertises.", names, removal),
-        NOT_FOLLOWING: f"Check the network between {names} and the leader.",
+        NOT_FOLLOWING: f"Check the disks of {names} and the leader, and the network between them.",
         ALARMED: advise("Fix the cause of the alarm on {} first, then disarm it ({}).", names, terms.DISARM),
         LAGGING: f"Wait until {names} has caught up.",
         VOTE_LOST: vote_remedy(voters[0]),

@@ -162,7 +162,8 @@ class _Upgrade:
             codes.VERSION_UNSUPPORTED,
             f"{request.listed(higher)} would be downgraded",
             advise(
-                "Set {} to a version at least as new as every member's, or downgrade ({}; see docs/guides/downgrade.md).",
+                "Set {} to a version at least as new as every member's, or downgrade ({}). See "
+                "docs/guides/downgrade.md.",
                 terms.UPGRADE_TARGET,
                 terms.downgrade(),
             ),

@@ -13,10 +13,11 @@ import typing as t
 
 from ..._core.backup.backups import offsite_seconds
 from ..._core.backup.snapshots import Snapshot
+from ..._core.refusals.advice import PLAYBOOK, Advice, wording
 from ..host.user_command import run_user_command
 
 
-def copy_offsite(command: t.Sequence[str], snapshot: Snapshot, timeout: float) -> str | None:
+def copy_offsite(command: t.Sequence[str], snapshot: Snapshot, timeout: float, context: str = PLAYBOOK) -> str | None:
     """Returns why the command failed, or None. The text omits the arguments, which may contain secrets."""
     if not command:
         return None
@@ -24,8 +25,5 @@ def copy_offsite(command: t.Sequence[str], snapshot: Snapshot, timeout: float) -
     values = {"path": snapshot.path, "directory": directory, "name": name}
     arguments = [re.sub(r"\{(path|directory|name)\}", lambda match: values[match[1]], one) for one in command]
     seconds = offsite_seconds(snapshot.size, timeout)
-    return run_user_command(
-        arguments,
-        seconds,
-        "Check the destination, or raise etcd_cluster_backup_offsite_timeout (offsite_timeout of etcd_backup)",
-    )
+    option = wording(Advice("offsite_timeout", "etcd_cluster_backup_offsite_timeout"), context)
+    return run_user_command(arguments, seconds, f"Check the destination, or raise {option}")

@@ -11,11 +11,14 @@ import contextlib
 import typing as t
 from dataclasses import replace
 
+from ..._client.endpoint import Endpoint
 from ..._client.errors import EtcdError
 from ..._client.parallel import in_parallel
-from ..._core.health.disks import DiskWatch, has_been_slow
-from ..._core.state.model import Cluster, EndpointMetrics
+from ..._core.health import disks
+from ..._core.refusals.refusal import Refusal
+from ..._core.state.model import Cluster, EndpointMetrics, SlowDisk
 from .endpoint_pool import SHORT_TIMEOUT_SECONDS, EndpointPool
+from .exceptions import Refused
 
 _POLL_SECONDS = 0.25
 _MAX_ENTRIES = 8
@@ -29,7 +32,35 @@ def with_slow_disks(pool: EndpointPool, cluster: Cluster) -> Cluster:
     if cluster.is_split:
         # A raft entry can crash a member that has a copy.
         return cluster
-    watches = _start_watches(pool, cluster)
+    urls = pool.url_of
+    readings = {urls[member_id]: metrics for member_id, metrics in cluster.metrics}
+    candidates = list(urls.values())
+    if cluster.status_errors:
+        # A member whose status waits for its disk still serves its metrics.
+        candidates += pool.timed_out
+    readings.update(_read(pool, [url for url in candidates if url not in readings]))
+    of_members = {url: reading for url, reading in readings.items() if cluster.member(reading.member_id)}
+    slow = _watch(pool, of_members, pool.voter_of(cluster), disks.has_symptom(cluster))
+    by_member = {disk.member_id: disk for disk in slow.values()}
+    return replace(cluster, slow_disks=tuple(by_member.values()))
+
+
+def explained_login(pool: EndpointPool, refused: Refused) -> Refusal:
+    """Returns the refusal, with a slow disk as its cause if that is why no member has issued a token."""
+    readings = _read(pool, [health.url for health in refused.healths])
+    running = {url: reading for url, reading in readings.items() if reading.member_id}
+    quorum = refused.refusal.before
+    if quorum is None or len(running) < quorum.size:
+        return refused.refusal
+    slow = _watch(pool, running, pool.at(min(running)), has_symptom=True)
+    return disks.blaming(refused.refusal, slow) or refused.refusal
+
+
+def _watch(
+    pool: EndpointPool, readings: t.Mapping[str, EndpointMetrics], voter: Endpoint | None, has_symptom: bool
+) -> dict[str, SlowDisk]:
+    """Returns the slow disks by URL, given the first readings."""
+    watches = {url: disks.DiskWatch(first, first) for url, first in readings.items() if disks.has_been_slow(first)}
     began = pool.clock.monotonic()
     pending = list(watches)
     entries = 0
@@ -38,37 +69,20 @@ def with_slow_disks(pool: EndpointPool, cluster: Cluster) -> Cluster:
         for url, reading in _read(pool, pending).items():
             watches[url] = watches[url].updated(reading)
         seconds = pool.clock.monotonic() - began
-        pending = [url for url in pending if watches[url].needs_reading(cluster, seconds)]
-        if pending and entries < _MAX_ENTRIES:
-            _cause_sync(pool, cluster)
+        pending = [url for url in pending if watches[url].needs_reading(seconds, has_symptom)]
+        if pending and voter is not None and entries < _MAX_ENTRIES:
+            _cause_sync(voter)
             entries += 1
-    found = {watch.first.member_id: watch.slow_disk() for watch in watches.values()}
-    return replace(cluster, slow_disks=tuple(filter(None, found.values())))
-
-
-def _start_watches(pool: EndpointPool, cluster: Cluster) -> dict[str, DiskWatch]:
-    """By URL. A member whose status waits for its disk still serves its metrics."""
-    urls = pool.url_of
-    readings = {urls[member_id]: metrics for member_id, metrics in cluster.metrics}
-    candidates = list(urls.values())
-    if cluster.status_errors:
-        candidates += pool.timed_out
-    readings.update(_read(pool, [url for url in candidates if url not in readings]))
-    return {
-        url: DiskWatch(reading, reading)
-        for url, reading in sorted(readings.items())
-        if cluster.member(reading.member_id) and has_been_slow(reading)
-    }
+    found = {url: watches[url].slow_disk() for url in sorted(watches)}
+    return {url: disk for url, disk in found.items() if disk}
 
 
 def _read(pool: EndpointPool, urls: t.Sequence[str]) -> dict[str, EndpointMetrics]:
     limit = min(pool.connection.request_timeout, SHORT_TIMEOUT_SECONDS)
-    return in_parallel(urls, lambda url: pool.metrics(url, limit), limit)
+    return in_parallel(urls, lambda url: pool.metrics(url, limit, with_version=False), limit)
 
 
-def _cause_sync(pool: EndpointPool, cluster: Cluster) -> None:
+def _cause_sync(voter: Endpoint) -> None:
     """Lists the alarms, which creates a raft entry and changes nothing. Only the entry matters, not the response."""
-    endpoint = pool.voter_of(cluster)
-    if endpoint is not None:
-        with contextlib.suppress(EtcdError):
-            endpoint.alarms(timeout=_POLL_SECONDS)
+    with contextlib.suppress(EtcdError):
+        voter.alarms(timeout=_POLL_SECONDS)

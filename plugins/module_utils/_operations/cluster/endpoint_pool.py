@@ -121,13 +121,13 @@ class EndpointPool:
         except EtcdError as error:
             return None if error.code == TIMEOUT else RaftMetrics()
 
-    def metrics(self, url: str, timeout: float) -> EndpointMetrics:
+    def metrics(self, url: str, timeout: float, with_version: bool = True) -> EndpointMetrics:
         """The endpoint's metrics. Empty if it does not serve them in time."""
         # Imported lazily: only needed for a report, or to explain a refusal.
         from ..._client.gateway.http_endpoints import fetch_metrics  # pylint: disable=import-outside-toplevel
 
         try:
-            return fetch_metrics(url, self.connection, timeout)
+            return fetch_metrics(url, self.connection, timeout, with_version)
         except EtcdError:
             return EndpointMetrics()
 

@@ -21,7 +21,7 @@ from ..._client import errors
 from ..._client.errors import EtcdError
 from ..._core.member.decision import needs_verification, peer_urls_to_explain, plan
 from ..._core.member.identity import Identity, find
-from ..._core.member.plan import ABSENT, PRESENT, Goal, Plan
+from ..._core.member.plan import ABSENT, PRESENT, STOPPABLE, Goal, Plan
 from ..._core.refusals import refusal as codes
 from ..._core.refusals.advice import Text
 from ..._core.refusals.preconditions import check_changeable
@@ -137,7 +137,8 @@ class _Loop:
         verdict = plan(cluster, self._goal)
         if isinstance(verdict, Refusal) and verdict.code == refusal.code:
             refusal = verdict
-        return disks.with_disk_as_cause(cluster, refusal, self._target(cluster), self._goal.state == ABSENT)
+        leaves = self._goal.state in (ABSENT, STOPPABLE)
+        return disks.with_disk_as_cause(cluster, refusal, self._target(cluster), leaves)
 
     def _explained(self, refusal: Refusal, cluster: Cluster) -> Refusal:
         """Probes only after the wait, because this host may be barred from a peer port that works."""
@@ -179,7 +180,7 @@ class _Loop:
             try:
                 return observe(self._pool, on_wait=self._executor.renew_lock if self._executor else None)
             except Refused as refused:
-                self._waiter.wait_out(refused.refusal, self._progress.latest or UNKNOWN_CLUSTER)
+                self._wait_for_login(refused)
             except EtcdError as error:
                 latest = self._progress.latest
                 if latest is None or error.code not in errors.UNCERTAIN:
@@ -191,6 +192,14 @@ class _Loop:
                     self._waiter.wait_out(unreachable, latest, limit=ELECTION_WAIT_SECONDS)
                 except Refused:
                     raise error from None
+
+    def _wait_for_login(self, refused: Refused) -> None:
+        try:
+            self._waiter.wait_out(refused.refusal, self._progress.latest or UNKNOWN_CLUSTER)
+        except Refused as final:
+            from ..cluster.disks import explained_login  # pylint: disable=import-outside-toplevel
+
+            raise Refused(explained_login(self._pool, Refused(final.refusal, refused.healths))) from final
 
     def _with_liveness(self, cluster: Cluster) -> Cluster:
         """Adds peer URL probes and learner liveness if the goal depends on them."""

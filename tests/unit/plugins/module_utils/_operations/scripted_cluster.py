@@ -70,8 +70,8 @@ class ScriptedPool(EndpointPool):
         peers = {one: self._cluster.link(member_id, one) for one in self._cluster.members if one != member_id}
         return RaftMetrics(peers, is_learner=member_id in self._cluster.raft_learners)
 
-    def metrics(self, url: str, timeout: float) -> EndpointMetrics:
-        return EndpointMetrics()
+    def metrics(self, url: str, timeout: float, with_version: bool = True) -> EndpointMetrics:
+        return self._cluster.metrics(url)
 
     def probe_peer_url(self, url: str, cluster_id: int, timeout: float) -> Probe:
         self._cluster.calls.append("probe")
@@ -118,6 +118,7 @@ class ScriptedCluster:
         self.up_at: dict[tuple[int, int], float] = {}
         """The time from which the first member can connect to the second; by default it always could."""
         self.serves_metrics = True
+        self.metrics: Callable[[str], EndpointMetrics] = lambda _url: EndpointMetrics()
         self.raft_learners: set[int] = set()
         self.snapshot_until: dict[int, float] = {}
         """By member ID, the time until which the leader sends it a snapshot. Meanwhile it serves no clients."""

@@ -1,0 +1,60 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The requests with which disks are watched."""
+
+from dataclasses import replace
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.health.disks import MAX_WATCH_SECONDS, remedy
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.server import login_unavailable
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import EndpointHealth, EndpointMetrics
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.disks import (
+    explained_login,
+    with_slow_disks,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.observe import observe
+
+from tests.unit.plugins.module_utils._core.health.test_disks import reading
+from tests.unit.plugins.module_utils._operations.scripted_cluster import ScriptedCluster, client_url
+
+
+def idle_cluster(past, each_entry, running=(1, 2, 3)):
+    """The arguments are the durations of the syncs of m2."""
+    etcd = ScriptedCluster(3)
+
+    def metrics(url):
+        readings = {client_url(number): reading(member_id=number) for number in running}
+        readings[client_url(2)] = reading(past + each_entry * etcd.calls.count("alarms"), member_id=2)
+        return readings.get(url, EndpointMetrics())
+
+    etcd.metrics = metrics
+    return etcd
+
+
+@pytest.mark.parametrize(
+    ("past", "each_entry", "slow_ids", "entries"),
+    [([], [0.001], [], 0), ([3], [0.001], [], 1), ([3], [3], [2], 1), ([0.2] * 3, [0.2], [2], 3), ([99], [], [], 8)],
+)
+def test_only_a_disk_that_has_been_slow_is_tested(past, each_entry, slow_ids, entries):
+    etcd = idle_cluster(past, each_entry)
+    pool = etcd.pool()
+    found = with_slow_disks(pool, observe(pool))
+    assert [disk.member_id for disk in found.slow_disks] == slow_ids
+    assert etcd.calls.count("alarms") == entries
+    assert sum(etcd.clock.pauses) <= MAX_WATCH_SECONDS
+
+
+def test_a_split_cluster_gets_no_entry():
+    etcd = idle_cluster([3], [3])
+    pool = etcd.pool()
+    with_slow_disks(pool, replace(observe(pool), rival_leader_ids=(1, 2)))
+    assert "alarms" not in etcd.calls
+
+
+@pytest.mark.parametrize(("running", "is_cause"), [((1, 2, 3), True), ((2,), False)])
+def test_a_disk_explains_a_failed_login_only_if_a_majority_runs(running, is_cause):
+    healths = tuple(EndpointHealth(client_url(number), unhealthy_reason="timeout") for number in (1, 2, 3))
+    found = explained_login(idle_cluster([3], [3], running).pool(), Refused(login_unavailable(healths), healths))
+    assert (found.next_step == remedy(client_url(2))) == is_cause
