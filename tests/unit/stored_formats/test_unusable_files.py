@@ -141,6 +141,7 @@ def test_backup_to_the_controller_continues_with_a_warning(snapshot, record, cod
     metadata = json.loads(record.read_text())
     spoil(record, code)
     action = etcd_backup.ActionModule.__new__(etcd_backup.ActionModule)
+    action.context = "module"
     action._connection, action._task = mock.Mock(fetch_file=shutil.copy), mock.Mock(check_mode=False)
     action._execute_module = lambda **_given: {"snapshot": metadata, "rehearsed": False, "damaged_members": []}
     arguments = {"staging": str(snapshot), "dest": str(snapshot.parent), "keep": 1}

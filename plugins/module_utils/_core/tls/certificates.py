@@ -73,7 +73,7 @@ def _plan_without_keys(
         text=rotation_text(SIGNING if restart else SETTLED, hosts, plans, intent),
         renew=intent.renew,
         warnings=() if rotates else expiry_lines((one for host in hosts for one in host.expiring), _NEEDS_KEYS),
-        recovery=CaRecovery(restart=restart, problem=_plan_recovery((), hosts, intent).problem),
+        recovery=CaRecovery(restart=restart, causes=_plan_recovery((), hosts, intent).causes),
         keyless=found,
     )
 

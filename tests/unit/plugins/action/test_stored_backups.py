@@ -31,6 +31,7 @@ def back_up(tmp_path, monkeypatch):
         action = object.__new__(etcd_backup.ActionModule)
         action._task = SimpleNamespace(check_mode=check_mode, args=options)
         action._connection = None
+        action.context = "module"
         action._execute_module = lambda **_arguments: {**taken, **(on_host or {})}
         command = ["cp", "-R", "{directory}", str(tmp_path / "remote")]
         arguments = {"dest": str(tmp_path / "local"), "staging": SNAPSHOT, "recipients": [], "offsite_command": command}

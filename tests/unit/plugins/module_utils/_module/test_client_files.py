@@ -167,9 +167,11 @@ def test_the_certificate_must_fit_its_key_ca_and_name(host):
     def inspect(bundle=bundles[0], **wanted):
         required = {"ca": bundles[0], "common_name": "app", "renew_before_days": 1, "accepted_by": [], **wanted}
         result = host.deliver({"ca.crt": bundle}, check_mode=True, certificate=required)
+        assert result["can_wait"] == (list(wanted) == ["renew_before_days"])
         return bool(result["due"]), result["loses_trust"]
 
     assert inspect() == inspect("".join(bundles)) == inspect(common_name=None) == (False, False)
+    assert inspect(common_name="", renew_before_days=10**6) == (True, False)
     assert inspect(common_name="") == inspect(ca=bundles[1]) == inspect(renew_before_days=10**6) == (True, False)
     assert inspect(bundles[1]) == (False, True)
     shutil.copy(host.dest / "client.crt", host.dest / "client.key")

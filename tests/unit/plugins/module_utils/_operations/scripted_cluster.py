@@ -117,6 +117,7 @@ class ScriptedCluster:
         self.behind: dict[int, tuple[Member, ...]] = {}
         self.up_at: dict[tuple[int, int], float] = {}
         """The time from which the first member can connect to the second; by default it always could."""
+        self.alarm_listings = 0
         self.serves_metrics = True
         self.metrics: Callable[[str], EndpointMetrics] = lambda _url: EndpointMetrics()
         self.raft_learners: set[int] = set()
@@ -286,6 +287,7 @@ class ScriptedEndpoint(Endpoint):
         self._cluster.change(self.url, "cancel", lambda: setattr(self._cluster, "downgrade_target", ""))
 
     def alarms(self, timeout: float | None = None) -> tuple:
+        self._cluster.alarm_listings += 1
         return ()
 
     def count_keys(self, key: bytes, range_end: bytes = b"", timeout: float | None = None) -> int:

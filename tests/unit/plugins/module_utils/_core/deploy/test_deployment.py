@@ -333,6 +333,11 @@ def test_a_member_with_another_members_data_is_refused():
     )
 
 
+def test_a_renamed_host_gets_the_variable_and_its_value():
+    found = refusal(cluster(*voters(3, dead_ones=1)), running("m1"), running("m2"), with_data_of("m4", "m3"))
+    assert {"etcd_cluster_member_name", "m3"} <= set(playbook_step(found).split())
+
+
 # One run
 
 

@@ -62,7 +62,7 @@ def step_for(**metrics):
 
 def timeouts(preset, settings):
     assert problems(settings) == ()
-    rendered = environment_of(Run("deploy", preset=preset, settings=settings).context().desired["settings"])
+    rendered = environment_of(Run("main", preset=preset, settings=settings).context().desired["settings"])
     return int(rendered.get("ETCD_HEARTBEAT_INTERVAL", 100)), int(rendered.get("ETCD_ELECTION_TIMEOUT", 1000))
 
 

@@ -26,7 +26,7 @@ def idle_cluster(past, each_entry, running=(1, 2, 3)):
 
     def metrics(url):
         readings = {client_url(number): reading(member_id=number) for number in running}
-        readings[client_url(2)] = reading(past + each_entry * etcd.calls.count("alarms"), member_id=2)
+        readings[client_url(2)] = reading(past + each_entry * etcd.alarm_listings, member_id=2)
         return readings.get(url, EndpointMetrics())
 
     etcd.metrics = metrics
@@ -42,7 +42,7 @@ def test_only_a_disk_that_has_been_slow_is_tested(past, each_entry, slow_ids, en
     pool = etcd.pool()
     found = with_slow_disks(pool, observe(pool))
     assert [disk.member_id for disk in found.slow_disks] == slow_ids
-    assert etcd.calls.count("alarms") == entries
+    assert etcd.alarm_listings == entries
     assert sum(etcd.clock.pauses) <= MAX_WATCH_SECONDS
 
 
@@ -50,7 +50,7 @@ def test_a_split_cluster_gets_no_entry():
     etcd = idle_cluster([3], [3])
     pool = etcd.pool()
     with_slow_disks(pool, replace(observe(pool), rival_leader_ids=(1, 2)))
-    assert "alarms" not in etcd.calls
+    assert etcd.alarm_listings == 0
 
 
 @pytest.mark.parametrize(("running", "is_cause"), [((1, 2, 3), True), ((2,), False)])
