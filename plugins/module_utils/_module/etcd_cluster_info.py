@@ -117,7 +117,7 @@ def _cluster_state(cluster: Cluster, found: t.Sequence[Finding]) -> Result:
         **versions_data(cluster),
         "healthy": is_healthy_cluster(cluster) and not cluster.disconnected_pairs,
         "concerns": [{"code": concern.code, "message": concern.text(context)} for concern in concerning],
-        "findings": [finding.data(context) for finding in findings],
+        "findings": [finding.module_data(context) for finding in findings],
         # The role reports them itself.
         "warnings": [concern.text(context) for concern in (*concerning, *unverified) if context == MODULE],
         "initial_cluster": initial_cluster(cluster, initial_cluster_names(cluster)),
