@@ -42,7 +42,7 @@ def check_unique_identities(hosts: t.Sequence[Host]) -> Refusal | None:
                     f"{other.name} and {host.name} both have the peer address {address}",
                     Advice(
                         "Give each host unique peer_urls.",
-                        "Give each host a unique etcd_cluster_address or unique etcd_cluster_peer_urls.",
+                        "Give each host a unique etcd_cluster_address, or unique etcd_cluster_peer_urls if it has any.",
                         "Give each member its own initial-advertise-peer-urls in its configuration.",
                     ),
                 )
@@ -277,7 +277,11 @@ def check_data_ownership(cluster: Cluster, host: Host, overrides: Overrides) -> 
         return Refusal(
             codes.AMBIGUOUS_IDENTITY,
             f"the data directory of {host.name} belongs to member {member.name} ({hex_id(member.member_id)})",
-            f"Set this host's member name to {member.name}, or move the data back to its original host.",
+            advise(
+                "Set {} to {} for this host, or move the data back to its original host.",
+                terms.option("name"),
+                member.name,
+            ),
         )
     return None
 

@@ -83,7 +83,7 @@ def _remedy(cluster: Cluster, kind: str, voters: t.Sequence[Member]) -> Text:
             advise("Start {} again ({}).", names, terms.START), advise("Remove it first ({}).", removal)
         ),
         FOREIGN: either(advise("Remove {} first ({}).", names, removal), "Correct the client URLs that it advertises."),
-        NOT_FOLLOWING: f"Check the network between {names} and the leader.",
+        NOT_FOLLOWING: f"Check the disks of {names} and the leader, and the network between them.",
         ALARMED: advise("Fix the cause of the alarm on {} first, then disarm it ({}).", names, terms.DISARM),
         LAGGING: f"Wait until {names} has caught up.",
         VOTE_LOST: vote_remedy(voters[0]),

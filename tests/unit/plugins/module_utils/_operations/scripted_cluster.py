@@ -17,6 +17,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint impor
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import (
     Alarm,
+    EndpointMetrics,
     Member,
     MemberList,
     PeerCounters,
@@ -69,6 +70,9 @@ class ScriptedPool(EndpointPool):
         peers = {one: self._cluster.link(member_id, one) for one in self._cluster.members if one != member_id}
         return RaftMetrics(peers, is_learner=member_id in self._cluster.raft_learners)
 
+    def metrics(self, url: str, timeout: float, with_version: bool = True) -> EndpointMetrics:
+        return self._cluster.metrics(url)
+
     def probe_peer_url(self, url: str, cluster_id: int, timeout: float) -> Probe:
         self._cluster.calls.append("probe")
         return self._cluster.probes.get(url, Probe(url, False, "Connection refused"))
@@ -113,7 +117,9 @@ class ScriptedCluster:
         self.behind: dict[int, tuple[Member, ...]] = {}
         self.up_at: dict[tuple[int, int], float] = {}
         """The time from which the first member can connect to the second; by default it always could."""
+        self.alarm_listings = 0
         self.serves_metrics = True
+        self.metrics: Callable[[str], EndpointMetrics] = lambda _url: EndpointMetrics()
         self.raft_learners: set[int] = set()
         self.snapshot_until: dict[int, float] = {}
         """By member ID, the time until which the leader sends it a snapshot. Meanwhile it serves no clients."""
@@ -281,6 +287,7 @@ class ScriptedEndpoint(Endpoint):
         self._cluster.change(self.url, "cancel", lambda: setattr(self._cluster, "downgrade_target", ""))
 
     def alarms(self, timeout: float | None = None) -> tuple:
+        self._cluster.alarm_listings += 1
         return ()
 
     def count_keys(self, key: bytes, range_end: bytes = b"", timeout: float | None = None) -> int:
