@@ -239,7 +239,9 @@ def _no_survivor(survivor: str, with_data: t.Sequence[SurvivingData], has_log: b
     return Refusal(
         codes.NO_SURVIVOR,
         f"{subject} reachable host in the group with readable member data",
-        f"Choose one of these hosts: {', '.join(host.name for host in with_data)}."
+        advise(
+            "Set {} to one of these members: {}.", terms.option("survivor"), ", ".join(host.name for host in with_data)
+        )
         if with_data
         else restore + (replay if has_log else ""),
     )

@@ -10,11 +10,12 @@ from __future__ import annotations
 import typing as t
 
 from ..backup.backups import backup_findings
+from ..health import disks
 from ..health.causes import causes_first, is_explained
 from ..health.concerns import known_faults
 from ..health.consistency import DIFFERS
 from ..health.job_findings import job_concerns
-from ..state.finding import FAILURE, Finding
+from ..state.finding import FAILURE, Finding, Symptom
 from . import membership, network, repairs, symptoms
 from .certificates import expiring_certificates, unusable_certificates
 from .members import member_findings
@@ -101,7 +102,7 @@ def _other_findings(seen: Observation, found: t.Sequence[Finding], causes: t.Seq
     has_expired = any(one.code == "certificate_expired" for one in causes)
     return [
         *handshakes,
-        *_slow_disks(seen, [one.member for one in found if one.code == "slow_disk"]),
+        *_slow_disks(seen, [one.member for one in found if one.code == "slow_disk"], bool(causes)),
         *expiring_certificates(seen),
         *(one for result in seen.results for one in job_concerns(result)),
         *backup_findings(seen.backups),
@@ -135,13 +136,14 @@ def _host_findings(roster: Roster, members: t.Sequence[Finding]) -> t.Iterator[F
     yield from network.clock_skew(seen)
 
 
-def _slow_disks(seen: Observation, reported: t.Container[str]) -> t.Iterator[Finding]:
-    """After a long uptime, the log shows a new problem much earlier than the cumulative metrics."""
+def _slow_disks(seen: Observation, reported: t.Container[str], has_causes: bool) -> t.Iterator[Finding]:
+    """Reads the logs. A slow disk can keep a login from succeeding, and the cluster then has no findings of its own."""
+    explains = () if has_causes or "members" in seen.cluster else (Symptom("no_quorum"),)
     for host in seen.hosts:
         lines = tuple(line for line in host.evidence["complaints"] if "slow fdatasync" in line)
         if lines and host.name not in reported:
             message = f"A recent write to the WAL of {host.name} took over a second."
-            yield Finding("slow_disk", message, "Move other workloads away from its disk.", host.name, lines)
+            yield Finding("slow_disk", message, disks.remedy(host.name), host.name, lines, explains)
 
 
 def _handshakes(seen: Observation) -> t.Iterator[Finding]:

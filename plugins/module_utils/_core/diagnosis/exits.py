@@ -11,7 +11,7 @@ import re
 import typing as t
 
 from ..refusals import terms
-from ..refusals.advice import Text, advise
+from ..refusals.advice import Advice, Text, advise
 
 
 class Exit(t.NamedTuple):
@@ -22,6 +22,9 @@ class Exit(t.NamedTuple):
     summary: str
     remedy: Text = ""
 
+
+IN_UNIT = Advice("in its unit", "in etcd_cluster_unit_settings", "in its unit")
+_IN_SETTINGS = Advice("in its settings", "in etcd_cluster_settings", "in its settings")
 
 REMOVED = Exit(
     "member_removed",
@@ -107,7 +110,7 @@ _EXITS = (
         "discovery failed: membership: too many learner members",
         "its database lists more learners than max-learners allows",
         "If it ran an etcd before 3.5.20, which stores no promotions there, install that version again. "
-        "Otherwise, raise max-learners.",
+        "Otherwise, raise max-learners " + _IN_SETTINGS + ".",
     ),
     OUTDATED,
     CHECK_FAILED,
@@ -135,13 +138,13 @@ _EXITS = (
         "limit_reached",
         "too many open files|file too large|file descriptor limit",
         "it has reached a limit",
-        "Raise the limit in its unit.",
+        advise("Raise the limit {}.", IN_UNIT),
     ),
     Exit(
         "limit_reached",
         "failed to create new OS thread|pthread_create failed",
         "it cannot create a thread, for lack of tasks or of memory",
-        "Compare TasksMax, LimitNPROC and LimitAS of its unit (systemctl show), and raise the one that is low.",
+        "Compare TasksMax, LimitNPROC and LimitAS of its unit (systemctl show), and raise the low one " + IN_UNIT + ".",
     ),
     DAMAGED,
 )

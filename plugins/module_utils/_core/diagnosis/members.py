@@ -11,7 +11,8 @@ import shlex
 import typing as t
 
 from ..health.consistency import DIFFERS
-from ..refusals.advice import Content, in_order
+from ..refusals import terms
+from ..refusals.advice import Advice, Content, advise, either, in_order
 from ..refusals.remedy import WAIT, Command
 from ..service.etcd_log import LOCKED
 from ..state.finding import FAILURE, Finding, finding_of
@@ -125,8 +126,12 @@ def _causes(seen: Observation, host: MemberHost) -> t.Iterator[Finding]:
     if evidence["open_files"] and _is_at_file_limit(host):
         count, limit = evidence["open_files"]["count"], evidence["open_files"]["limit"]
         message = f"{name} has {count} open files and a limit of {limit}, so it accepts no more client connections."
-        step = f"Close the idle connections (ss -tnp on {host.host}), or raise LimitNOFILE and restart the member."
-        yield Finding("limit_reached", message, step, evidence=(f"etcd reserves {_RESERVED_FILES} for its own use",))
+        apply = Advice(advise("run {}", terms.playbook("deploy")), foreign="restart the member")
+        close = f"Close the idle connections (ss -tnp on {host.host})."
+        remedies = either(close, advise("Raise LimitNOFILE {}, and {}.", exits.IN_UNIT, apply))
+        yield Finding(
+            "limit_reached", message, remedies, evidence=(f"etcd reserves {_RESERVED_FILES} for its own use",)
+        )
     if seen.responds(host):
         return
     if evidence["frozen"]:

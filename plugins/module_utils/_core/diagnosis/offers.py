@@ -24,7 +24,7 @@ _UNCERTAIN = (actions.BRING_BACK, actions.ADD_HOST, actions.FIRST_START)
 # The step first changes what the planner would object to, or the playbook repairs that before it plans.
 _PREPARED = frozenset(
     (
-        *("version_incompatible", "address_changed", "unit_masked", "auth_failed"),
+        *("version_incompatible", "address_changed", "unit_masked", "auth_failed", "limit_reached"),
         *("certificate_expired", "certificate_unusable", "tls_error", "tls_disabled"),
     )
 )

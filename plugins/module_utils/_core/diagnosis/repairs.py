@@ -174,7 +174,10 @@ def readdress(roster: Roster, host: MemberHost, is_configured: bool) -> Text:
     if roster.seen.context == FOREIGN:
         command = f"etcdctl member update {host.data['member_id']} --peer-urls=URL"
         return f"Restore the address, or change the member's URLs and certificates, and run {command}."
-    first = "" if is_configured else f"Set etcd_cluster_address of {host.host} to {host.address or 'its address'}."
+    first = ""
+    if not is_configured:
+        address = host.address or "its address"
+        first = f"Set etcd_cluster_address of {host.host} to {address}, also in any URLs that the inventory sets."
     if roster.seen.has_quorum and _is_only_problem(roster, host):
         return in_order(first, advise("Run {}.", terms.playbook("deploy")))
     if roster.seen.has_quorum and (roster.seen.unseen or len(roster.blocked) > roster.moved):

@@ -324,6 +324,13 @@ def test_slow_write_in_the_log_is_reported_unless_the_metrics_show_it():
     assert incident.codes() == incident.codes(cluster=metrics) == ["slow_disk"]
 
 
+def test_slow_write_in_the_log_explains_a_failed_login_unless_members_are_down():
+    incident = Incident().evidence("h1", complaints=["slow fdatasync"])
+    incident.response = {"refusal": {"code": "no_quorum", "message": "no token", "next_step": "Guess."}}
+    assert incident.codes() == ["slow_disk", "no_quorum"]
+    assert incident.down("h2").down("h3").codes()[-1] == "slow_disk"
+
+
 def test_one_failed_member_does_not_explain_a_lost_quorum():
     incident = Incident().down("h3", CRC).silent("h2")
     assert incident.codes() == ["no_quorum", "member_unhealthy", "data_damaged"]
