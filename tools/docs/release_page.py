@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config import flags
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state import versions
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state import advisories, features, versions
 
 from .sections import DOCS, table
 
@@ -20,12 +20,20 @@ REQUIREMENTS = {
     "replays_changes": "a write or a snapshot since the last membership change",
     "reads_removed": "no current member is marked as removed in the database",
 }
-ADVISORIES = ("GHSA-6vch-q96h-7gc3", "GHSA-xg4h-6gfc-h4m8")
-ADVISORIES_URL = "https://github.com/etcd-io/etcd/security/advisories"
+FEATURES = {
+    features.AUTHENTICATION: "authentication",
+    features.TLS: "TLS",
+    features.SPLIT_PORT_CRL: "`client-crl-file` and `listen-client-http-urls`",
+}
 
 
 def sections() -> dict[str, str]:
-    return {"issues": _issues(), "upgrades": _upgrades(), "flags": "\n\n".join(map(_flag_changes, MINORS[1:]))}
+    return {
+        "advisories": _advisories(),
+        "issues": _issues(),
+        "upgrades": _upgrades(),
+        "flags": "\n\n".join(map(_flag_changes, MINORS[1:])),
+    }
 
 
 def _issues() -> str:
@@ -40,7 +48,15 @@ def _issues() -> str:
 def _summary(rule: versions.VersionRule) -> str:
     if rule is not versions.SECURITY_ADVISORIES:
         return rule.summary
-    return "the vulnerabilities " + " and ".join(f"[{name}]({ADVISORIES_URL}/{name})" for name in ADVISORIES)
+    return "the [security advisories](#security-advisories) that 3.7.1 fixes"
+
+
+def _advisories() -> str:
+    rows = []
+    for advisory in advisories.ADVISORIES:
+        ranges = (_affected_patches(advisory.rule, minor, advisory.introduced.get(minor, 0)) for minor in MINORS)
+        rows.append((advisory.rule.summary, advisory.name, ", ".join(filter(None, ranges)), FEATURES[advisory.feature]))
+    return table(("Vulnerability", "Identifier", "Versions", "Applies with"), rows)
 
 
 def _upgrade_effect(rule: versions.VersionRule) -> str:
@@ -50,14 +66,14 @@ def _upgrade_effect(rule: versions.VersionRule) -> str:
     return f"blocks the upgrade to {', '.join(map(versions.format_minor, blocked))}" if blocked else ""
 
 
-def _affected_patches(rule: versions.VersionRule, minor: tuple[int, int]) -> str:
+def _affected_patches(rule: versions.VersionRule, minor: tuple[int, int], introduced: int = 0) -> str:
     """For example `all 3.4` or `3.5.0 to 3.5.29`; empty if the minor version is unaffected."""
-    first = max(rule.since, (*minor, 0))[2] if rule.since[:2] <= minor else None
+    first = max(rule.since, (*minor, introduced))[2] if rule.since[:2] <= minor else None
     if first is None or not rule.affects((*minor, first)):
         return ""
     name, fixed = versions.format_minor(minor), rule.fixed.get(minor)
     if fixed is None:
-        return f"all {name}"
+        return f"{name} from {name}.{first}" if first else f"all {name}"
     return f"{name}.{first}" + (f" to {name}.{fixed - 1}" if fixed - 1 > first else "")
 
 

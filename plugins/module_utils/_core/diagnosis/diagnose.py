@@ -10,7 +10,6 @@ from __future__ import annotations
 import typing as t
 
 from ..backup.backups import backup_findings
-from ..health.concerns import known_faults
 from ..health.consistency import DIFFERS
 from ..health.job_findings import job_concerns
 from ..state.finding import FAILURE, Finding, finding_of
@@ -18,6 +17,7 @@ from ..state.model import LOGIN_ERRORS
 from ..state.quorum import Quorum
 from . import network
 from .certificates import expiring_certificates, unusable_certificates
+from .known_faults import known_faults
 from .members import member_findings
 from .membership import blocked_membership, with_membership
 from .observation import Observation
@@ -76,7 +76,7 @@ def diagnose(seen: Observation) -> Diagnosis:
         *(one for result in seen.results for one in job_concerns(result)),
         *backup_findings(seen.backups),
         *(one for one in seen.others if not (has_expired and one.code == "client_certificate_missing")),
-        *known_faults([one.get("version") or "" for one in seen.cluster.get("members", ())]),
+        *known_faults(seen),
     ]
     found = without_refused(found, seen.objections, seen.context)
     return Diagnosis(tuple(sorted(dict.fromkeys(found), key=lambda one: one.severity != FAILURE)), tuple(causes))

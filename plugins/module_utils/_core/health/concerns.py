@@ -31,7 +31,6 @@ from ..state.quorum import (
     quorum_of,
 )
 from ..state.version_skew import describe_skew, minor_text
-from ..state.versions import CRITICAL_BUGS, affected
 from ..tls.expiry import Expiring, expiry_lines
 
 # Quota usage at which the operator must act. etcd rejects writes at 100%.
@@ -56,15 +55,6 @@ def concerns(cluster: Cluster, expiring: t.Iterable[Expiring] = ()) -> tuple[Fin
 
 def split_concern(refusal: Refusal) -> Finding:
     return Finding(refusal.code, f"The cluster is split: {refusal.message}.", refusal.next_step)
-
-
-def known_faults(versions: t.Sequence[str]) -> t.Iterator[Finding]:
-    """The faults for which an upgrade to these versions would be refused."""
-    for rule in CRITICAL_BUGS:
-        found = ", ".join(affected(rule, versions))
-        if found:
-            upgrade = advise("Upgrade to {} or newer ({}).", rule.fixed_versions, terms.upgrade())
-            yield Finding("version_bug", f"On etcd {found} {rule.summary}.", upgrade)
 
 
 def unverified_links(cluster: Cluster) -> t.Iterator[Finding]:

@@ -61,6 +61,9 @@ class EvidenceData(t.TypedDict):
     inaccessible: list[str]
     user: str
     members: list[KnownMember]
+    # Whether the database has authentication enabled, and the features that the settings enable. None if unknown.
+    authentication: bool | None
+    features: list[str] | None
     # What the process advertises, or else its settings file. Empty if unknown.
     peer_urls: list[str]
     client_urls: list[str]

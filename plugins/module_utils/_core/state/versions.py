@@ -155,6 +155,7 @@ PROMOTION_REPLAY_PANICS = VersionRule(
     "a member may panic when it starts and replays the promotion of a learner", {(3, 6): 4}, since=(3, 6, 0)
 )
 
+# The only release that is refused for its advisories. advisories.py has their full ranges.
 SECURITY_ADVISORIES = VersionRule(
     "the security advisories GHSA-6vch-q96h-7gc3 and GHSA-xg4h-6gfc-h4m8 apply", {(3, 7): 1}, since=(3, 7, 0)
 )
@@ -180,34 +181,9 @@ MAY_REJECT_PLAINTEXT = VersionRule(
     {(3, 4): None, (3, 5): 8},
 )
 
-# etcd issue 22340; 3.5.35 server/etcdserver/api/snap/db.go SaveDBFrom syncs the directory after the rename.
-RECEIVED_SNAPSHOT_NOT_SYNCED = VersionRule(
-    "a member that loses power just after it received a snapshot may fail to start",
-    {(3, 4): None, (3, 5): 35, (3, 6): 15, (3, 7): 2},
-)
-
-# etcd PR 22386; 3.5.36 server/etcdserver/apply.go Alarm keeps the applier that checks permissions.
-ALARM_SKIPS_PERMISSIONS = VersionRule(
-    "after a NOSPACE alarm is raised, any user can delete keys, change users and roles, and disable authentication",
-    {(3, 4): None, (3, 5): 36},
-)
-
-# 3.7.4 server/etcdserver/apply/apply.go Apply drops these entries. It still panics on any other v2 request.
-V2_METADATA_PANICS = VersionRule(
-    "a member panics on the WAL entries in which 3.5 records member attributes and the cluster version",
-    {(3, 7): 4},
-    since=(3, 7, 0),
-)
-
 # 3.6.18 server/storage/backend/backend.go defrag syncs the directory after the rename.
 DEFRAG_NOT_SYNCED = VersionRule(
     "a power loss after a defragmentation may bring back the member's old database",
-    {(3, 4): None, (3, 5): 37, (3, 6): 18, (3, 7): 5},
-)
-
-# 3.6.18 server/etcdserver/txn/txn.go mkGteRange.
-EMPTY_RANGE_END_IS_UNBOUNDED = VersionRule(
-    "a request with an explicitly empty range end may extend to all later keys",
     {(3, 4): None, (3, 5): 37, (3, 6): 18, (3, 7): 5},
 )
 
@@ -291,7 +267,7 @@ UPGRADE_REQUIREMENTS: t.Mapping[Minor, UpgradeRequirements] = {
     ),
     # etcd.io/docs/v3.7/upgrades/upgrade_3_7; PR 21263 removed apply_v2.go, so 3.7.3
     # server/etcdserver/apply/apply.go panics (MustUnmarshalMessage); 3.6.16 server/etcdserver/version/monitor.go
-    # UpdateStorageVersionIfNeeded. 3.7.4 skips only some v2 requests (V2_METADATA_PANICS), so the requirement stays.
+    # UpdateStorageVersionIfNeeded. 3.7.4 skips only the v2 requests with metadata, so the requirement stays.
     (3, 7): UpgradeRequirements((INCOMPATIBLE_WITH_3_7,), "3.6.11", v2_requests_panic=True, needs_storage_version=True),
 }
 """Keyed by target minor version."""

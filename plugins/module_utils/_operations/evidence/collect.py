@@ -14,8 +14,10 @@ import typing as t
 from ..._core.diagnosis import exits
 from ..._core.records.evidence import EvidenceData, KnownMember
 from ..._core.service.etcd_log import complaints, exit_reason
+from ..._core.state.features import configured_features
 from ..._core.state.model import Member, hex_id
 from ..._core.state.peer_urls import addresses
+from ..._formats.bbolt.database_content import DatabaseContent
 from ..data.data_dir import has_wal, is_in_use, wal_directory
 from ..data.database_file import read_database
 from ..data.offline import read_data_directory, to_members
@@ -72,7 +74,8 @@ def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subje
     peer_urls, client_urls = subject.urls("initial-advertise-peer-urls"), subject.urls("advertise-client-urls")
     # Behind NAT, a member advertises an address that its host never had.
     replaced = [] if addresses(peer_urls) & addresses(subject.peer_urls) else peer_urls
-    members, may_be_promoted = _stored_members(data_dir)
+    database = read_database(data_dir)
+    members, may_be_promoted = _stored_members(database)
     own_urls = {*peer_urls, *subject.peer_urls}
     peers = [*request["probe_urls"], *(url for one in members for url in one.peer_urls if url not in own_urls)]
     certificates = {path: key for path, key in request["certificates"].items() if subject.uses(path)}
@@ -98,6 +101,8 @@ def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subje
         "inaccessible": files.inaccessible(user, data_dir, wal_dir) if reads_owners else [],
         "user": user,
         "members": list(map(_member_data, members)),
+        "authentication": database.auth_enabled if database else None,
+        "features": configured_features(subject.settings),
         "peer_urls": peer_urls,
         "client_urls": client_urls,
         "missing_addresses": ports.missing_addresses([*listen_urls, *replaced]),
@@ -110,9 +115,8 @@ def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subje
     }
 
 
-def _stored_members(data_dir: str) -> tuple[tuple[Member, ...], bool]:
+def _stored_members(database: DatabaseContent | None) -> tuple[tuple[Member, ...], bool]:
     """The members in the database, and whether it may lack promotions, as it does before etcd 3.5.20."""
-    database = read_database(data_dir)
     members = to_members(database.members if database else None) or ()
     return members, not database or (database.storage_version is None and any(one.is_learner for one in members))
 

@@ -9,7 +9,6 @@ from dataclasses import replace
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.offers import discards
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health import consistency
-from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import known_faults
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Status
 from hypothesis import given
 from hypothesis import strategies as st
@@ -114,8 +113,7 @@ def test_only_members_of_one_log_are_read_and_only_if_they_might_differ():
     assert consistency.members_to_read(replace(observed, rival_leader_ids=(1, 2))) == []
 
 
-def test_a_crash_is_a_failure_and_a_known_fault_is_a_warning():
-    warnings = [consistency.not_compared("busy"), consistency.revision_unread("n1", "EOF"), *known_faults(["3.7.0"])]
-    assert [one.severity for one in warnings] == ["warning"] * 3
+def test_a_crash_is_a_failure_and_a_skipped_comparison_is_a_warning():
+    warnings = [consistency.not_compared("busy"), consistency.revision_unread("n1", "EOF")]
+    assert [one.severity for one in warnings] == ["warning"] * 2
     assert consistency.hash_failed("n1", "EOF").severity == "failure"
-    assert list(known_faults(["3.7.3", ""])) == []

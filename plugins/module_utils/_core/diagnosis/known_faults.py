@@ -1,0 +1,120 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""One warning for the vulnerabilities and critical bugs of the versions that the members run."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import Text, advise, joined
+from ..state import features, versions
+from ..state.advisories import ADVISORIES
+from ..state.finding import Finding
+from .observation import MemberHost, Observation
+
+_OLDEST_MAINTAINED = min(versions.RECOMMENDED_VERSIONS)
+_LAST_3_4 = "3.4.45"
+_BACKPORTS = "A distribution's package may have fixes that its version number does not show."
+
+# The parsed versions, oldest first, by the text that the members report.
+Running = t.Mapping[str, versions.Version]
+
+
+def known_faults(seen: Observation) -> t.Iterator[Finding]:
+    """At most one finding, with a line of evidence for each fault."""
+    running = _running_versions(seen)
+    if not running:
+        return
+    unused = _unused_features(seen)
+    faults = {release: _faults_of(version, unused) for release, version in running.items()}
+    affected = [release for release in running if faults[release]]
+    if affected:
+        evidence = dict.fromkeys(fault for release in affected for fault in faults[release])
+        yield Finding(
+            codes.VERSION_BUG,
+            f"Security issues or critical bugs are known in etcd {', '.join(affected)}. {_BACKPORTS}",
+            _next_step(seen, running, unused),
+            evidence=tuple(evidence),
+        )
+
+
+def _running_versions(seen: Observation) -> Running:
+    running = {}
+    for member in seen.cluster.get("members", ()):
+        version = versions.parse(member.get("version") or "")
+        if version:
+            running[member["version"]] = version
+    return dict(sorted(running.items(), key=lambda item: item[1]))
+
+
+def _faults_of(version: versions.Version, unused: t.Container[str]) -> list[str]:
+    bugs = [rule for rule in versions.CRITICAL_BUGS if rule.affects(version)]
+    faults = [rule.summary for rule in bugs if rule is not versions.SECURITY_ADVISORIES]
+    for advisory in ADVISORIES:
+        if advisory.affects(version) and advisory.feature not in unused:
+            faults.append(": ".join(filter(None, (advisory.name, advisory.rule.summary))))
+    if bugs and not faults:
+        return ["upgrades to this version are refused, because it is vulnerable once TLS or authentication is enabled"]
+    return faults
+
+
+def _unused_features(seen: Observation) -> set[str]:
+    """Only those that are known to be off."""
+    unused = set()
+    # The database of a member that is down or behind may predate a change.
+    stored = [host.evidence.get("authentication") for host in seen.hosts if seen.is_healthy(host)]
+    if False in stored and True not in stored:
+        unused.add(features.AUTHENTICATION)
+    possible = {feature for member in seen.cluster["members"] for feature in _possible_features(seen, member)}
+    return unused | ({features.TLS, features.SPLIT_PORT_CRL} - possible)
+
+
+def _possible_features(seen: Observation, member: t.Mapping[str, t.Any]) -> list[str]:
+    """By the member's settings, or else by the URLs that it advertises."""
+    for host in seen.hosts:
+        configured = _configured_features(host)
+        if seen.member_of(host) == member and configured is not None:
+            return configured
+    if features.has_tls([*member.get("peer_urls", ()), *member.get("client_urls", ())]):
+        return [features.TLS, features.SPLIT_PORT_CRL]
+    return []
+
+
+def _configured_features(host: MemberHost) -> list[str] | None:
+    if host.instance:
+        return features.configured_features(host.instance["settings"])
+    return host.evidence.get("features")
+
+
+def _next_step(seen: Observation, running: Running, unused: t.Container[str]) -> Text:
+    downgrade = seen.cluster.get("downgrade") or {}
+    if downgrade.get("enabled"):
+        return "Complete or cancel the downgrade first. The version to upgrade to depends on its outcome."
+    target = _target(running)
+    upgrade = advise("Upgrade to {} ({}).", target, terms.upgrade(target))
+    oldest = min(running.values())[:2]
+    if oldest >= _OLDEST_MAINTAINED:
+        return upgrade
+    steps: list[Text] = [f"etcd {versions.format_minor(oldest)} gets no more fixes.", upgrade]
+    if target == _LAST_3_4:
+        steps.append(f"Then continue to {versions.RECOMMENDED_VERSIONS[_OLDEST_MAINTAINED].release}.")
+    elif features.AUTHENTICATION not in unused:
+        steps.append("Authentication must be disabled during that upgrade.")
+    return joined(" ", steps)
+
+
+def _target(running: Running) -> str:
+    """An upgrade can neither skip a minor version, nor take a member back to an older release."""
+    if min(running.values()) < (3, 4, 0):
+        return _LAST_3_4
+    newest = max(running.values())
+    candidates = [versions.base_version(release) for release in running]
+    recommended = versions.RECOMMENDED_VERSIONS.get(max(newest[:2], _OLDEST_MAINTAINED))
+    if recommended:
+        candidates.append(recommended.release)
+    return max(candidates, key=lambda release: versions.parse(release) or ())

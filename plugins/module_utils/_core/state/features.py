@@ -1,0 +1,32 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The optional features of etcd on which a vulnerability can depend."""
+
+from __future__ import annotations
+
+import typing as t
+
+AUTHENTICATION = "authentication"
+TLS = "tls"
+# A certificate revocation list, with separate ports for gRPC and HTTP.
+SPLIT_PORT_CRL = "split_port_crl"
+
+
+def has_tls(urls: object) -> bool:
+    """`urls` is a list, or comma-separated text."""
+    return "https://" in str(urls) or "unixs:" in str(urls)
+
+
+def configured_features(settings: t.Mapping[str, object]) -> list[str] | None:
+    """Those that a member's settings enable; None if they are unknown. Authentication is not a setting."""
+    if not settings:
+        return None
+    features = []
+    if any(has_tls(value) for flag, value in settings.items() if flag.startswith("listen-")):
+        features.append(TLS)
+    if settings.get("client-crl-file") and settings.get("listen-client-http-urls"):
+        features.append(SPLIT_PORT_CRL)
+    return features
