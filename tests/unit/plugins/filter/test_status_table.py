@@ -13,7 +13,7 @@ from ansible_collections.quorum.etcd.plugins.filter.status_table import status_t
 
 MEMBER = {
     "id": "8211f1d0f64f3269", "name": "n1", "role": "voter", "started": True, "healthy": True, "reachable": True,
-    "version": "3.5.16", "db_size": 20_480, "db_size_in_use": 16_384, "raft_lag": 0, "progress": None, "alarms": [],
+    "version": "3.5.37", "db_size": 20_480, "db_size_in_use": 16_384, "raft_lag": 0, "progress": None, "alarms": [],
 }  # fmt: skip
 HEALTHY = {
     "cluster_id": "8a8f1b6a3b2a5d1c",
@@ -54,9 +54,9 @@ def test_a_healthy_cluster():
         "3 of 3 voters healthy, quorum 2, tolerates 1 more failure\n"
         "\n"
         "MEMBER  ROLE    VERSION  DB SIZE   IN USE  LAG  STATE\n"
-        "n1      leader  3.5.16   20.5 kB  16.4 kB    0  healthy\n"
-        "n2      voter   3.5.16   20.5 kB  16.4 kB   12  healthy\n"
-        "n3      voter   3.5.16    1.2 GB  16.4 kB    0  healthy\n"
+        "n1      leader  3.5.37   20.5 kB  16.4 kB    0  healthy\n"
+        "n2      voter   3.5.37   20.5 kB  16.4 kB   12  healthy\n"
+        "n3      voter   3.5.37    1.2 GB  16.4 kB    0  healthy\n"
     )
 
 
@@ -119,7 +119,7 @@ def test_concerns_follow_and_everything_fits_80_columns():
 
 
 def test_versions_quota_and_feature_gates_are_shown():
-    figures = {"version": "3.7.3", "storage_version": "3.6.0", "db_size_quota": 2_147_483_648, "db_quota_used": 12}
+    figures = {"version": "3.7.5", "storage_version": "3.6.0", "db_size_quota": 2_147_483_648, "db_quota_used": 12}
     gates = {"feature_gates": ["FastLeaseKeepAlive", "TxnModeWriteWithSharedBuffer"]}
     known = {
         **HEALTHY,
@@ -137,8 +137,8 @@ def test_versions_quota_and_feature_gates_are_shown():
         "cluster version 3.6, a downgrade to 3.6 is in progress\n"
         "\n"
         "MEMBER  ROLE    VERSION  STORAGE  DB SIZE   IN USE  QUOTA  LAG  STATE\n"
-        "n1      leader  3.7.3    3.6      20.5 kB  16.4 kB   12 %    0  healthy\n"
-        "n2      voter   3.7.3    3.6      20.5 kB  16.4 kB   12 %   12  healthy\n"
+        "n1      leader  3.7.5    3.6      20.5 kB  16.4 kB   12 %    0  healthy\n"
+        "n2      voter   3.7.5    3.6      20.5 kB  16.4 kB   12 %   12  healthy\n"
         "n3      voter   -        -              -        -      -    -  DOWN\n"
         "\n"
         "quota 2.1 GB: n1, n2\n"
