@@ -49,7 +49,7 @@ class EvidenceData(t.TypedDict):
     listening: bool
     open_files: OpenFiles | None
     exit_reason: str
-    # Whether the data files have changed since the last line of the log.
+    # Whether the data files have changed since that exit.
     data_is_newer: bool
     # The last entry of the WAL, if it was read.
     last_index: int | None

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Finds errors in etcd's output, or in that of `journalctl --unit etcd --output cat`."""
+"""Finds errors in etcd's output, or in its unit's journal, and tells the runs of the process apart."""
 
 from __future__ import annotations
 
@@ -19,11 +19,12 @@ _ESCAPE = re.compile(r"\\(?:u([0-9a-fA-F]{4})|[nrt]|(.))")
 
 _FATAL_LEVELS = ("fatal", "panic")
 _COMPLAINT_LEVELS = (*_FATAL_LEVELS, "dpanic", "error", "warn")
+_REMOVED = "member has been permanently removed"
 # Fatal at any level: etcd 3.5 and newer log a flag error as a warning.
 _FATAL = re.compile(
     r"panic: |fatal error: |runtime(/cgo)?: (failed to create|pthread_create failed)|failed to verify flags"
     r"|(etcdmain: )?error verifying flags|flag provided but not defined|flag needs an argument"
-    r"|invalid (boolean )?value .* for |.*member has been permanently removed"
+    rf"|invalid (boolean )?value .* for |.*{_REMOVED}"
 )
 # etcd logs this once, and keeps waiting for its database.
 LOCKED = "flocked by another process"
@@ -53,6 +54,35 @@ _SYSTEMD_REASONS = (
     r"\S+: Failed with result ",
 )
 
+_EXIT = re.compile(r"\S+\.service: (Main process exited|Deactivated successfully|Succeeded)")
+# etcd logs these only while it starts: the first two at the level info, the others as warnings.
+_STARTUP = re.compile(
+    r"Running: |(etcdmain: )?etcd Version: |Running http and grpc server on single port"
+    r"|(auth: )?simple token is not cryptographically signed"
+)
+# How long a process can outlive its fatal line. An orderly shutdown or a core dump takes longer.
+_EXIT_SECONDS = 2.0
+_SLOW_EXIT_SECONDS = 60.0
+
+
+class Line(t.NamedTuple):
+    """`time` is in seconds since the epoch."""
+
+    time: float
+    text: str
+
+
+class Failure(t.NamedTuple):
+    """Why and when a process has ended. `is_retried`: systemd has begun another attempt, which has not failed."""
+
+    reason: str = ""
+    time: float = 0.0
+    is_retried: bool = False
+
+    def is_superseded(self, booted: float, data_written: float) -> bool:
+        """For a member that nothing is starting: whether it has run since, perhaps silently, or the host has booted."""
+        return self.is_retried or self.time < booted or self.time + _EXIT_SECONDS < data_written
+
 
 class _Entry(t.NamedTuple):
     """`level` is empty for a line in none of etcd's log formats."""
@@ -60,6 +90,7 @@ class _Entry(t.NamedTuple):
     level: str
     text: str
     caller: str = ""
+    time: float = 0.0
 
     @property
     def is_fatal(self) -> bool:
@@ -73,53 +104,105 @@ class _Entry(t.NamedTuple):
 
 def failure_cause(lines: t.Sequence[str]) -> str:
     """The line that explains why the latest start failed; empty if there is none."""
-    latest = _last_attempts(lines)[1]
+    latest = _last_attempts(_undated(lines))[1]
     return exit_reason(lines) or next((entry.text for entry in reversed(latest) if entry.is_complaint), "")
 
 
 def exit_reason(lines: t.Sequence[str]) -> str:
     """The line that explains why the latest process has ended; empty if it runs, or was stopped on request."""
+    return last_failure(_undated(lines)).reason
+
+
+def last_failure(lines: t.Sequence[Line]) -> Failure:
+    """That of the latest process. In a restart loop whose latest attempt has not failed, that of the previous one."""
     previous, latest = _last_attempts(lines)
-    # In a restart loop, the latest attempt may not have failed yet.
-    is_retry = any("Scheduled restart job" in entry.text for entry in previous)
     running = list(itertools.takewhile(lambda entry: not _STOP.match(entry.text), latest))
+    failure = _failure(running)
+    is_retry = any("Scheduled restart job" in entry.text for entry in previous)
     has_recovered = len(running) < len(latest) and any(entry.text.startswith(_STARTED) for entry in running)
-    return _exit_reason(running) or (_exit_reason(previous) if is_retry and not has_recovered else "")
+    if failure.reason or has_recovered or not is_retry:
+        return failure
+    return _failure(previous)._replace(is_retried=True)
 
 
-def _last_attempts(lines: t.Sequence[str]) -> tuple[list[_Entry], list[_Entry]]:
+def _last_attempts(lines: t.Sequence[Line]) -> tuple[list[_Entry], list[_Entry]]:
+    """systemd's messages delimit them. Where those are missing, etcd's own lines do."""
     previous: list[_Entry] = []
     latest: list[_Entry] = []
+    fatal: _Entry | None = None
     is_starting = False
+    is_supervised = False
     for entry in _entries(lines):
         if not entry.level and (_NEW_ATTEMPT.match(entry.text) or entry.text.startswith(_STARTED)):
             # A unit of the type `simple` is only ever reported as started.
-            if not (is_starting and entry.text.startswith(_STARTED)):
-                previous, latest = latest, []
+            is_new = not (is_starting and entry.text.startswith(_STARTED))
             is_starting = entry.text.startswith("Starting ")
+            is_supervised = True
+        elif _STARTUP.match(entry.text):
+            is_new = fatal is not None or not is_supervised
+        else:
+            is_new = fatal is not None and not is_supervised and _is_of_later_process(entry, fatal)
+        if is_new:
+            previous = latest
+            latest = []
+            fatal = None
         latest.append(entry)
+        if fatal is None and entry.is_fatal:
+            fatal = entry
+        if _EXIT.match(entry.text):
+            is_starting = False
+            is_supervised = False
     return previous, latest
+
+
+def _is_of_later_process(entry: _Entry, fatal: _Entry) -> bool:
+    """Whether the process that logged `fatal` had ended before `entry`."""
+    elapsed = entry.time - fatal.time
+    if entry.level and _REMOVED not in fatal.text:
+        is_second_exit = bool(entry.caller) and entry.level == fatal.level == "fatal"
+        return is_second_exit or elapsed > _EXIT_SECONDS
+    shows_process = bool(entry.level or entry.is_fatal or _EXIT.match(entry.text))
+    return shows_process and elapsed > _SLOW_EXIT_SECONDS
 
 
 def complaints(lines: t.Sequence[str]) -> list[str]:
     """etcd's panics, errors and warnings, without routine ones. Each is listed once, at its last occurrence."""
-    return list(dict.fromkeys(entry.text for entry in reversed(_entries(lines)) if entry.is_complaint))[::-1]
+    return _complaints(_entries(_undated(lines)))
+
+
+def current_complaints(lines: t.Sequence[Line]) -> list[str]:
+    """Only those of the latest process."""
+    return _complaints(_last_attempts(lines)[1])
+
+
+def _complaints(entries: t.Sequence[_Entry]) -> list[str]:
+    return list(dict.fromkeys(entry.text for entry in reversed(entries) if entry.is_complaint))[::-1]
 
 
 def last_rejection(lines: t.Sequence[str]) -> str:
     """Why etcd last rejected a connection; empty if it rejected none. The client is not given this reason."""
-    return next((entry.text for entry in reversed(_entries(lines)) if "rejected connection" in entry.text), "")
+    entries = _entries(_undated(lines))
+    return next((entry.text for entry in reversed(entries) if "rejected connection" in entry.text), "")
 
 
-def _exit_reason(attempt: t.Sequence[_Entry]) -> str:
+def _failure(attempt: t.Sequence[_Entry]) -> Failure:
     # The first fatal line: Go repeats a logged panic without its error field.
-    reasons = [entry.text for entry in attempt if entry.is_fatal]
-    reasons += [entry.text for reason in _SYSTEMD_REASONS for entry in attempt if re.match(reason, entry.text)]
-    return reasons[0] if reasons else ""
+    reasons = [entry for entry in attempt if entry.is_fatal]
+    reasons += [entry for reason in _SYSTEMD_REASONS for entry in attempt if re.match(reason, entry.text)]
+    if not reasons:
+        return Failure()
+    # systemd's later messages, such as that of a stop, can follow a repair.
+    of_process = [entry for entry in attempt if entry.level or _EXIT.match(entry.text)]
+    return Failure(reasons[0].text, max(entry.time for entry in (reasons[0], *of_process)))
 
 
-def _entries(lines: t.Sequence[str]) -> list[_Entry]:
-    entries = [entry for entry in map(_parse, lines) if entry.text]
+def _undated(lines: t.Sequence[str]) -> list[Line]:
+    return [Line(0.0, line) for line in lines]
+
+
+def _entries(lines: t.Sequence[Line]) -> list[_Entry]:
+    parsed = (_parse(line.text)._replace(time=line.time) for line in lines)
+    entries = [entry for entry in parsed if entry.text]
     # etcd 3.4 writes to the journal without levels, so its fatal line is the one before the exit.
     for index, (entry, following) in enumerate(zip(entries, entries[1:])):
         if _ERROR_EXIT in following.text and not (

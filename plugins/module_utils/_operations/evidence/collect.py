@@ -13,7 +13,6 @@ import typing as t
 
 from ..._core.diagnosis import exits
 from ..._core.records.evidence import EvidenceData, KnownMember
-from ..._core.service.etcd_log import complaints, exit_reason
 from ..._core.state.features import configured_features
 from ..._core.state.model import Member, hex_id
 from ..._core.state.peer_urls import addresses
@@ -24,12 +23,10 @@ from ..data.offline import read_data_directory, to_members
 from ..data.raft_files import read_span
 from ..host.programs import Runner
 from ..host.service import Service
-from . import files, logs, ports, process
+from . import files, latest_run, logs, ports, process
 
-# A younger process may be the next attempt of a restart loop.
-_SETTLED_SECONDS = 10.0
-# etcd repeats its warning about the clocks every 30 s.
-_RECENT_SECONDS = 45.0
+# A process can complete a write just after its last line.
+_LAST_WRITE_SECONDS = 0.05
 _COMPLAINTS = 5
 _LINE_LENGTH = 400
 
@@ -58,16 +55,17 @@ def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subje
     changed = files.last_change(data_dir, wal_dir)
     state, age = process.state_and_age(service.pid)
     is_running = bool(state) or is_in_use(data_dir)
-    is_settled = is_running and not (state and age < _SETTLED_SECONDS)
-    recent = age if service.state == "activating" else min(age or _RECENT_SECONDS, _RECENT_SECONDS)
-    log = logs.unit_log(run, request["unit"], recent if is_settled else None)
-    own = [] if is_running else logs.file_log(request["log_files"], request["manifest"])
-    reason = "" if is_settled else exit_reason(own) or exit_reason(log)
-    logged = logs.last_written(run, request["unit"], request["log_files"], request["manifest"]) if reason else 0.0
+    if is_running:
+        latest = latest_run.of_running(run, request, service, age)
+    else:
+        latest = latest_run.of_stopped(run, request, service, files.last_write(data_dir, wal_dir))
+    reason = latest.failure.reason
     known, user = exits.exit_of(reason), service.shown("User")
     is_unexplained = known is exits.UNKNOWN and bool(reason or not is_running)
     reads_data = (is_unexplained or known in exits.OF_DATA) and has_wal(wal_directory(data_dir, wal_dir))
-    directory = read_data_directory(data_dir, wal_dir, counts_keys=bool(reason)) if reads_data else None
+    # An earlier failure is no cause, but its damage may still be in the files.
+    has_failed = bool(reason or latest.earlier_reason)
+    directory = read_data_directory(data_dir, wal_dir, counts_keys=has_failed) if reads_data else None
     # The role's unit corrects the owner when it starts, so the owner matters only after a failure.
     reads_owners = reason and (is_unexplained or known is exits.WRONG_OWNERSHIP)
     listen_urls = subject.urls("listen-peer-urls") or request["listen_urls"]
@@ -82,7 +80,7 @@ def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subje
     probe_files = request["probe_files"] if all(map(subject.uses, request["probe_files"].values())) else {}
     probed = ports.probe_peers(list(dict.fromkeys(peers)), probe_files, request["timeout"])
     # Reading the WAL takes seconds. While every member works, the cluster's own list is used.
-    all_work = is_settled and not any(one["unreachable"] for one in probed)
+    all_work = latest.is_settled and not any(one["unreachable"] for one in probed)
     if directory or (may_be_promoted and not all_work):
         members = (directory or read_data_directory(data_dir, wal_dir)).members or members
     span = read_span(data_dir, wal_dir) if request.get("wal_span") or not is_running else None
@@ -92,10 +90,10 @@ def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subje
         "listening": is_running and not reason and ports.is_listening(listen_urls),
         "open_files": process.open_files(service.pid),
         "exit_reason": reason[:_LINE_LENGTH],
-        "data_is_newer": bool(logged) and changed > logged,
+        "data_is_newer": bool(reason) and changed > latest.failure.time + _LAST_WRITE_SECONDS,
         "last_index": directory.last_index if directory else None,
         "wal_span": list(span) if span else None,
-        "complaints": [line[:_LINE_LENGTH] for line in complaints(log)[-_COMPLAINTS:] if is_settled],
+        "complaints": [line[:_LINE_LENGTH] for line in latest.complaints[-_COMPLAINTS:]],
         "crashes": logs.crashes(run, request["unit"]),
         "damage": list(directory.damaged) if directory else [],
         "inaccessible": files.inaccessible(user, data_dir, wal_dir) if reads_owners else [],

@@ -19,6 +19,7 @@ from ..._core.discovery.origins import CLIENT_CERTIFICATES
 from ..._core.records.evidence import CertificateFile
 from ..._formats.pki.x509 import InvalidCertificate, read_certificates
 from ..data.data_dir import wal_directory
+from ..data.database_file import database_path
 from ..host.file_facts import pair_problem, read_bytes
 from .logs import time_text
 
@@ -61,6 +62,16 @@ def last_change(data_dir: str, wal_dir: str) -> float:
         with contextlib.suppress(FileNotFoundError, NotADirectoryError), os.scandir(path):
             times.append(os.stat(path).st_ctime)
     return max(times)
+
+
+def last_write(data_dir: str, wal_dir: str) -> float:
+    """When the database or the WAL was last written, as by every run of etcd. A new owner or mode does not count."""
+    times = [0.0]
+    for path in (database_path(data_dir), *glob.glob(f"{glob.escape(wal_directory(data_dir, wal_dir))}/*.wal")):
+        with contextlib.suppress(OSError):
+            times.append(os.path.getmtime(path))
+    # A time in the future is from a wrong clock.
+    return max(written for written in times if written <= time.time())
 
 
 def inaccessible(user: str, data_dir: str, wal_dir: str) -> list[str]:

@@ -9,13 +9,17 @@ from __future__ import annotations
 
 import contextlib
 import glob
+import heapq
+import json
 import os
 import re
 import time
 import typing as t
+from datetime import datetime
 
 from ..._core.diagnosis.crashes import WINDOW_SECONDS, crashes_in, with_oom_kills
 from ..._core.records.evidence import Crash
+from ..._core.service.etcd_log import Line
 from ..host.programs import Runner
 
 # After a fault, Go prints the stack of every goroutine.
@@ -23,8 +27,11 @@ _LINES = 5000
 _TAIL_BYTES = 512 * 1024
 _POD_LOGS = "/var/log/pods"
 _CRI_PREFIX = re.compile(r"^\S+ std(out|err) [FP] ")
-_TIME = re.compile(r"\d+\.\d+")
-_FIRST_LINE = re.compile(r'"Running: "|\tRunning: |etcd Version: ')
+# A line of a pod or in the console format begins with its time. In JSON, it follows the level.
+_TIME = re.compile(
+    r'(?:\{"level":"\w+","ts":"?)?'
+    r"(?:(?P<date>\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?P<fraction>\.\d+)?(?P<zone>Z|[+-]\d\d:?\d\d)|(?P<epoch>\d{10}\.\d+))"
+)
 
 
 def time_text(seconds: float) -> str:
@@ -33,15 +40,44 @@ def time_text(seconds: float) -> str:
 
 def _journal(run: Runner, *options: str) -> list[str]:
     command = ["timeout", "10", "journalctl", "--quiet", "--all", "--no-pager", f"--lines={_LINES}", *options]
-    return run(command)[1].splitlines()
+    return run(command)[1].split("\n")
 
 
 def _since(seconds: float) -> str:
     return f"--since=@{time.time() - seconds:.0f}"
 
 
-def unit_log(run: Runner, unit: str, seconds: float | None = None) -> list[str]:
-    return _journal(run, f"--unit={unit}", "--output=cat", *([_since(seconds)] if seconds else [])) if unit else []
+def member_log(run: Runner, request: t.Mapping[str, t.Any], seconds: float | None = None) -> list[Line]:
+    """The journal and the log file in order of time, so that systemd's messages also delimit the runs in the file.
+
+    With `seconds`, only the lines of that last period.
+    """
+    since = time.time() - seconds if seconds else 0.0
+    journal = _unit_log(run, request["unit"], seconds)
+    own = _file_log([*request["log_files"], *_pod_logs(request["manifest"])], since)
+    # Unlike a sort, this keeps the order of each log if the clock was set back.
+    lines = heapq.merge(journal, own, key=lambda line: line.time)
+    return [line for line in lines if line.time >= since]
+
+
+def _unit_log(run: Runner, unit: str, seconds: float | None) -> t.Iterator[Line]:
+    if not unit:
+        return
+    # The other formats with a time replace the tabs of etcd's console format.
+    options = [f"--unit={unit}", "--output=json"]
+    if seconds:
+        options.append(_since(seconds + 1))
+    for output in _journal(run, *options):
+        try:
+            record = json.loads(output)
+            microseconds = int(record.get("_SOURCE_REALTIME_TIMESTAMP") or record["__REALTIME_TIMESTAMP"])
+            message = record["MESSAGE"]
+            if not isinstance(message, str):
+                message = bytes(message).decode("utf-8", "replace")
+        except (KeyError, TypeError, ValueError):
+            continue  # cut off by the timeout, or without a message
+        for text in message.splitlines():
+            yield Line(microseconds / 1e6, text)
 
 
 def crashes(run: Runner, unit: str) -> list[Crash]:
@@ -52,25 +88,50 @@ def crashes(run: Runner, unit: str) -> list[Crash]:
     return [{"time": time_text(seconds), "reason": reason} for seconds, reason in with_oom_kills(found, kernel)]
 
 
-def last_written(run: Runner, unit: str, paths: t.Iterable[str], manifest: str) -> float:
-    """The time of the last line in any of the logs. 0 if there is none."""
-    lines = _journal(run, f"--unit={unit}", "--output=short-unix", "--lines=1") if unit else []
-    times = [float(found[0]) for found in map(_TIME.match, lines) if found]
+def _file_log(paths: t.Iterable[str], since: float) -> list[Line]:
+    """The end of the newest file, and of its last rotated part. Empty if no file can be read."""
+    lines: list[Line] = []
     with contextlib.suppress(OSError):
-        times += map(os.path.getmtime, filter(os.path.isfile, (*paths, *_pod_logs(manifest))))
-    return max(times, default=0.0)
+        parts = [_newest_parts(path) for path in paths]
+        for modified, path in max(parts, key=lambda files: files[-1:], default=[]):
+            if modified >= since:
+                lines += _file_lines(path, modified)
+    return lines
 
 
-def file_log(paths: t.Iterable[str], manifest: str) -> list[str]:
-    """The lines of the latest process. Empty if no file can be read."""
-    with contextlib.suppress(OSError):
-        for path in sorted(filter(os.path.isfile, (*paths, *_pod_logs(manifest))), key=os.path.getmtime)[-1:]:
-            with open(path, "rb") as file:
-                file.seek(max(os.path.getsize(path) - _TAIL_BYTES, 0))
-                text = file.read(_TAIL_BYTES).decode("utf-8", "replace")
-            lines = [_CRI_PREFIX.sub("", line) for line in text.splitlines()]
-            return lines[max((number for number, line in enumerate(lines) if _FIRST_LINE.search(line)), default=0) :]
-    return []
+def _newest_parts(path: str) -> list[tuple[float, str]]:
+    """The times and paths of a log's last two uncompressed parts, as logrotate, the kubelet and etcd name them."""
+    stem, extension = os.path.splitext(path)
+    name = re.compile(
+        rf"{re.escape(path)}(\.\d+|[.-]\d{{4}}[\d-]+)?|{re.escape(stem)}-[\d-]+T[\d.-]+{re.escape(extension)}"
+    )
+    parts = [part for part in glob.glob(f"{glob.escape(stem)}*") if name.fullmatch(part) and os.path.isfile(part)]
+    return sorted((os.path.getmtime(part), part) for part in parts)[-2:]
+
+
+def _file_lines(path: str, modified: float) -> t.Iterator[Line]:
+    """A line without a time, as in a stack trace, gets that of the line before it."""
+    with open(path, "rb") as file:
+        file.seek(max(os.path.getsize(path) - _TAIL_BYTES, 0))
+        texts = file.read(_TAIL_BYTES).decode("utf-8", "replace").splitlines()
+    times = [_time_of(text) for text in texts]
+    latest = next(filter(None, times), modified)
+    for logged, text in zip(times, texts):
+        latest = logged or latest
+        yield Line(latest, _CRI_PREFIX.sub("", text))
+
+
+def _time_of(text: str) -> float | None:
+    found = _TIME.match(text)
+    if not found:
+        return None
+    if found["epoch"]:
+        return float(found["epoch"])
+    try:
+        moment = datetime.strptime(found["date"] + found["zone"], "%Y-%m-%dT%H:%M:%S%z")
+    except ValueError:
+        return None
+    return moment.timestamp() + float(found["fraction"] or 0)
 
 
 def _pod_logs(manifest: str) -> list[str]:

@@ -16,6 +16,8 @@ from ..._core.records.evidence import OpenFiles
 from ..discovery.host_files import read_text
 from ..host.service import read_proc
 
+_POLL_SECONDS = 0.2
+
 
 def state_and_age(pid: int) -> tuple[str, float]:
     """The state and the age in seconds, from proc_pid_stat(5). The state is empty if there is no such process."""
@@ -23,6 +25,22 @@ def state_and_age(pid: int) -> tuple[str, float]:
     if not fields:
         return "", 0.0
     return fields[0], time.clock_gettime(time.CLOCK_BOOTTIME) - int(fields[19]) / os.sysconf("SC_CLK_TCK")
+
+
+def boot_time() -> float:
+    """When the init process started, which is also right in a container. 0 if it is hidden."""
+    state, age = state_and_age(1)
+    return time.time() - age if state else 0.0
+
+
+def survives(pid: int, seconds: float) -> bool:
+    """Waits until the process has ended, for at most that long."""
+    deadline = time.monotonic() + seconds
+    while state_and_age(pid)[0]:
+        if time.monotonic() >= deadline:
+            return True
+        time.sleep(_POLL_SECONDS)
+    return False
 
 
 def open_files(pid: int) -> OpenFiles | None:

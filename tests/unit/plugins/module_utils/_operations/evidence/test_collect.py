@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import socket
 import time
@@ -45,11 +46,11 @@ def disk(tmp_path):
 
 def evidence(disk, line="", logged=0.0, settings=None, peer_urls=()):
     def run(command):
-        is_last = "--lines=1" in command
-        return 0, f"{logged:.6f} host systemd[1]: Failed" if is_last else line * ("--output=cat" in command), ""
+        record = json.dumps({"__REALTIME_TIMESTAMP": f"{logged * 1e6:.0f}", "MESSAGE": line})
+        return 0, record * ("--output=json" in command), ""
 
     return collect_evidence(
-        run, REQUEST, Subject(Service(), str(disk.data_dir), "", settings or {}, list(peer_urls)), 0
+        run, REQUEST, Subject(Service(state="failed"), str(disk.data_dir), "", settings or {}, list(peer_urls)), 0
     )
 
 

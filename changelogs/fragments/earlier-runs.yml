@@ -1,0 +1,7 @@
+---
+bugfixes:
+  - etcd_cluster role - the diagnosis no longer takes a log line of an earlier run of etcd as the cause. With a log file
+    and ``log-level`` above ``info``, a repaired member that was later stopped was ``data_damaged``, with ``replace`` as
+    its next step.
+  - etcd_cluster role - the diagnosis finds a failure in a log file that has just been rotated, and a running member's
+    warnings in its log file or pod log.

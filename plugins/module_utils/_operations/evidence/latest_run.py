@@ -1,0 +1,58 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Reads what the log says about a member's present state, as opposed to earlier runs of its process."""
+
+from __future__ import annotations
+
+import time
+import typing as t
+
+from ..._core.service.etcd_log import Failure, current_complaints, last_failure
+from ..host.programs import Runner
+from ..host.service import Service
+from . import logs, process
+
+# A younger process may be the next attempt of a restart loop.
+_SETTLED_SECONDS = 10.0
+# etcd repeats its warning about the clocks every 30 s.
+_RECENT_SECONDS = 45.0
+# For an exit to reach the journal.
+_JOURNAL_SECONDS = 0.2
+
+
+class LatestRun(t.NamedTuple):
+    """Only a settled process has complaints. `earlier_reason` is that of a failure that no longer counts."""
+
+    is_settled: bool = False
+    complaints: t.Sequence[str] = ()
+    failure: Failure = Failure()
+    earlier_reason: str = ""
+
+
+def of_stopped(run: Runner, request: t.Mapping[str, t.Any], service: Service, data_written: float) -> LatestRun:
+    failure = last_failure(logs.member_log(run, request))
+    # In any other state, systemd itself shows that the unit has failed or is being started, whatever the clock says.
+    if service.state == "inactive" and failure.is_superseded(process.boot_time(), data_written):
+        return LatestRun(earlier_reason=failure.reason)
+    return LatestRun(failure=failure)
+
+
+def of_running(run: Runner, request: t.Mapping[str, t.Any], service: Service, age: float) -> LatestRun:
+    """`age` is 0 if the process is unknown. Only its outcome shows whether a retry fails too, so this waits for it."""
+    if not age or age >= _SETTLED_SECONDS:
+        return _of_settled(run, request, service, age)
+    if not last_failure(logs.member_log(run, request)).reason:
+        return LatestRun()
+    if process.survives(service.pid, _SETTLED_SECONDS - age):
+        return _of_settled(run, request, service, _SETTLED_SECONDS)
+    time.sleep(_JOURNAL_SECONDS)
+    return LatestRun(failure=last_failure(logs.member_log(run, request)))
+
+
+def _of_settled(run: Runner, request: t.Mapping[str, t.Any], service: Service, age: float) -> LatestRun:
+    # A member that is still starting may have logged the reason only once.
+    seconds = age if service.state == "activating" else min(age or _RECENT_SECONDS, _RECENT_SECONDS)
+    return LatestRun(is_settled=True, complaints=current_complaints(logs.member_log(run, request, seconds)))
