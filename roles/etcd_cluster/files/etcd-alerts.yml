@@ -81,7 +81,7 @@ groups:
           summary: "etcd {{ $labels.cluster }}: the database of {{ $labels.member }} is almost full"
           description: >-
             {{ $value | humanizePercentage }} of its quota is used. At 100% the cluster rejects writes. Run
-            quorum.etcd.maintain to free space, or raise quota-backend-bytes.
+            quorum.etcd.maintain to free space, or raise quota-backend-bytes in etcd_cluster_settings.
       - alert: EtcdDatabaseFragmented
         expr: >-
           etcd_mvcc_db_total_size_in_use_in_bytes{job="etcd"} / etcd_mvcc_db_total_size_in_bytes{job="etcd"} < 0.5
@@ -117,7 +117,8 @@ groups:
           summary: "etcd {{ $labels.cluster }}: the network between {{ $labels.member }} and {{ $labels.To }} is slow"
           description: >-
             The p99 round-trip time is {{ $value | humanizeDuration }}. If the members are far apart,
-            set etcd_cluster_preset to wan.
+            set heartbeat-interval in etcd_cluster_settings to at least that many milliseconds, and election-timeout
+            to ten times as many.
 
   # These metrics come from node_exporter, if etcd_cluster_textfile_dir is set.
   - name: etcd-hosts

@@ -146,7 +146,7 @@ def _members(cluster: Cluster) -> t.Iterator[Finding]:
             yield Finding(
                 "member_unstarted",
                 f"The {member.label} is registered, but has not started.",
-                advise("Start it ({}), or remove it ({}).", terms.managed(terms.START), terms.removal(member)),
+                terms.or_removal(advise("Start it ({}).", terms.managed(terms.START)), member),
                 hex_id(member.member_id),
             )
         elif found and found.kind != ALARMED:
@@ -156,7 +156,7 @@ def _members(cluster: Cluster) -> t.Iterator[Finding]:
             yield Finding(
                 "learner_waiting",
                 f"{member.label} is a learner, which does not count towards quorum until it is promoted.",
-                advise("Promote it ({}), or remove it ({}).", terms.promotion(member), terms.removal(member)),
+                terms.or_removal(advise("Promote it ({}).", terms.promotion(member)), member),
                 member.name,
                 _position(cluster, member.member_id),
             )
@@ -202,7 +202,7 @@ def _remedy(cluster: Cluster, member: Member, kind: str) -> Text:
     if kind == FOREIGN:
         return "Stop the other cluster's etcd at its client URL, and start the member with its own data."
     if kind == NOT_FOLLOWING:
-        return "Check that the other members run, and that the peer URLs can be reached in both directions."
+        return "Check that the other members run, that no disk hangs, and that the peer URLs work in both directions."
     error = cluster.status_error_of(member.member_id)
     if error and error.code in REJECTIONS:
         return "Check its certificates, and the credentials that were sent to it."

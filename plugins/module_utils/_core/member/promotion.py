@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import Advice, advise
+from ..refusals.advice import Advice, advise, in_order
 from ..refusals.peer_urls import occupied_remedy, replaced_remedy
 from ..refusals.quorum import endpoints_remedy, snapshot_remedy, would_lose_quorum
 from ..refusals.refusal import Refusal
@@ -19,6 +19,7 @@ from ..state.quorum import (
     LAGGING,
     READY_LAG,
     Quorum,
+    delaying_disks,
     diagnosis,
     is_healthy,
     lag_of,
@@ -54,7 +55,7 @@ def voter_started(cluster: Cluster, target: Member) -> Refusal | None:
         codes.MEMBER_UNSTARTED,
         f"the {target.label} is a voting member but has not started yet",
         occupied_remedy(cluster, target, terms.FIRST_START)
-        or advise("{}, or remove it ({}). {}", terms.FIRST_START, terms.removal(target), _IF_RUNNING),
+        or in_order(terms.or_removal(terms.FIRST_START + ".", target), _IF_RUNNING),
         before=quorum_of(cluster),
     )
 
@@ -90,6 +91,8 @@ def learner_live(cluster: Cluster, target: Member) -> Refusal | None:
         description = found.description
     elif _is_behind(cluster, target) or target.member_id in cluster.live_learner_ids:
         return None
+    elif delaying_disks(cluster, target):
+        description = "responds, but a slow disk delays its raft entries"
     else:
         description = "responds, but its raft index is not advancing: it is disconnected from the leader"
     return Refusal(
