@@ -12,12 +12,12 @@ import typing as t
 from ..backup.backups import backup_findings
 from ..health import disks
 from ..health.causes import causes_first, is_explained
-from ..health.concerns import known_faults
 from ..health.consistency import DIFFERS
 from ..health.job_findings import job_concerns
 from ..state.finding import FAILURE, Finding, Symptom
 from . import membership, network, repairs, symptoms
 from .certificates import expiring_certificates, unusable_certificates
+from .known_faults import known_faults
 from .members import member_findings
 from .observation import Observation
 from .offers import is_waiting, without_refused
@@ -107,7 +107,7 @@ def _other_findings(seen: Observation, found: t.Sequence[Finding], causes: t.Seq
         *(one for result in seen.results for one in job_concerns(result)),
         *backup_findings(seen.backups),
         *(one for one in seen.others if not (has_expired and one.code == "client_certificate_missing")),
-        *known_faults([one.get("version") or "" for one in seen.cluster.get("members", ())]),
+        *known_faults(seen),
     ]
 
 

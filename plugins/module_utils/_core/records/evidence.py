@@ -49,7 +49,7 @@ class EvidenceData(t.TypedDict):
     listening: bool
     open_files: OpenFiles | None
     exit_reason: str
-    # Whether the data files have changed since the last line of the log.
+    # Whether the data files have changed since that exit.
     data_is_newer: bool
     # The last entry of the WAL, if it was read.
     last_index: int | None
@@ -61,6 +61,9 @@ class EvidenceData(t.TypedDict):
     inaccessible: list[str]
     user: str
     members: list[KnownMember]
+    # Whether the database has authentication enabled, and the features that the settings enable. None if unknown.
+    authentication: bool | None
+    features: list[str] | None
     # What the process advertises, or else its settings file. Empty if unknown.
     peer_urls: list[str]
     client_urls: list[str]
