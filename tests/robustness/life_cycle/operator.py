@@ -17,7 +17,7 @@ TRIES = 2
 """How often the operator follows the same next step."""
 _OPTION = rf"-e {PREFIX}(\w+)=([\w,./-]*\w)"
 _PLAYBOOK = re.compile(rf"quorum\.etcd\.(\w+)((?: {_OPTION})*)")
-_UNREACHABLE = re.compile(r"Bring (it )?back|Wait for .* to return")
+_UNREACHABLE = re.compile(r"[Bb]ring (it )?back|Wait for .* to return|Check the network and Ansible's login")
 _IF_CAS_ARE_LOST = "If the CA keys are lost"
 _WITHOUT_VACANT_HOSTS = re.compile(r"If the keys are lost, take ((?:n\d(?:, )?)+) out of the group")
 
@@ -142,7 +142,7 @@ class Operator:
             faults.open_port(self.site, self.site.host_at(found[1]))
         elif found := re.search(r"Remove (n\d) from the group, unless", step):
             self.site.group.remove(found[1])
-        elif found := re.search(r"(systemctl \w+ etcd\S*) on ((?:n\d(?:, )?)+)", step):
+        elif found := re.search(r"(systemctl \w+ (?:--no-block )?etcd\S*) on ((?:n\d(?:, )?)+)", step):
             for host in re.findall(r"n\d", found[2]):
                 self.site.shell(host, f"timeout 20 {found[1]}; true")
         elif found := re.search(rf"set {PREFIX}(service) to (\w+) in the inventory", step):

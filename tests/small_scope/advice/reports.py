@@ -140,7 +140,7 @@ def _inspection(state, number, healthy, urls):
     past["unfinished"] = node.condition == UNSTARTED and not (node.is_blank or state.is_foreign)
     host = {**healthy["host"], **urls, "name": _name_in_inventory(number, node), "running": is_running}
     evidence = {**healthy["evidence"], **urls, "listening": is_running, "members": [], "ports": []}
-    if node.has_files:
+    if node.has_files and (node.condition != DAMAGED or state.is_salvageable):
         evidence.update(members=_records(state), ports=_ports(state))
     if node.condition == DAMAGED:
         evidence.update(exit_reason=CRC, damage=[CRC])

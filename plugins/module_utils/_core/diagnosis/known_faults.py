@@ -19,6 +19,7 @@ from .observation import MemberHost, Observation
 
 _OLDEST_MAINTAINED = min(versions.RECOMMENDED_VERSIONS)
 _LAST_3_4 = "3.4.45"
+_REPLICATION = "replication"
 _BACKPORTS = "A distribution's package may have fixes that its version number does not show."
 
 # The parsed versions, oldest first, by the text that the members report.
@@ -58,6 +59,8 @@ def _faults_of(version: versions.Version, unused: t.Container[str]) -> list[str]
     for advisory in ADVISORIES:
         if advisory.affects(version) and advisory.feature not in unused:
             faults.append(": ".join(filter(None, (advisory.name, advisory.rule.summary))))
+    if _REPLICATION not in unused and versions.RECEIVED_SNAPSHOT_NOT_SYNCED.affects(version):
+        faults.append(versions.RECEIVED_SNAPSHOT_NOT_SYNCED.summary)
     if bugs and not faults:
         return ["upgrades to this version are refused, because it is vulnerable once TLS or authentication is enabled"]
     return faults
@@ -66,6 +69,8 @@ def _faults_of(version: versions.Version, unused: t.Container[str]) -> list[str]
 def _unused_features(seen: Observation) -> set[str]:
     """Only those that are known to be off."""
     unused = set()
+    if len(seen.members) == 1:
+        unused.add(_REPLICATION)
     # The database of a member that is down or behind may predate a change.
     stored = [host.evidence.get("authentication") for host in seen.hosts if seen.is_healthy(host)]
     if False in stored and True not in stored:

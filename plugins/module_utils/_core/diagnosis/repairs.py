@@ -209,6 +209,10 @@ def unreachable(roster: Roster, host: str) -> Text:
         return in_order(bring_back, _INSPECT if roster.is_incomplete else LATER)
     if named:
         return in_order(bring_back, _retire(roster, named[0], "If it is lost"))
+    if not (roster.unclaimed or roster.is_incomplete):
+        # After a recovery, it has the data of the previous cluster.
+        leave = advise("The cluster has no member there, so {}.", manual.drop_hosts([host]))
+        return in_order(leave, advise("If it is to join, {}.", bring_back._replace(text="bring it back")))
     # The inventory may have another name for its member.
     steps = [
         _retire(

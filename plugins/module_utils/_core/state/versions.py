@@ -181,6 +181,12 @@ MAY_REJECT_PLAINTEXT = VersionRule(
     {(3, 4): None, (3, 5): 8},
 )
 
+# etcd issue 22340; 3.5.35 server/etcdserver/api/snap/db.go SaveDBFrom syncs the directory after the rename.
+RECEIVED_SNAPSHOT_NOT_SYNCED = VersionRule(
+    "a member that loses power just after it received a snapshot may fail to start",
+    {(3, 4): None, (3, 5): 35, (3, 6): 15, (3, 7): 2},
+)
+
 # 3.6.18 server/storage/backend/backend.go defrag syncs the directory after the rename.
 DEFRAG_NOT_SYNCED = VersionRule(
     "a power loss after a defragmentation may bring back the member's old database",

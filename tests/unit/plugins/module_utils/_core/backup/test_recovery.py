@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import replace
 
 import pytest
@@ -183,7 +184,7 @@ def test_damaged_host_cannot_be_the_survivor():
     assert playbook_step(refused(hosts)).endswith("=m2")
     found = refused(hosts, "m1")
     assert found.code == "no_survivor"
-    assert playbook_step(found) == "Choose one of these hosts: m2."
+    assert re.findall(r"etcd_cluster_\w+|m\d", playbook_step(found)) == ["etcd_cluster_recover_from", "m2"]
 
 
 def test_restore_is_suggested_without_any_data():

@@ -73,6 +73,7 @@ def test_unknown_versions_get_no_warning(release):
 def test_every_advisory_and_critical_bug_is_listed_once():
     finding = warning(running("3.5.1 3.5.8 3.6.0", features=None))
     bugs = {rule.summary for rule in versions.CRITICAL_BUGS if rule is not versions.SECURITY_ADVISORIES}
+    bugs.add(versions.RECEIVED_SNAPSHOT_NOT_SYNCED.summary)
     assert listed(finding) == list(ADVISORIES)
     assert bugs <= set(finding["evidence"])
     assert len(finding["evidence"]) == len(ADVISORIES) + len(bugs)
@@ -106,9 +107,15 @@ def test_nothing_is_ruled_out_without_the_hosts():
     assert features_of(warning(running("3.5.16", False), hosts=[])) == {AUTHENTICATION, TLS, SPLIT_PORT_CRL}
 
 
-def test_without_tls_and_authentication_only_a_refused_release_is_reported():
-    assert running("3.5.16", False, []).codes() == []
-    assert listed(warning(running("3.7.0", False, []))) == []
+def test_without_tls_and_authentication_only_the_fault_of_replication_remains():
+    assert warning(running("3.5.16", False, []))["evidence"] == [versions.RECEIVED_SNAPSHOT_NOT_SYNCED.summary]
+
+
+@pytest.mark.parametrize(("release", "is_reported"), [("3.5.16", False), ("3.7.0", True)])
+def test_a_single_member_without_those_features_is_reported_only_on_a_refused_release(release, is_reported):
+    incident = running(release, False, []).excluded("h2", "h3")
+    incident.members = {"h1": incident.members["h1"]}
+    assert ("version_bug" in incident.codes()) == is_reported
 
 
 def test_another_tools_cluster_is_judged_by_its_settings_and_gets_no_playbook():
