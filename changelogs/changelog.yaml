@@ -918,7 +918,11 @@ releases:
         the quota, or accept ``quota_exceeded``.'
       bugfixes:
       - Molecule scenarios - ``molecule test -s role_killed`` no longer requires ``QUORUM_ETCD_HOPS``.
+      - Next steps name the variable or option to change, such as ``etcd_cluster_member_name``
+        for a renamed host.
       - The execution environment includes ``age`` on Fedora, Debian and Ubuntu.
+      - The next steps of ``slow_peer`` and ``leader_changes`` name the timeouts to
+        change, instead of a preset that explicit settings override.
       - backup, etcd_backup - if one item of the recipients had further keys after
         an SSH key, only that SSH key could decrypt the backup. Now every key is used,
         or the input is refused.
@@ -930,16 +934,26 @@ releases:
       - etcd_cluster role - show the timers, encryption, recipients, off-site copies,
         rehearsals, retention and sandbox settings that a run removes before the change,
         also with ``--check`` alone.
+      - etcd_cluster role - the diagnosis finds a failure in a log file that has just
+        been rotated, and a running member's warnings in its log file or pod log.
+      - etcd_cluster role - the diagnosis no longer takes a log line of an earlier
+        run of etcd as the cause. With a log file and ``log-level`` above ``info``,
+        a repaired member that was later stopped was ``data_damaged``, with ``replace``
+        as its next step.
       - etcd_cluster_info - ``healthy`` is false under the alarm of a removed member,
         or one without a member ID.
       - etcd_cluster_info - a member that Raft treats as a learner no longer counts
         as a voting member. The playbooks also find it in the members' databases.
+      - etcd_cluster_info - report a disk that is slow now as ``slow_disk``, after
+        any uptime and before the findings that it causes. It is then also in ``concerns``,
+        which lists failures before warnings.
       - etcd_gate - no longer refuse to stop a member only because ``etcd_network_active_peers``
         has stayed at 0 after a partition.
       - etcd_member - a removal by a ``member_id`` that was rounded to a floating-point
         number fails with ``ambiguous_identity`` and names the member, instead of
         reporting ``ok``. Other states, ``etcd_leader`` and ``etcd_defrag`` also name
         the member.
+      - etcd_member - name the disk instead of the network if slow syncs cause a refusal.
       - etcd_member - wait for a learner as long as it is receiving its snapshot,
         up to ``wait_timeout``. Before, a transfer below 10 MiB/s failed as if the
         learner were dead. Gates, ``status`` and ``replace`` also recognize the transfer.
@@ -964,6 +978,21 @@ releases:
         names, and those of version 0.4.0 no longer hide their backups.
       - restore, etcd_backup - a full disk or an unknown failure of age is ``path_unusable``,
         and no longer ``snapshot_damaged``.
+      - status, check - a member that never started is ``member_unstarted`` instead
+        of ``data_lost``.
+      - status, check - a playbook that would refuse is dropped without the other
+        remedies of its step. ``recover`` is not offered if no host has usable data.
+      - status, check - a split cluster no longer also gets findings about its peer
+        URLs and members.
+      - status, check - give working steps for members outside the group, lost hosts
+        whose member has another name, damaged learners, and repairs that an unfinished
+        join blocks.
+      - status, check - the first finding has a step that can be taken now. Before,
+        all findings could wait for each other, for example when a voting member that
+        never started had cost the quorum.
+      - status, check - the step for a stopped member of another tool restarts no
+        other member, and a printed ``systemctl start`` does not wait for a quorum
+        that is missing.
       - test bed - the Molecule driver reports an unusable Docker engine or an invalid
         option once, in ``create``. ``destroy`` fails only for a scenario that has
         hosts.
@@ -978,9 +1007,17 @@ releases:
         file, with its comments.
       - check - fail with ``offsite_unencrypted`` while a timer of an encrypting cluster
         copies plaintext off-site.
+      - cluster_findings, status_table - include that warning.
+      - etcd_certificate_plan - return ``ca_causes``.
+      - etcd_cluster role - ``status`` and ``check`` warn about etcd's security advisories
+        on every affected version, not only on 3.7.0. One ``version_bug`` finding
+        lists those that can apply and the critical bugs, and names the version to
+        upgrade to.
       - etcd_cluster_info - add ``receiving_snapshot`` to each member, and the findings
         ``receiving_snapshot``, ``vote_lost`` and ``links_unverified``.
       - etcd_host_info - return ``backups.settings`` and ``service.hardening``.
+      - etcd_host_info - return ``unreadable`` for a timer whose status file cannot
+        be read.
       - etcd_member - ``state=present`` returns the ``environment`` of an unstarted
         voting member that costs the quorum, as after ``etcdctl member add`` on a
         single member. For other tasks, the next step of ``no_quorum`` names that
@@ -1014,10 +1051,14 @@ releases:
     fragments:
     - 0.5.0-porting.yml
     - 0.5.0.yml
+    - advisories.yml
     - age-keys.yml
     - bare-molecule.yml
+    - earlier-runs.yml
     - member-preview.yml
     - protections.yml
+    - remedies.yml
     - replay-results.yml
+    - slow-disk-and-settings.yml
     - true-health.yml
     release_date: '2026-12-31'
