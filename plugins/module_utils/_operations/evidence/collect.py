@@ -53,12 +53,13 @@ def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subje
     """Raises OSError if the member's files cannot be opened."""
     service, data_dir, wal_dir = subject.service, subject.data_dir, subject.wal_dir
     changed = files.last_change(data_dir, wal_dir)
+    written = files.last_write(data_dir, wal_dir)
     state, age = process.state_and_age(service.pid)
     is_running = bool(state) or is_in_use(data_dir)
     if is_running:
         latest = latest_run.of_running(run, request, service, age)
     else:
-        latest = latest_run.of_stopped(run, request, service, files.last_write(data_dir, wal_dir))
+        latest = latest_run.of_stopped(run, request, service, written)
     reason = latest.failure.reason
     known, user = exits.exit_of(reason), service.shown("User")
     is_unexplained = known is exits.UNKNOWN and bool(reason or not is_running)
@@ -90,7 +91,7 @@ def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subje
         "listening": is_running and not reason and ports.is_listening(listen_urls),
         "open_files": process.open_files(service.pid),
         "exit_reason": reason[:_LINE_LENGTH],
-        "data_is_newer": bool(reason) and changed > latest.failure.time + _LAST_WRITE_SECONDS,
+        "data_is_newer": bool(reason) and _is_newer(changed, written, latest.failure.time),
         "last_index": directory.last_index if directory else None,
         "wal_span": list(span) if span else None,
         "complaints": [line[:_LINE_LENGTH] for line in latest.complaints[-_COMPLAINTS:]],
@@ -111,6 +112,12 @@ def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subje
         "now": logs.time_text(time.time()),
         "ended": time.time(),
     }
+
+
+def _is_newer(changed: float, written: float, failed: float) -> bool:
+    """Returns whether the data has changed since a failure. Only a write can be that of the failing process."""
+    allowance = _LAST_WRITE_SECONDS if changed == written else 0.0
+    return changed > failed + allowance
 
 
 def _stored_members(database: DatabaseContent | None) -> tuple[tuple[Member, ...], bool]:

@@ -60,6 +60,12 @@ def test_files_that_have_changed_since_the_failure(disk, offset, is_newer):
     assert (found["data_is_newer"], found["damage"], found["last_index"]) == (is_newer, [], 6)
 
 
+def test_files_that_were_moved_into_place_right_after_the_failure(disk):
+    for path in disk.wal.parent.rglob("*"):
+        os.utime(path, (1, 1))
+    assert evidence(disk, CRC, disk.wal.stat().st_ctime - 0.01)["data_is_newer"]
+
+
 def test_a_file_that_cannot_be_opened_is_an_error(disk):
     (disk.wal / "0000000000000001-0000000000000009.wal").mkdir()
     with pytest.raises(IsADirectoryError):
