@@ -926,6 +926,8 @@ releases:
       - backup, etcd_backup - if one item of the recipients had further keys after
         an SSH key, only that SSH key could decrypt the backup. Now every key is used,
         or the input is refused.
+      - deploy, replace - a repeated join no longer fails if the earlier learner starts
+        between the inspection and the plan.
       - etcd_backup - blank or omitted ``recipients`` are refused with ``recipients_missing``
         if the cluster's newest backup in ``dest`` is encrypted.
       - etcd_cluster role - encrypted backups were ignored when the role selected

@@ -9,3 +9,4 @@ bugfixes:
   - status, check - a member that never started is ``member_unstarted`` instead of ``data_lost``.
   - status, check - the step for a stopped member of another tool restarts no other member, and a printed
     ``systemctl start`` does not wait for a quorum that is missing.
+  - deploy, replace - a repeated join no longer fails if the earlier learner starts between the inspection and the plan.

@@ -214,7 +214,8 @@ def _plan_online(cluster: Cluster, hosts: t.Sequence[Host], overrides: Overrides
         refusal = check_data_ownership(cluster, host, overrides)
         if refusal:
             return refusal
-        if is_stale(cluster, host) or _needs_rebuild(cluster, host, overrides) or misplaced[host.name]:
+        is_replaced = _needs_rebuild(cluster, host, overrides) or misplaced[host.name]
+        if is_stale(cluster, host) or is_replaced or _may_have_started(cluster, host):
             wipes.append(host)
     is_log_clean = _is_log_clean(cluster, hosts)
     desired = tuple(
@@ -315,6 +316,16 @@ def _assume_down(cluster: Cluster, name: str) -> Cluster:
 def _needs_rebuild(cluster: Cluster, host: Host, overrides: Overrides) -> bool:
     member = cluster.member(host.data_dir.member_id)
     return host.name == overrides.rebuild and member is not None and member.is_voter
+
+
+def _may_have_started(cluster: Cluster, host: Host) -> bool:
+    """Returns whether an empty host may have got the data of a learner that the plan replaces because it is down.
+
+    systemd retries a failed first start, which can succeed after the inspection.
+    """
+    if host.first_start is None or not host.data_dir.is_vacant:
+        return False
+    return any(learner.name == host.name and not cluster.status_of(learner.member_id) for learner in cluster.learners)
 
 
 def _misplaced_learner(cluster: Cluster, host: Host, hosts: t.Sequence[Host]) -> int:
