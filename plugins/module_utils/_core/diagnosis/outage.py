@@ -67,7 +67,7 @@ def _first_start(roster: Roster, member: KnownMember) -> Text:
     seen = roster.seen
     if seen.context == FOREIGN:
         return manual.first_start(roster, member)
-    if roster.lost or seen.unreachable or roster.joining != [member] or "members" not in seen.cluster:
+    if roster.lost or roster.blocked or seen.unreachable or roster.joining != [member] or "members" not in seen.cluster:
         return ""
     if member in roster.absent:
         return manual.first_start(roster, member)

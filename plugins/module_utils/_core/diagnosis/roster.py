@@ -57,6 +57,7 @@ class Roster:
         if self.is_incomplete or not (self.seen.hosts or self.seen.blank_hosts or self.seen.unreachable):
             return []
         hosted = [self.seen.member_on(result["host"]) for result in self.seen.results]
+        hosted += self.registered_for(self.seen.hosts)
         return [member for member in self.seen.members if member not in hosted]
 
     @property
@@ -127,6 +128,11 @@ class Roster:
 
     def members_of(self, hosts: t.Iterable[MemberHost]) -> list[KnownMember]:
         return [member for member in map(self.seen.member_of, hosts) if member]
+
+    def registered_for(self, hosts: t.Iterable[MemberHost]) -> list[KnownMember]:
+        """Returns the unstarted members at the hosts' peer URLs. A host may still have an earlier member's data."""
+        urls = [host.observed["host"]["peer_urls"] for host in hosts]
+        return [member for member in self.seen.members if not member["name"] and member["peer_urls"] in urls]
 
     def selector(self, member: KnownMember) -> str:
         """Returns the value of etcd_cluster_member for the member: its name if that is unique, or else its ID."""

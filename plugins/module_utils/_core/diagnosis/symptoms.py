@@ -102,7 +102,8 @@ def with_symptoms(roster: Roster, cause: Finding, causes: t.Sequence[Finding]) -
 
 def _labels(roster: Roster, cause: Finding) -> list[str]:
     """Returns what the cluster may call the member of this cause."""
-    members = roster.members_of(host for host in roster.seen.hosts if host.name == cause.member)
+    hosts = [host for host in roster.seen.hosts if host.name == cause.member]
+    members = [*roster.members_of(hosts), *roster.registered_for(hosts)]
     is_named = any(member["name"] == cause.member for member in roster.seen.members)
     if cause.code == "host_unreachable" and cause.member and not is_named:
         members += [member for member in roster.unclaimed if member in roster.missing]

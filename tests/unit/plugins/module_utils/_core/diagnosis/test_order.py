@@ -59,6 +59,14 @@ def test_an_unfinished_join_is_no_loss_of_data(fields, expected):
     assert (found.code, actions(found.next_step)) == ("member_unstarted", expected)
 
 
+@pytest.mark.parametrize(("origin", "playbook"), [(None, "deploy"), ("unit", "replace")])
+def test_a_member_that_was_added_again_cannot_start_with_its_old_data(origin, playbook):
+    incident = Incident(origin).down("h3")
+    incident.members["h3"].update(id="b3", name="")
+    (found,) = findings(reporting(incident, "member_unstarted", "b3"))
+    assert (found.code, actions(found.next_step)) == ("member_removed", ["drop_host", playbook])
+
+
 def test_a_lost_vote_is_not_rebuilt_without_all_hosts():
     found = findings(reporting(Incident(), "vote_lost", "n3"), skipped=["h4"])[0]
     assert (found.code, actions(found.next_step)) == ("vote_lost", [])
