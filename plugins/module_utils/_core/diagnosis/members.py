@@ -34,13 +34,13 @@ _RESERVED_FILES = 150
 
 def member_findings(seen: Observation) -> tuple[list[Finding], Roster]:
     """Finds all causes before any next step, because the repair of one member depends on the state of the others."""
-    causes = {host.name: next(_causes(seen, host), None) for host in seen.hosts}
+    causes = {host.host: next(_causes(seen, host), None) for host in seen.hosts}
     differing = disagreement(seen)
     wrong = differing.wrong if differing else []
     roster = _roster(seen, causes, differing)
     found = list(differing.findings(lambda _name: repairs.resolve(roster, wrong))) if differing else []
     for host in seen.hosts:
-        cause = causes[host.name]
+        cause = causes[host.host]
         if cause and host.name not in wrong:
             step = in_order(cause.next_step, _repair(roster, host, cause))
             found.append(cause._replace(member=host.name, next_step=step))
@@ -52,11 +52,13 @@ def member_findings(seen: Observation) -> tuple[list[Finding], Roster]:
 
 
 def _roster(seen: Observation, causes: t.Mapping[str, Finding | None], differing: Disagreement | None) -> Roster:
-    codes = {name: cause.code for name, cause in causes.items() if cause}
-    codes.update(dict.fromkeys(differing.wrong if differing else (), DIFFERS))
+    """Sorts the hosts by their causes, which are keyed by inventory name, since two hosts may share a member name."""
+    codes = {host: cause.code for host, cause in causes.items() if cause}
+    if differing:
+        codes.update({host.host: DIFFERS for host in seen.hosts if host.name in differing.wrong})
 
     def hosts_with(*wanted: str) -> list[MemberHost]:
-        return [host for host in seen.hosts if codes.get(host.name, "") in wanted]
+        return [host for host in seen.hosts if codes.get(host.host, "") in wanted]
 
     stopped = hosts_with(STOPPED)
     lost = hosts_with(*_LOST, DIFFERS)
@@ -70,6 +72,7 @@ def _roster(seen: Observation, causes: t.Mapping[str, Finding | None], differing
         lost=lost,
         removed=removed,
         unjoined=unjoined,
+        unidentified=[host for host in hosts_with(*stored_data.MOVED) if not seen.member_of(host)],
         moved=len(hosts_with("address_changed")),
         held=hosts_with(exits.CHECK_FAILED.code) if differing else [],
         is_disputed=bool(differing and not differing.wrong),

@@ -39,6 +39,8 @@ class Roster:
     removed: t.Sequence[MemberHost]
     # They are configured as members, but have yet to join.
     unjoined: t.Sequence[MemberHost]
+    # Those of `blocked` whose data is not where the inventory says, and that match no member by name or address.
+    unidentified: t.Sequence[MemberHost]
     # The number of members whose address has changed.
     moved: int
     # Those of `blocked` that etcd's initial corruption check keeps from starting, and that may be right.
@@ -48,8 +50,8 @@ class Roster:
 
     @property
     def is_incomplete(self) -> bool:
-        """Whether a host may be up, but was not inspected."""
-        return bool(self.seen.failed or self.seen.skipped)
+        """Whether a host may be up, but its member was not inspected."""
+        return bool(self.seen.failed or self.seen.skipped or self.unidentified)
 
     @cached_property
     def absent(self) -> list[KnownMember]:

@@ -53,6 +53,11 @@ def renamed(incident, host):
     return incident
 
 
+def unidentified(incident, host):
+    """Neither the data, the name nor the address shows which member the host has."""
+    return renumbered(renamed(incident, host), host).other_directory(host, "wal_dir")
+
+
 def all_in(name, incident):
     for host in HOSTS:
         incident.other_directory(host, name)
@@ -94,6 +99,11 @@ LOOK_ALIKES = {
         "auth_failed",
     ),
     "renamed, and only SSH fails": (lambda: unreachable_only(renamed(Incident(), "h3"), "h3"), "host_unreachable"),
+    "unidentified member, and SSH fails": (
+        lambda: without_response(unreachable_only(unidentified(Incident(), "h1"), "h2")),
+        "host_unreachable",
+    ),
+    "unidentified stopped member": (lambda: unidentified(Incident().down("h3"), "h3"), "wal_dir_changed"),
     "new addresses": (lambda: without_response(renumbered(Incident(), *HOSTS)), "query_failed"),
 }
 
@@ -135,6 +145,12 @@ def test_a_host_that_does_not_answer_may_be_lost():
 def test_the_member_of_a_lost_host_is_removed_by_its_own_name():
     found = renamed(Incident(), "h3").gone("h3").findings()[0]
     assert arguments_in(found["next_step"], "remove") == ["-e", "etcd_cluster_member=n3"]
+
+
+@pytest.mark.parametrize("damaged", ["h2", "h3"])
+def test_hosts_with_one_member_name_do_not_share_a_cause(damaged):
+    incident = renamed(renamed(Incident(), "h2"), "h3").down(damaged, CRC)
+    assert incident.codes().count("data_damaged") == 1
 
 
 def test_a_running_member_is_not_to_be_started():
