@@ -62,6 +62,10 @@ class Http2Call(io.RawIOBase):
         self._sock = sock
         self._reader = io.BufferedReader(self, _READ_AHEAD)
         self._consumed = 0
+        self._unsent = memoryview(b"")
+        self._initial_window = _DEFAULT_WINDOW
+        # The bytes that the server allows on the connection, and on the stream.
+        self._send_windows = {0: _DEFAULT_WINDOW, _STREAM: _DEFAULT_WINDOW}
 
     def readable(self) -> bool:
         return True
@@ -71,23 +75,22 @@ class Http2Call(io.RawIOBase):
         return self._sock.recv_into(buffer)
 
     def request(self, headers: t.Iterable[tuple[str, str]], content: bytes) -> None:
-        """Raises OSError."""
+        """Sends as much as flow control allows. `content()` sends the rest. Raises OSError."""
         settings = ((_HEADER_TABLE_SIZE, 0), (_ENABLE_PUSH, 0), (_INITIAL_WINDOW, _WINDOW))
-        starts = range(0, len(content), _MAX_FRAME_BYTES)
-        *chunks, last = [content[start : start + _MAX_FRAME_BYTES] for start in starts] or [b""]
+        self._unsent = memoryview(content)
+        body = self._data_frames() or [_frame(_DATA, _END_STREAM, _STREAM, b"")]
         self._send(
             _PREFACE,
             _frame(_SETTINGS, 0, 0, b"".join(_SETTING.pack(*setting) for setting in settings)),
             _frame(_WINDOW_UPDATE, 0, 0, _UINT32.pack(_WINDOW - _DEFAULT_WINDOW)),
             _frame(_HEADERS, _END_HEADERS, _STREAM, hpack.encode(headers)),
-            *(_frame(_DATA, 0, _STREAM, chunk) for chunk in chunks),
-            _frame(_DATA, _END_STREAM, _STREAM, last),
+            *body,
         )
 
     def content(self) -> t.Iterator[bytes]:
         """Yields the response body in chunks. Raises OSError, NotHttp2 and Reset."""
         while True:
-            kind, flags, content = self._next_frame()
+            kind, flags, stream, content = self._next_frame()
             if kind == _DATA:
                 self._update_window(len(content))
                 yield _without_padding(flags, content)
@@ -99,14 +102,40 @@ class Http2Call(io.RawIOBase):
                 self._reply(_frame(kind, _ACK, 0, content if kind == _PING else b""))
             if kind in (_DATA, _HEADERS) and flags & _END_STREAM:
                 return
+            if self._unsent:
+                self._update_send_windows(kind, stream, content)
+                self._reply(*self._data_frames())
 
-    def _next_frame(self) -> tuple[int, int, bytes]:
-        high, low, kind, flags, _stream = _FRAME_HEADER.unpack(self._read_exactly(_FRAME_HEADER.size))
+    def _data_frames(self) -> list[bytes]:
+        """Takes the next frames of the request, as far as both windows allow."""
+        frames: list[bytes] = []
+        while True:
+            size = min(len(self._unsent), _MAX_FRAME_BYTES, *self._send_windows.values())
+            if size <= 0:
+                return frames
+            flags = _END_STREAM if size == len(self._unsent) else 0
+            frames.append(_frame(_DATA, flags, _STREAM, bytes(self._unsent[:size])))
+            self._unsent = self._unsent[size:]
+            for stream in self._send_windows:
+                self._send_windows[stream] -= size
+
+    def _update_send_windows(self, kind: int, stream: int, content: bytes) -> None:
+        if kind == _WINDOW_UPDATE and stream in self._send_windows:
+            self._send_windows[stream] += int.from_bytes(content[:4], "big")
+        elif kind == _SETTINGS:
+            if len(content) % _SETTING.size:
+                raise NotHttp2("a SETTINGS frame has an invalid size")
+            initial = dict(_SETTING.iter_unpack(content)).get(_INITIAL_WINDOW, self._initial_window)
+            self._send_windows[_STREAM] += initial - self._initial_window
+            self._initial_window = initial
+
+    def _next_frame(self) -> tuple[int, int, int, bytes]:
+        high, low, kind, flags, stream = _FRAME_HEADER.unpack(self._read_exactly(_FRAME_HEADER.size))
         size = high << 8 | low
         if size > _MAX_FRAME_BYTES:
             raise NotHttp2(f"oversized frame of {size} bytes")
         self.has_responded = True
-        return kind, flags, self._read_exactly(size)
+        return kind, flags, stream, self._read_exactly(size)
 
     def _read_exactly(self, size: int) -> bytes:
         content = self._reader.read(size)
