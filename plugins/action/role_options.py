@@ -65,6 +65,7 @@ class ActionModule(Action):
 
     def execute(self, task_vars: dict[str, t.Any]) -> Result:
         _valid, arguments = self.validate_argument_spec(argument_spec=ARGUMENTS)
+        arguments["entry_point"] = entry_points.selected(arguments["entry_point"], task_vars)
         self._task_vars = task_vars
         self._facts: dict[str, t.Any] = {}
         self._parsed: t.Mapping[str, t.Any] = {}
@@ -152,6 +153,7 @@ class ActionModule(Action):
                 "other_data": unclaimed_data(_options(parsed), instances, found.get("data_dirs", ())),
                 "adopted": adopted,
                 "sources": self._variables.sources_of(self._task, self._task_vars, adopted)._asdict(),
+                "command_line": self._variables.command_line(parsed.values),
                 "default_address": address,
                 "addressing": addressing,
             }

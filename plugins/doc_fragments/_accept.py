@@ -30,9 +30,11 @@ options:
       - data_lost
       - disk_full
       - disk_read_only
+      - keys_differ
       - learner_not_live
       - learner_not_ready
       - member_unstarted
+      - other_cluster_backup
       - peer_url_unreachable
       - quorum_can_return
       - quota_exceeded

@@ -21,11 +21,14 @@ options:
     description:
       - V(listed) describes the backups in O(directory), and the file at O(path).
       - V(restored) describes what earlier restores have left in O(records_dir), O(directory) and O(revision_file).
+      - V(described) verifies and reads the snapshot at O(path).
       - V(fetched) copies the file at O(path) to the controller.
+      - V(placed) copies it to O(target).
+      - V(discarded) deletes the temporary file at O(path) with its directory, also in check mode.
       - V(stored) copies the replay result at O(path) to O(directory), unless a backup there has its checksum.
       - V(checked) verifies that C(age) can encrypt for O(recipients).
     type: str
-    choices: [listed, restored, fetched, stored, checked]
+    choices: [listed, restored, described, fetched, placed, stored, discarded, checked]
     required: true
   directory:
     description: The backup directory.
@@ -33,6 +36,19 @@ options:
   path:
     description: A snapshot on the host.
     type: path
+  is_temporary:
+    description: Whether O(path) is a temporary file, which is linked instead of copied.
+    type: bool
+    default: false
+    version_added: 0.5.0
+  sha256:
+    description: The checksum that the copy at O(target) must have.
+    type: str
+    version_added: 0.5.0
+  target:
+    description: The path of a copy on the same host.
+    type: path
+    version_added: 0.5.0
   count_keys:
     description: Whether to count the keys of the newest backups, which reads their files.
     type: bool
@@ -77,6 +93,11 @@ backups:
   elements: dict
   returned: when O(state=listed)
   sample: [{path: /var/backups/etcd/2026-12-18T03-02-11Z.db, revision: 980, key_count: 412}]
+contents:
+  description: The last entry, the size, the key count and the hash of the root password.
+  type: dict
+  returned: with RV(snapshot)
+  sample: {raft_index: 1002, database_size: 20480000, key_count: 412, root_hash: null}
 earlier:
   description: The restore records, the saved replay results, and the initial revision of the last restore.
   type: dict
@@ -92,6 +113,11 @@ problem:
   type: str
   returned: when O(state=listed)
   sample: ""
+snapshot:
+  description: As in M(quorum.etcd.etcd_snapshot). V(null) for a file that must first be decrypted or unpacked.
+  type: dict
+  returned: when O(state=described)
+  sample: {revision: 980}
 staged_size:
   description: The size of the file to fetch.
   type: int

@@ -17,6 +17,15 @@ extends_documentation_fragment:
   - quorum.etcd._attributes
   - quorum.etcd._attributes.full_support
 options:
+  state:
+    description:
+      - V(described) describes the WALs.
+      - V(searched) compares one with a backup, and finds the later deletions.
+      - V(applied) applies one to a copy of the backup.
+    type: str
+    choices: [described, searched, applied]
+    default: described
+    version_added: 0.5.0
   data_dir:
     description: The member's data directory. etcd may be running.
     type: path
@@ -29,8 +38,22 @@ options:
     type: bool
     default: false
   src:
-    description: The backup on the controller. Without it, the module only describes the WALs.
+    description: The backup on the controller, or for V(searched) its outline.
     type: path
+  path:
+    description: The backup on the host, instead of O(src).
+    type: path
+    version_added: 0.5.0
+  sha256:
+    description: The checksum with which the backup was verified.
+    type: str
+    version_added: 0.5.0
+  patterns:
+    description: The keys whose puts and deletions are listed.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.5.0
   suffix:
     description: The suffix of the directories to use, if a restore has set them aside.
     type: str
@@ -42,16 +65,27 @@ options:
     description: The last entry of this WAL that is known to be committed.
     type: int
   program:
-    description: The etcd binary. Without it, the WAL is only verified and searched for deletions.
+    description: The etcd binary.
     type: path
-  dest:
-    description: The path on the controller to which the action plugin fetches the result.
-    type: path
+  image:
+    description: The container image from which to copy the binary temporarily, instead of O(program).
+    type: str
+    version_added: 0.5.0
+  only_keys:
+    description: Whether to omit the compaction and the checksum of the result.
+    type: bool
+    default: false
+    version_added: 0.5.0
+  keep_staged:
+    description: Whether the action plugin keeps the result on the host, and returns its path.
+    type: bool
+    default: false
+    version_added: 0.5.0
   staging:
-    description: The temporary path of the snapshot on the host. Set by the action plugin.
+    description: The temporary path on the host. Set by the action plugin.
     type: path
   staging_size:
-    description: Only verify that this many bytes are free at O(staging). Set by the action plugin.
+    description: Only verify that there is room for a file of this size at O(staging). Set by the action plugin.
     type: int
 """
 
@@ -62,23 +96,37 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-deletions:
-  description: The largest and the latest deletions after the backup, without any value.
-  type: list
-  elements: dict
-  returned: when O(src) is set
-  sample: [{index: 1204, target: prefix /orders/, user: root, key_count: 375}]
+difference:
+  description: The evidence that the member has another history than the backup. Empty without any.
+  type: str
+  returned: when O(state=searched)
+  sample: ""
+found:
+  description: The notable groups of deletions, and the writes to O(patterns). V(null) if the WAL is not usable.
+  type: dict
+  returned: when O(state=searched)
+  sample: {deletions: [], writes: [], write_count: 0}
+gap:
+  description: Why the WAL does not continue the backup. Empty if it does.
+  type: str
+  returned: when O(state=searched)
+  sample: ""
+history:
+  description: Digests of some writes in the member's database, to compare with a backup on the controller.
+  type: dict
+  returned: when O(state=searched)
+  sample: {compacted: 0, records: [], creation: ""}
 logs:
   description: The IDs, the last entry and the commit index of each WAL.
   type: list
   elements: dict
-  returned: unless O(src) is set
+  returned: when O(state=described)
   sample: [{directory: /var/lib/etcd/data/member/wal, last_index: 1210, commit: 1210}]
-staged_size:
-  description: The size of the file to fetch.
-  type: int
-  returned: when O(dest) is set
-  sample: 20480032
+staged:
+  description: The temporary file with the result.
+  type: str
+  returned: when O(keep_staged=true)
+  sample: /root/.ansible/tmp/ansible-tmp-1/etcd-backup.db
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import member_replay

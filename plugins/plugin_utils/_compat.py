@@ -45,6 +45,10 @@ def command_line(name: str) -> t.Sequence[str]:
     return tuple(cli_context.CLIARGS.get(name, ()))
 
 
+def parsed_command_line() -> t.Mapping[str, t.Any]:
+    return dict(cli_context.CLIARGS)
+
+
 def inventory_variables(task: t.Any, loader: t.Any, name: str, paths: t.Iterable[str]) -> list[t.Mapping[str, t.Any]]:
     """Unlike hostvars, these have nothing from the playbook's directory, its tasks or the command line."""
     manager = task.get_variable_manager()

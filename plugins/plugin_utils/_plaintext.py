@@ -12,6 +12,7 @@ the name identifies it to the next run.
 from __future__ import annotations
 
 import contextlib
+import json
 import os
 import shutil
 import socket
@@ -29,6 +30,7 @@ from ..module_utils._operations.lease.controller import Processes
 from ._compat import file_content
 
 _PREFIX = "quorum-etcd-plaintext"
+_HOST_FILE = "host-file.json"
 
 
 def _own() -> Path:
@@ -52,6 +54,16 @@ def temporary_directory() -> t.Iterator[str]:
         yield directory
     finally:
         shutil.rmtree(directory, ignore_errors=True)
+
+
+def note_host_file(host: str, path: str) -> None:
+    """Notes a temporary file on a host. After a failure, no registered result would name it. Raises OSError."""
+    Path(new_directory(), _HOST_FILE).write_text(json.dumps([host, path]), "utf-8")
+
+
+def host_files() -> list[list[str]]:
+    """Returns the host and the path of each noted file."""
+    return sorted(json.loads(note.read_text("utf-8")) for note in _own().glob(f"*/{_HOST_FILE}"))
 
 
 def remove() -> None:

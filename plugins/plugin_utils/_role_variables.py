@@ -16,9 +16,11 @@ from pathlib import Path
 from ansible.errors import AnsibleActionFail, AnsibleError
 
 from ..module_utils._core.options import parser, sources
+from ..module_utils._core.options.command_line import repeated
 from ..module_utils._core.options.converters import is_literal_empty_list
 from ..module_utils._core.options.variables import PREFIX, RECIPIENTS
-from ._compat import as_data, command_line, extra_variables, inventory_variables
+from ..module_utils._core.records.options import CommandLine
+from ._compat import as_data, command_line, extra_variables, inventory_variables, parsed_command_line
 
 DEFAULT_ADDRESS = "etcd_cluster__default_address"
 _DEFAULTS = Path(__file__).parents[2] / "roles" / "etcd_cluster" / "defaults" / "main.yml"
@@ -102,6 +104,16 @@ class RoleVariables:
             adoptable=[name for name in sources.RECORDED if name in values and values[name] != defaults.get(name)],
         )
 
+    def command_line(self, values: t.Mapping[str, t.Any]) -> CommandLine:
+        """Returns what a printed command must repeat. An inline variable may override one from a file."""
+        in_files = {name: value for _path, found in _file_contents(self._loader) for name, value in found.items()}
+        inline = [
+            name
+            for name in extra_variables(self._loader)
+            if name not in in_files or not _is_same(in_files[name], self._raw.get(name))
+        ]
+        return repeated(parsed_command_line(), inline, values)
+
     def unsaved(
         self, short_names: t.Iterable[str], parsed: parser.Parsed, overrides: t.Iterable[str]
     ) -> dict[str, t.Any]:
@@ -117,10 +129,14 @@ class RoleVariables:
         return found
 
 
-def _extra_files(loader: t.Any) -> list[tuple[str, list[str]]]:
-    """The loader has cached them, so a pipe is not read twice."""
+def _file_contents(loader: t.Any) -> list[tuple[str, t.Mapping[str, t.Any]]]:
+    """Returns the files of extra variables. The loader has cached them, so a pipe is not read twice."""
     paths = [one[1:] for one in command_line("extra_vars") if one.startswith("@")]
-    contents = ((path, loader.load_from_file(path) or {}) for path in paths)
+    return [(path, loader.load_from_file(path) or {}) for path in paths]
+
+
+def _extra_files(loader: t.Any) -> list[tuple[str, list[str]]]:
+    contents = _file_contents(loader)
     return [(Path(path).name, [name for name in sources.RECORDED if name in found]) for path, found in contents]
 
 

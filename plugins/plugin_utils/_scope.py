@@ -39,6 +39,7 @@ QUERY_HOST = Place(query_host)
 FIRST_HOST = Place(lease_host)
 SURVIVOR = Place(survivor_host)
 BACKUP_HOST = Place(lambda run: planned(run)["backup_host"] or query_host(run))
+KEYS_HOST = Place(lambda run: run.key_plan["file"]["host"], renews_all=True)
 LEAVING_HOST = Place(lambda run: leaving_host(run) or None)
 # The current items of loops.
 CLIENT = Place(lambda run: run.client["host"])

@@ -21,6 +21,9 @@ from ..module_utils._operations.cluster.exceptions import Refused
 from ._action import Action, Result
 from ._progress import progress
 
+# The module that would check the disk space is about this large itself.
+_UNCHECKED_BYTES = 1024 * 1024
+
 
 def fetch(connection: t.Any, staging: str, path: str, size: int) -> None:
     """Raises Refused and OSError."""
@@ -32,30 +35,43 @@ def fetch(connection: t.Any, staging: str, path: str, size: int) -> None:
 class StagingAction(Action):
     """The module finds the controller's file `src` at `staging`. What it leaves there is fetched to `dest`.
 
-    Only temporary files are written, so this also happens in check mode.
+    With `keep_staged`, it stays on the host instead, and the caller must discard it. Only temporary files are written,
+    so all this also happens in check mode.
     """
 
     _supports_check_mode = True
 
     def execute(self, task_vars: dict[str, t.Any]) -> Result:
-        arguments, shell = self._task.args, self._connection._shell
-        if not (arguments.get("src") or arguments.get("dest")):
+        arguments = self._task.args
+        if not any(map(arguments.get, ("src", "dest", "keep_staged"))):
             return t.cast(Result, self._execute_module(task_vars=task_vars))
+        shell = self._connection._shell
         directory = shell.tmpdir or self._make_tmp_path()
+        staging = shell.join_path(directory, STAGING_NAME)
+        result: Result = {}
         try:
-            return self._transfer({**arguments, "staging": shell.join_path(directory, STAGING_NAME)}, task_vars)
+            result = self._transfer({**arguments, "staging": staging}, task_vars)
+            if arguments.get("keep_staged") and not result.get("failed"):
+                result["staged"] = staging
+                # Ansible would delete the directory after the task.
+                shell.tmpdir = None
         except Refused as refused:
-            return {"failed": True, **failure(refused)}
+            result = {"failed": True, **failure(refused)}
         finally:
-            self._remove_tmp_path(directory, force=True)
+            if "staged" not in result:
+                self._remove_tmp_path(directory, force=True)
+        return result
 
     def _transfer(self, arguments: Result, task_vars: dict[str, t.Any]) -> Result:
         source, staging = arguments.get("src"), arguments["staging"]
         if source:
             size = os.path.getsize(source)
-            ready: Result = self._execute_module(module_args={**arguments, "staging_size": size}, task_vars=task_vars)
-            if ready.get("failed"):
-                return ready
+            if size > _UNCHECKED_BYTES:
+                ready: Result = self._execute_module(
+                    module_args={**arguments, "staging_size": size}, task_vars=task_vars
+                )
+                if ready.get("failed"):
+                    return ready
             with progress(lambda: f"Copying the snapshot ({size_text(size)}) to the host"):
                 self._transfer_file(source, staging)
             self._fixup_perms2((self._connection._shell.tmpdir, staging))

@@ -35,6 +35,8 @@ PURE = {
     "collections",
     "dataclasses",
     "ast",
+    "binascii",
+    "bisect",
     "difflib",
     "enum",
     "functools",

@@ -23,7 +23,7 @@ CODE_TABLES = {"CODES": "refusal", "PUBLIC_CODES": "error"}
 # These can change in any release. They have no snapshot entry, ansible-test target or per-module documentation test.
 PRIVATE_PLUGINS = frozenset(
     {"ca_files", "expired_certificates", "host_cleanup", "role_step", "root_password_reset"}
-    | {"member_backups", "member_data", "member_replay"}
+    | {"member_backups", "member_data", "member_keys", "member_replay"}
 )
 
 

@@ -61,6 +61,19 @@ class Blob(t.NamedTuple):
     remaining: int
 
 
+class KeyValue(t.NamedTuple):
+    value: bytes
+    mod_revision: int
+
+
+class TxnResult(t.NamedTuple):
+    """`found` has the keys that the transaction has read and that exist."""
+
+    succeeded: bool
+    revision: int
+    found: dict[bytes, KeyValue]
+
+
 class PasswordCheck(t.NamedTuple):
     """The result of a trial login. While authentication is disabled, etcd reveals nothing about the user."""
 
@@ -174,6 +187,10 @@ class Endpoint(abc.ABC):
         """The number of keys in the range, as this member knows it. Needs no quorum."""
 
     @abc.abstractmethod
+    def txn(self, request: dict[str, t.Any], timeout: float | None = None) -> TxnResult:
+        """Sends a transaction from `transactions`. One without a put is a linearizable read, and adds no raft entry."""
+
+    @abc.abstractmethod
     def hash_kv(self, revision: int = 0, timeout: float | None = None) -> KeyspaceHash:
         """Hash of the keyspace up to `revision` (0: the member's newest)."""
 
@@ -186,6 +203,9 @@ class Endpoint(abc.ABC):
 
     @abc.abstractmethod
     def lease_revoke(self, lease_id: int, timeout: float | None = None) -> None: ...
+
+    @abc.abstractmethod
+    def lease_exists(self, lease_id: int, timeout: float | None = None) -> bool: ...
 
     @abc.abstractmethod
     def requires_users(self, timeout: float | None = None) -> bool:

@@ -16,7 +16,7 @@ import typing as t
 
 from .._core.state.model import Alarm, Member, MemberList, Permission, Status
 from . import errors
-from .endpoint import KeyspaceHash
+from .endpoint import KeyspaceHash, KeyValue, TxnResult
 from .transport import Fields, failure
 
 if t.TYPE_CHECKING:
@@ -102,6 +102,19 @@ def keyspace_hash(response: Fields) -> KeyspaceHash:
 
 def count(response: Fields) -> int:
     return _number(response, "count")
+
+
+def txn(response: Fields) -> TxnResult:
+    found = {}
+    for operation in response.get("responses") or ():
+        for fields in operation.get("response_range", {}).get("kvs") or ():
+            found[_bytes(fields, "key")] = KeyValue(_bytes(fields, "value"), _number(fields, "mod_revision"))
+    return TxnResult(bool(response.get("succeeded")), _number(_header(response), "revision"), found)
+
+
+def lease_exists(response: Fields) -> bool:
+    """etcd reports a negative TTL for a lease that has expired or does not exist."""
+    return _number(response, "grantedTTL") > 0 and _number(response, "TTL") >= 0
 
 
 def lease_id(response: Fields) -> int:

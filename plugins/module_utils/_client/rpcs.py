@@ -42,6 +42,8 @@ class Rpc(t.NamedTuple):
 AUTHENTICATE = Rpc("Auth", "Authenticate", "/auth/authenticate", "authenticating at", is_read=True)
 RANGE = Rpc("KV", "Range", "/kv/range", "performing a linearizable read at", is_read=True)
 COUNT = Rpc("KV", "Range", "/kv/range", "reading keys at", needs_leader=False, is_read=True)
+TXN_READ = Rpc("KV", "Txn", "/kv/txn", "reading keys at", is_read=True)
+TXN_WRITE = Rpc("KV", "Txn", "/kv/txn", "writing keys at")
 STATUS = Rpc(
     "Maintenance",
     "Status",
@@ -91,6 +93,7 @@ SNAPSHOT = Rpc(
 LEASE_GRANT = Rpc("Lease", "LeaseGrant", "/lease/grant", "acquiring the lease at")
 # 3.3 serves only this path; later releases also serve /lease/revoke.
 LEASE_REVOKE = Rpc("Lease", "LeaseRevoke", "/kv/lease/revoke", "revoking the lease at")
+LEASE_TIME_TO_LIVE = Rpc("Lease", "LeaseTimeToLive", "/kv/lease/timetolive", "reading a lease at", is_read=True)
 # Not an RPC: describes the unauthenticated HTTP endpoints in error messages.
 HTTP_ENDPOINTS = Rpc(
     "", "", "", "reading the unauthenticated endpoints of", needs_leader=False, is_read=True, allows_anonymous=True

@@ -54,6 +54,9 @@ _BY_MESSAGE = {
     "permission is not granted to the role": errors.NOT_GRANTED,
     "lease already exists": errors.LEASE_EXISTS,
     "requested lease not found": errors.LEASE_NOT_FOUND,
+    "too many operations in txn request": errors.TOO_MANY_OPS,
+    "request is too large": errors.TOO_LARGE,
+    "too many requests": errors.TOO_MANY_REQUESTS,
     "mvcc: database space exceeded": errors.NO_SPACE,
     "corrupt cluster": errors.CORRUPT_CLUSTER,
     "mvcc: required revision is a future revision": errors.FUTURE_REVISION,
@@ -92,6 +95,9 @@ def code_of(grpc_code: int, message: str) -> str:
             bare = bare[len(prefix) :]
     if bare.startswith("request timed out"):
         return errors.REQUEST_TIMED_OUT
+    # gRPC has its own limit for a request or a response.
+    if "message larger than max" in bare:
+        return errors.TOO_LARGE
     return _BY_MESSAGE.get(bare) or _BY_GRPC_CODE.get(grpc_code, errors.SERVER_ERROR)
 
 

@@ -20,7 +20,7 @@ from .transport import Fields, Transport
 if t.TYPE_CHECKING:
     from .._core.state.model import Alarm, MemberList, Permission, Status
     from .auth.login import Login
-    from .endpoint import Blob, Connection, KeyspaceHash
+    from .endpoint import Blob, Connection, KeyspaceHash, TxnResult
 
 Value = t.TypeVar("Value")
 
@@ -134,6 +134,10 @@ class TransportEndpoint(Endpoint):
         }
         return self._call(rpcs.COUNT, request, self._deadline(timeout), responses.count)
 
+    def txn(self, request: Fields, timeout: float | None = None) -> TxnResult:
+        writes = any("request_put" in operation for operation in request["success"])
+        return self._call(rpcs.TXN_WRITE if writes else rpcs.TXN_READ, request, self._deadline(timeout), responses.txn)
+
     def hash_kv(self, revision: int = 0, timeout: float | None = None) -> KeyspaceHash:
         response = self._call(rpcs.HASH_KV, {"revision": revision}, self._deadline(timeout), responses.keyspace_hash)
         return response._replace(revision=revision) if revision else response
@@ -143,6 +147,9 @@ class TransportEndpoint(Endpoint):
 
     def lease_revoke(self, lease_id: int, timeout: float | None = None) -> None:
         self._call(rpcs.LEASE_REVOKE, {"ID": lease_id}, self._deadline(timeout), _discard)
+
+    def lease_exists(self, lease_id: int, timeout: float | None = None) -> bool:
+        return self._call(rpcs.LEASE_TIME_TO_LIVE, {"ID": lease_id}, self._deadline(timeout), responses.lease_exists)
 
     def requires_users(self, timeout: float | None = None) -> bool:
         if not self._connection.username:

@@ -26,12 +26,16 @@ _MASK64 = (1 << 64) - 1
 # Field types. Any other string is the name of a message.
 UINT64, INT64, BOOL, STRING, BYTES, ALARM_TYPE = "uint64", "int64", "bool", "string", "bytes", "AlarmType"
 DOWNGRADE_ACTION, ALARM_ACTION, PERMISSION_TYPE = "DowngradeAction", "AlarmAction", "PermissionType"
+COMPARE_TARGET = "CompareTarget"
+COMPARE_RESULT = "CompareResult"
 
 _ENUMERATIONS = {
     ALARM_TYPE: ("NONE", "NOSPACE", "CORRUPT"),
     ALARM_ACTION: ("GET", "ACTIVATE", "DEACTIVATE"),
     DOWNGRADE_ACTION: ("VALIDATE", "ENABLE", "CANCEL"),
     PERMISSION_TYPE: ("READ", "WRITE", "READWRITE"),
+    COMPARE_TARGET: ("VERSION", "CREATE", "MOD", "VALUE", "LEASE"),
+    COMPARE_RESULT: ("EQUAL", "GREATER", "LESS", "NOT_EQUAL"),
 }
 
 
@@ -71,11 +75,35 @@ MESSAGES: dict[str, dict[str, Field]] = {
         "key": Field(1, BYTES),
         "range_end": Field(2, BYTES),
         "limit": Field(3, INT64),
+        "revision": Field(4, INT64),
         "serializable": Field(7, BOOL),
         "keys_only": Field(8, BOOL),
         "count_only": Field(9, BOOL),
     },
-    "RangeResponse": {"header": _HEADER, "count": Field(4, INT64)},
+    "RangeResponse": {"header": _HEADER, "kvs": Field(2, "KeyValue", repeated=True), "count": Field(4, INT64)},
+    "KeyValue": {
+        "key": Field(1, BYTES),
+        "create_revision": Field(2, INT64),
+        "mod_revision": Field(3, INT64),
+        "value": Field(5, BYTES),
+        "lease": Field(6, INT64),
+    },
+    "PutRequest": {"key": Field(1, BYTES), "value": Field(2, BYTES), "lease": Field(3, INT64)},
+    "Compare": {
+        "result": Field(1, COMPARE_RESULT),
+        "target": Field(2, COMPARE_TARGET),
+        "key": Field(3, BYTES),
+        "mod_revision": Field(6, INT64),
+        "value": Field(7, BYTES),
+    },
+    "RequestOp": {"request_range": Field(1, "RangeRequest"), "request_put": Field(2, "PutRequest")},
+    "ResponseOp": {"response_range": Field(1, "RangeResponse")},
+    "TxnRequest": {
+        "compare": Field(1, "Compare", repeated=True),
+        "success": Field(2, "RequestOp", repeated=True),
+        "failure": Field(3, "RequestOp", repeated=True),
+    },
+    "TxnResponse": {"header": _HEADER, "succeeded": Field(2, BOOL), "responses": Field(3, "ResponseOp", repeated=True)},
     "StatusRequest": {},
     "StatusResponse": {
         "header": _HEADER,
@@ -135,6 +163,8 @@ MESSAGES: dict[str, dict[str, Field]] = {
     "LeaseGrantResponse": {"header": _HEADER, "ID": Field(2, INT64), "TTL": Field(3, INT64), "error": Field(4, STRING)},
     "LeaseRevokeRequest": {"ID": Field(1, INT64)},
     "LeaseRevokeResponse": {"header": _HEADER},
+    "LeaseTimeToLiveRequest": {"ID": Field(1, INT64)},
+    "LeaseTimeToLiveResponse": {"header": _HEADER, "TTL": Field(3, INT64), "grantedTTL": Field(4, INT64)},
     "AuthEnableRequest": {},
     "AuthEnableResponse": {"header": _HEADER},
     "AuthUserListRequest": {},
@@ -200,14 +230,13 @@ MESSAGES: dict[str, dict[str, Field]] = {
         "cluster_member_attr_set": Field(1301, "ClusterMemberAttrSetRequest"),
         "downgrade_info_set": Field(1302, BYTES),
     },
-    "TxnRequest": {"success": Field(2, "RequestOp", repeated=True), "failure": Field(3, "RequestOp", repeated=True)},
-    "RequestOp": {"put": Field(2, BYTES), "delete_range": Field(3, BYTES), "txn": Field(4, BYTES)},
+    "LoggedTxn": {"success": Field(2, "LoggedOp", repeated=True), "failure": Field(3, "LoggedOp", repeated=True)},
+    "LoggedOp": {"put": Field(2, BYTES), "delete_range": Field(3, BYTES), "txn": Field(4, BYTES)},
     # The key of any request, without the value of a put.
     "KeyRequest": {"key": Field(1, BYTES)},
-    "PutRequest": {"key": Field(1, BYTES), "value": Field(2, BYTES)},
+    "LoggedGuards": {"compare": Field(1, "Compare", repeated=True)},
     "DeleteRangeRequest": {"key": Field(1, BYTES), "range_end": Field(2, BYTES)},
     "RequestHeader": {"username": Field(2, STRING)},
-    "KeyValue": {"key": Field(1, BYTES), "mod_revision": Field(3, INT64), "value": Field(5, BYTES)},
     "ClusterMemberAttrSetRequest": {
         "member_ID": Field(1, UINT64),
         "member_attributes": Field(2, "MemberAttributes"),
@@ -234,6 +263,10 @@ MESSAGES: dict[str, dict[str, Field]] = {
     "Snapshot": {"data": Field(1, BYTES), "metadata": Field(2, "SnapshotMetadata")},
     "SnapshotMetadata": {"conf_state": Field(1, "ConfState"), "index": Field(2, UINT64), "term": Field(3, UINT64)},
     "ConfState": {"voters": Field(1, UINT64, repeated=True), "auto_leave": Field(5, BOOL)},
+    # Stored Kubernetes objects (k8s.io/apimachinery pkg/runtime/generated.proto, pkg/apis/meta/v1/generated.proto).
+    "KubernetesEnvelope": {"raw": Field(2, "KubernetesObject")},
+    "KubernetesObject": {"metadata": Field(1, "KubernetesMetadata")},
+    "KubernetesMetadata": {"deletionTimestamp": Field(9, BYTES)},
 }
 
 

@@ -3,14 +3,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""member_backups: lists, fetches and adds to the backups on a host."""
+"""member_backups: lists, describes, copies and adds to the backups on a host."""
 
 from __future__ import annotations
 
 import contextlib
 import os
-import shutil
 import typing as t
+from pathlib import Path
 
 from ansible.module_utils.basic import AnsibleModule
 
@@ -19,10 +19,11 @@ from .._operations.backup import catalog
 from .._operations.backup.age import check_recipients
 from .._operations.backup.backups import staging_file, store_snapshot
 from .._operations.backup.past_revisions import restored_revision
-from .._operations.backup.snapshot import require_disk_space
-from .._operations.backup.snapshot_records import SUFFIX, parse_members
-from .._operations.backup.staging import give_to_owner, remove_abandoned
-from .._operations.backup.verification import path_error
+from .._operations.backup.snapshot_input import is_plain
+from .._operations.backup.snapshot_records import SUFFIX, parse_members, record_warnings, snapshot_data
+from .._operations.backup.staging import copy_privately, discard, give_to_owner, remove_abandoned
+from .._operations.backup.verification import path_error, read_snapshot, require_unchanged
+from .._operations.restore.contents import read_contents
 from .._operations.restore.restore_records import read_records
 from .results import Result, run_module
 
@@ -35,6 +36,9 @@ def main() -> None:
             "state": {"type": "str", "required": True, "choices": list(_STATES)},
             "directory": {"type": "path"},
             "path": {"type": "path"},
+            "is_temporary": {"type": "bool", "default": False},
+            "sha256": {"type": "str"},
+            "target": {"type": "path"},
             "count_keys": {"type": "bool", "default": False},
             "records_dir": {"type": "path"},
             "revision_file": {"type": "path"},
@@ -71,11 +75,39 @@ def _restored(params: Params, _check_mode: bool) -> Result:
     return {"earlier": earlier, "warnings": warnings}
 
 
+def _describe(params: Params, _check_mode: bool) -> Result:
+    """The controller must decrypt or unpack any other file."""
+    path = params["path"]
+    if not is_plain(path):
+        return {"snapshot": None}
+    snapshot = read_snapshot(path)
+    contents = read_contents(path, path)
+    return {"snapshot": snapshot_data(snapshot), "contents": contents, "warnings": record_warnings(snapshot)}
+
+
+def _place(params: Params, check_mode: bool) -> Result:
+    source = params["path"]
+    target = params["target"]
+    if os.path.realpath(source) == os.path.realpath(target):
+        return {}
+    if not check_mode:
+        Path(target).unlink(missing_ok=True)
+        copy_privately(source, target, may_link=params["is_temporary"])
+        os.chown(target, os.geteuid(), os.getegid())
+        require_unchanged(target, params["sha256"], source)
+    return {"changed": True, "diff": {"before": "", "after": f"{target}\n"}}
+
+
+def _discard(params: Params, _check_mode: bool) -> Result:
+    """Check mode makes temporary files too."""
+    discard(params["path"])
+    return {}
+
+
 def _fetch(params: Params, _check_mode: bool) -> Result:
     staging = params["staging"]
     remove_abandoned(staging)
-    require_disk_space(staging, os.path.getsize(params["path"]))
-    _copy(params["path"], staging)
+    copy_privately(params["path"], staging, may_link=params["is_temporary"])
     give_to_owner(staging, os.path.dirname(staging))
     return {"staged_size": os.path.getsize(staging)}
 
@@ -93,7 +125,7 @@ def _store(params: Params, check_mode: bool) -> Result:
         with contextlib.suppress(FileExistsError):
             os.makedirs(os.path.dirname(directory.rstrip("/")), 0o755)
         with staging_file(directory, record["size"]) as path:
-            _copy(source, path)
+            copy_privately(source, path)
             stored = store_snapshot(Snapshot(path, **record), directory, extension, replay=replay)
         for one in (directory, stored.path, stored.path + SUFFIX):
             give_to_owner(one, model)
@@ -105,9 +137,13 @@ def _check(params: Params, _check_mode: bool) -> Result:
     return {}
 
 
-def _copy(source: str, target: str) -> None:
-    os.close(os.open(target, os.O_CREAT | os.O_EXCL, 0o600))
-    shutil.copyfile(source, target)
-
-
-_STATES = {"listed": _list, "restored": _restored, "fetched": _fetch, "stored": _store, "checked": _check}
+_STATES = {
+    "listed": _list,
+    "restored": _restored,
+    "described": _describe,
+    "fetched": _fetch,
+    "placed": _place,
+    "stored": _store,
+    "discarded": _discard,
+    "checked": _check,
+}

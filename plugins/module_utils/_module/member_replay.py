@@ -3,61 +3,101 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""member_replay: describes the WALs on a host, and applies one to a copy of a backup."""
+"""member_replay: describes the WALs on a host, searches one, and applies one to a copy of a backup."""
 
 from __future__ import annotations
 
+import contextlib
 import os
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from .._operations.backup.snapshot import require_disk_space
-from .._operations.backup.staging import give_to_owner, remove_abandoned
-from .._operations.backup.verification import path_error
-from .._operations.restore.member_logs import describe_logs, opened
+from .._operations.backup.staging import copy_privately, make_room
+from .._operations.backup.verification import path_error, require_unchanged
+from .._operations.data.raft_files import Unreadable
+from .._operations.host.image_binary import temporary_binary
+from .._operations.keys.outline import load_outline, outline_of
+from .._operations.keys.search import search_log
+from .._operations.restore.history_check import log_difference, sample_database, sample_difference
+from .._operations.restore.member_logs import Paths, describe_logs, opened
 from .._operations.restore.point_in_time import Request, replay_backup
-from .._operations.restore.writer import WAL_SEGMENT_BYTES
+from .commands import runner_of
 from .results import Result, run_module
 
 
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
+            "state": {"type": "str", "choices": ["described", "searched", "applied"], "default": "described"},
             "data_dir": {"type": "path", "required": True},
             "wal_dir": {"type": "path"},
             "with_earlier": {"type": "bool", "default": False},
-            "src": {"type": "path"},
             "suffix": {"type": "str", "default": ""},
+            "path": {"type": "path"},
+            "sha256": {"type": "str"},
             "last_index": {"type": "int"},
             "committed": {"type": "int"},
+            "patterns": {"type": "list", "elements": "str", "default": []},
             "program": {"type": "path"},
-            "dest": {"type": "path"},
+            "image": {"type": "str"},
+            "only_keys": {"type": "bool", "default": False},
+            "src": {"type": "path"},
+            "keep_staged": {"type": "bool", "default": False},
             "staging": {"type": "path"},
             "staging_size": {"type": "int"},
         },
-        required_together=[("src", "last_index", "committed"), ("program", "dest")],
+        required_if=[
+            ("state", "searched", ("last_index", "committed")),
+            ("state", "applied", ("last_index", "sha256")),
+        ],
         supports_check_mode=True,
     )
-    run_module(module, lambda: {"changed": False, **_run(module.params)})
+    run_module(module, lambda: {"changed": False, **_run(module)})
 
 
-def _run(params: t.Mapping[str, t.Any]) -> Result:
-    data_dir, wal_dir, staging = params["data_dir"], params["wal_dir"] or "", params["staging"]
+def _run(module: AnsibleModule) -> Result:
+    params = module.params
+    data_dir = params["data_dir"]
+    wal_dir = params["wal_dir"] or ""
     try:
-        if not params["src"]:
+        if params["state"] == "described":
             return {"logs": describe_logs(data_dir, wal_dir, params["with_earlier"])}
         if params["staging_size"]:
-            remove_abandoned(staging)
-            # The member may use the same disk.
-            require_disk_space(staging, params["staging_size"] + 2 * WAL_SEGMENT_BYTES)
+            make_room(params["staging"], params["staging_size"])
             return {}
         with opened(data_dir, wal_dir, params["suffix"]) as paths:
-            request = Request(paths, params["last_index"], params["committed"], params["program"] or "")
-            deletions, warnings = replay_backup(staging, request)
-        if not params["program"]:
-            return {"deletions": deletions}
-        give_to_owner(staging, os.path.dirname(staging))
-        return {"deletions": deletions, "staged_size": os.path.getsize(staging), "warnings": warnings}
+            return _search(params, paths) if params["state"] == "searched" else _apply(module, paths)
     except OSError as error:
         raise path_error(data_dir, error) from error
+
+
+def _search(params: t.Mapping[str, t.Any], paths: Paths) -> Result:
+    """If the controller has the backup, it compares that with the returned `history`."""
+    backup = params["path"]
+    outline = outline_of(backup) if backup else load_outline(params["staging"])
+    history = sample_database(paths, outline.ending.revision)
+    difference = log_difference(outline.ending, paths)
+    if backup and not difference:
+        difference = sample_difference(backup, history)
+    result: Result = {"difference": difference, "history": history._asdict(), "gap": "", "found": None}
+    try:
+        if not difference:
+            result["found"] = search_log(outline, paths, params["last_index"], params["committed"], params["patterns"])
+    except Unreadable as error:
+        result["gap"] = str(error)
+    return result
+
+
+def _apply(module: AnsibleModule, paths: Paths) -> Result:
+    params = module.params
+    staging = params["staging"]
+    if params["path"]:
+        make_room(staging, os.path.getsize(params["path"]))
+        copy_privately(params["path"], staging)
+    require_unchanged(staging, params["sha256"], params["path"] or params["src"])
+    with contextlib.ExitStack() as stack:
+        program = params["program"]
+        if params["image"]:
+            program = stack.enter_context(temporary_binary(runner_of(module), params["image"], params["data_dir"]))
+        return {"warnings": replay_backup(staging, Request(paths, params["last_index"], program, params["only_keys"]))}

@@ -7,6 +7,7 @@
 
 from __future__ import annotations
 
+from ...module_utils._core.role.data.key_restore import check_same_selection
 from ...module_utils._core.role.data.restore_source import encrypts_backup
 from ...module_utils._core.role.run.reachability import connected, connection_errors
 from ...module_utils._operations.backup.age import check_recipients
@@ -22,6 +23,7 @@ def check(step: Step) -> Result:
     _plaintext.remove_leftovers()
     # The task's own host may be unreachable.
     run = next(connected(step.run), None)
+    step.require(check_same_selection(step.run))
     if run and encrypts_backup(run):
         check_recipients(run.options["backup_recipients"])
     # The list of backups helps to decide whether to wait for an unreachable host.

@@ -7,32 +7,26 @@
 
 from __future__ import annotations
 
-import os
-
-from ...module_utils._core.backup.point_in_time import Candidate, Choice, none_usable
-from ...module_utils._core.output.report import refusal_result
+from ...module_utils._core.backup.point_in_time import Choice
+from ...module_utils._core.records.snapshots import HostFile
 from ...module_utils._core.refusals.refusal import Refusal
-from ...module_utils._core.role.data import earlier_restores, replay, revision
-from ...module_utils._core.role.run.host_prerequisites import missing_binary
+from ...module_utils._core.role.data import deletions, earlier_restores, replay, revision
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._formats.raft.bootstrap_files import BUMP
-from ...module_utils._operations.backup.snapshot_input import open_snapshot
-from ...module_utils._operations.backup.snapshot_records import time_text
-from ...module_utils._operations.host.digest import file_digest
-from .. import _plaintext
 from .._action import Result
 from .._scope import EACH_HOST, QUERY_HOST, reads
 from .._step import Call, End, Step
-from . import plan, restore_source
+from . import plan, restore_source, wal
 from .change import data_paths
 
 
 @reads(EACH_HOST)
 def read_logs(step: Step) -> Result:
     run = step.run
+    step.when(run.maybe_observed, "the host is reachable")
     replays = bool(run.options["restore_until"])
     logs = step.call(Call("member_replay", {**data_paths(run), "with_earlier": replays}))["logs"]
-    if not replays:
+    if not replays or run.operation.copies_keys:
         return {"logs": logs, "earlier": earlier_restores.NONE}
     args = {
         "state": "restored",
@@ -49,7 +43,12 @@ def apply(step: Step) -> Result:
     run, backup = step.run, dict(step.run.snapshot)
     for sha256 in earlier_restores.result_checksums(run):
         # This identifies the cluster, which is all that the plan of a finished restore needs.
-        without_file = {**backup, "snapshot": {**run.snapshot["snapshot"], "sha256": sha256}, "file": ""}
+        without_file = {
+            **backup,
+            "snapshot": {**run.snapshot["snapshot"], "sha256": sha256},
+            "file": "",
+            "on_host": None,
+        }
         cluster_id = plan.restored_id(run.updated(snapshot=without_file))
         if earlier_restores.is_finished(run, cluster_id):
             return without_file
@@ -59,83 +58,52 @@ def apply(step: Step) -> Result:
     if isinstance(choice, Refusal):
         step.when(run.options["restore_until"], "a WAL continues the backup", keep=backup)
         step.refuse(choice)
-    failures: list[tuple[str, Result]] = []
-    with open_snapshot(run.snapshot_contents["file"], **restore_source.limits(run)) as plain:
-        for candidate in choice.candidates:
-            result = _try(step, plain.path, choice, candidate)
-            if not result.get("failed"):
-                return result
-            failures.append((candidate.host, result))
-    return _report(step, choice, failures)
+    if run.options["restore_until"] and not run.check_mode:
+        return _replayed(step, choice, "")
+    searched = wal.search(step, choice)
+    if isinstance(searched, wal.Unusable):
+        if run.options["restore_until"]:
+            raise End(searched.result)
+        return {**backup, "notes": replay.unavailable_text(searched.cause)}
+    used, found = searched
+    listing = deletions.deletions_text(run, found["deletions"])
+    if run.options["restore_until"] and replay.has_binary(run, choice):
+        return _replayed(step, choice, listing)
+    return {**backup, "notes": replay.plan_text(run, choice, used, is_applied=False) + listing}
 
 
 def _resume(step: Step, sha256: str, cluster_id: str) -> Result:
-    """Fetches the result with which an interrupted restore has begun."""
+    """Finds the result with which an interrupted restore has begun."""
     for host, path in earlier_restores.copies(step.run, sha256):
-        found = restore_source.listed(step, host, path=path)["file"]
-        if not found:
-            continue
-        file = restore_source.fetched(step, path, host, found)
-        if file_digest(file) == sha256:
-            return _result(step, host, file, "")
-        os.unlink(file)
+        file: HostFile = {"host": host, "path": path, "is_temporary": False}
+        found = restore_source.described_on_host(step, file, step.run.snapshot["snapshot"]["path"], required=False)
+        if found and found["snapshot"]["sha256"] == sha256:
+            return _result(step.run, found, "")
     return step.refuse(earlier_restores.result_lost(cluster_id))
 
 
-def _try(step: Step, backup: str, choice: Choice, candidate: Candidate) -> Result:
-    run, own = step.run, step.run.of(candidate.host)
-    is_applied = bool(run.options["restore_until"] and own.observed["version"])
-    # Check mode does not copy the binary of a static pod.
-    if run.options["restore_until"] and not (is_applied or run.check_mode):
-        return {"failed": True, **refusal_result(missing_binary(own))}
-    file = os.path.join(_plaintext.new_directory(), "replayed.db") if is_applied else ""
-    args = {
-        **data_paths(own),
-        "suffix": candidate.log["suffix"],
-        "src": backup,
-        "last_index": choice.last_index,
-        "committed": candidate.committed,
-        **({"program": own.desired["binary"], "dest": file} if is_applied else {}),
-    }
-    result = step.call(Call("member_replay", args, required=False, host=candidate.host))
-    if result.get("failed"):
-        return result
-    notes = replay.plan_text(run, choice, candidate, result["deletions"], is_applied)
-    if not is_applied:
-        return {**run.snapshot, "notes": notes}
-    replayed = _result(step, candidate.host, file, notes)
-    step.require(earlier_restores.check_unrecorded(run, candidate, replayed["snapshot"]["revision"], BUMP))
-    return replayed
+def _replayed(step: Step, choice: Choice, listing: str) -> Result:
+    run = step.run
+    used, file = wal.replay(step, choice)
+    found = restore_source.described_on_host(step, file, run.snapshot["snapshot"]["path"])
+    step.require(earlier_restores.check_unrecorded(run, used, found["snapshot"]["revision"], BUMP))
+    return _result(run, found, replay.plan_text(run, choice, used, is_applied=True) + listing)
 
 
-def _result(step: Step, host: str, file: str, notes: str) -> Result:
+def _result(run: Run, found: Result, notes: str) -> Result:
     """The result has the time and the cluster ID of the backup."""
-    run, backup = step.run, step.run.snapshot["snapshot"]
-    found = restore_source.described(step, file, backup["path"])
-    taken_at = backup["taken_at"] or time_text(os.path.getmtime(run.snapshot_contents["file"]))
-    found["snapshot"].update(cluster_id=backup["cluster_id"], taken_at=taken_at)
-    origin = {"host": host, "origin": replay.origin(run), "last_index": found["raft_index"]}
+    backup = run.snapshot["snapshot"]
+    taken_at = backup["taken_at"] or run.snapshot_contents["modified"]
+    origin = {"host": found["on_host"]["host"], "origin": replay.origin(run), "last_index": found["raft_index"]}
     return {
         **found,
+        "snapshot": {**found["snapshot"], "cluster_id": backup["cluster_id"], "taken_at": taken_at},
         "time": f"entry {found['raft_index']}",
         "notes": notes,
         "host": run.source["host"],
         "is_encrypted": run.source["is_encrypted"],
         "replay": origin,
     }
-
-
-def _report(step: Step, choice: Choice, failures: list[tuple[str, Result]]) -> Result:
-    """An error, unlike a refusal, shows nothing about the WAL."""
-    run, errors = step.run, [result for _host, result in failures if "refusal" not in result]
-    if errors:
-        step.when(run.options["restore_until"], "the WAL could be read", keep=run.snapshot)
-        raise End(errors[0])
-    refusals = [(host, Refusal(*map(one["refusal"].get, ("code", "message", "next_step")))) for host, one in failures]
-    refusal = none_usable(refusals, choice, run.snapshot_contents["raft_index"])
-    if run.options["restore_until"]:
-        step.refuse(refusal)
-    return {**run.snapshot, "notes": replay.unavailable_text(refusal)}
 
 
 def save_calls(run: Run) -> list[Call]:

@@ -26,6 +26,7 @@ from ...module_utils._operations.backup import snapshot_records
 from ...module_utils._operations.backup.encrypted import store_encrypted
 from ...module_utils._operations.backup.verification import path_error, read_snapshot
 from ...module_utils._operations.host.atomic import replace_file
+from ...module_utils._operations.restore.contents import read_contents
 from ...module_utils._operations.restore.restore_records import record_file
 from .. import _plaintext
 from .._action import Result
@@ -33,7 +34,7 @@ from .._scope import CLIENT, EACH_HOST, QUERY_HOST, SURVIVOR, reads, writes
 from .._step import Call, Step
 from . import discard, drift, members, plan, protections, replay, restore_plan
 from .change import data_paths
-from .restore_source import limits
+from .snapshot_files import copy_call, limits
 
 
 @writes(EACH_HOST)
@@ -42,7 +43,7 @@ def copy_binary(step: Step) -> Result:
     run, desired = step.run, step.run.desired
     is_needed = (
         desired["backup"]["rehearse_with"] and run.maybe_observed
-        if run.operation.only_backs_up
+        if not run.operation.restores
         else not desired["read_only"]
     )
     step.when(desired["image"] and is_needed, "etcd runs in a container, and a rehearsal follows")
@@ -86,9 +87,8 @@ def stage(step: Step) -> Result:
     run, path = step.run, step.run.desired["snapshot_copy"]
     copy = step.call(Call("ansible.legacy.stat", {"path": path, "get_checksum": False}))["stat"]
     _require_space(step, host_prerequisites.restore_bytes(run, copy.get("size")))
-    args = {"src": run.snapshot_contents["file"], "dest": path, "owner": "root", "group": "root", "mode": "0600"}
     with step.secret():
-        step.call(Call("host_copy", args))
+        step.call(copy_call(run))
     staged = step.call(_stage_call(run))
     step.probe(_activation_call(run, t.cast(Restored, staged)))
     step.calls(*replay.save_calls(run))
@@ -266,7 +266,10 @@ def save_survivor(step: Step, is_trial: bool = False) -> Result:
     if encrypts:
         result["snapshot"]["path"] = _store_encrypted(run, file)
     # The members are stopped for the final one, so only the trial is read for the plan.
-    contents = restore_plan.contents(step, result["snapshot"], file, file) if is_trial else run.snapshot_contents
+    if is_trial:
+        contents = restore_plan.contents(step, result["snapshot"], read_contents(file, file), file)
+    else:
+        contents = run.snapshot_contents
     return {**contents, **result, "file": file}
 
 

@@ -7,16 +7,13 @@
 
 from __future__ import annotations
 
-import os
 import time
 
-from ...module_utils._core.records.snapshots import ContentsData
+from ...module_utils._core.records.snapshots import ContentsData, HostFile
 from ...module_utils._core.role.data import restoration
 from ...module_utils._core.role.data.disposal import Found
-from ...module_utils._formats.bbolt.database_content import read_content
-from ...module_utils._operations.data.database_file import open_database
-from ...module_utils._operations.data.member_data import stored_key_count
-from ...module_utils._operations.restore.root_password import find_match, stored_hash
+from ...module_utils._operations.restore.contents import Contents
+from ...module_utils._operations.restore.root_password import find_match
 from .._action import Result
 from .._step import Call, Step
 from .change import data_paths
@@ -26,18 +23,19 @@ def _time_text(seconds: float) -> str:
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(seconds))
 
 
-def contents(step: Step, snapshot: Result, file: str, unpacked: str) -> ContentsData:
-    """Reads the verified snapshot in this process, so that no result has the password's hash."""
-    with open_database(unpacked) as (read_at, _size, _in_use):
-        database = read_content(read_at)
+def contents(step: Step, snapshot: Result, found: Contents, file: str, on_host: HostFile | None = None) -> ContentsData:
+    """Compares the root password in this process, so that no task's result has its hash."""
+    root_hash = None if found["root_hash"] is None else bytes.fromhex(found["root_hash"])
     return {
-        "time": snapshot["taken_at"] or f"{_time_text(os.path.getmtime(file))} (file)",
+        "time": snapshot["taken_at"] or f"{found['modified']} (file)",
+        "modified": found["modified"],
         "file": file,
+        "on_host": on_host,
         "notes": "",
-        "raft_index": database.consistent_index or 0,
-        "database_size": database.size,
-        "key_count": stored_key_count(unpacked),
-        "root_login": find_match(stored_hash(unpacked), step.run.root_password, step.run.previous_root_password),
+        "raft_index": found["raft_index"],
+        "database_size": found["database_size"],
+        "key_count": found["key_count"],
+        "root_login": find_match(root_hash, step.run.root_password, step.run.previous_root_password),
     }
 
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Provides the snapshot of a restore as a plain, verified file on the controller."""
+"""Finds the snapshot of a restore, and verifies it on the machine that has it."""
 
 from __future__ import annotations
 
@@ -11,9 +11,8 @@ import os
 import typing as t
 from pathlib import Path
 
-from ...module_utils._core.records.snapshots import FoundFile, Listing
+from ...module_utils._core.records.snapshots import FoundFile, HostFile, Listing
 from ...module_utils._core.role.data import restore_source
-from ...module_utils._core.role.run.reachability import connected
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._operations.backup.age import is_encrypted
 from ...module_utils._operations.backup.catalog import is_replayed, listing
@@ -21,16 +20,14 @@ from ...module_utils._operations.backup.encrypted import decrypted
 from ...module_utils._operations.backup.snapshot_input import open_snapshot, shown_as
 from ...module_utils._operations.backup.snapshot_records import SUFFIX, record_warnings, snapshot_data
 from ...module_utils._operations.backup.verification import path_error
+from ...module_utils._operations.restore.contents import read_contents
 from .. import _plaintext
 from .._action import Result
 from .._progress import progress
 from .._scope import CONTROLLER, reads
 from .._step import Call, Step
-from . import restore_plan
-
-
-def limits(run: Run) -> Result:
-    return {"max_size": run.options["restore_max_size"], "skip_hash_check": run.options["restore_skip_hash_check"]}
+from . import restore_plan, snapshot_files
+from .snapshot_files import limits
 
 
 def listed(step: Step, host: str, **args: object) -> Listing:
@@ -39,7 +36,8 @@ def listed(step: Step, host: str, **args: object) -> Listing:
 
 def locate(step: Step, run: Run) -> tuple[str, FoundFile] | None:
     """The host with the file, or None for the controller. `run` is that of a reachable host."""
-    path, hosts = run.options.get("restore_from", ""), list(connected(run))
+    path = run.options.get("restore_from", "")
+    hosts = restore_source.searched_hosts(run)
     is_local = os.path.lexists(path)
     if is_local and not is_replayed(path):
         return None
@@ -60,40 +58,50 @@ def locate(step: Step, run: Run) -> tuple[str, FoundFile] | None:
 
 @reads(CONTROLLER)
 def verify(step: Step) -> Result:
-    on_host = locate(step, step.run)
-    path, host = os.path.abspath(step.run.options["restore_from"]), on_host[0] if on_host else ""
+    located = locate(step, step.run)
+    path = os.path.abspath(step.run.options["restore_from"])
+    origin: Result = {"host": located[0] if located else "", "is_encrypted": False, "replay": None}
+    file = path
     try:
-        file = fetched(step, path, *on_host) if on_host else path
-        was_encrypted = is_encrypted(file)
-        if was_encrypted:
+        if located:
+            on_host: HostFile = {"host": located[0], "path": path, "is_temporary": False}
+            found = described_on_host(step, on_host, path)
+            if found:
+                return {**found, **origin}
+            file = _fetch_with_record(step, on_host, located[1])
+        if is_encrypted(file):
+            origin["is_encrypted"] = True
             with progress(lambda: f"Decrypting {path}"), shown_as(file, path):
                 file = decrypted(file, _plaintext.new_directory(), step.identity())
-        return {**described(step, file, path), "host": host, "is_encrypted": was_encrypted, "replay": None}
+        return {**_described(step, file, path), **origin}
     except OSError as error:
         raise path_error(path, error) from error
 
 
-def fetched(step: Step, path: str, host: str, found: FoundFile) -> str:
-    """The path of a copy on the controller, with the record and the time of the original. Raises OSError."""
-    file = os.path.join(_plaintext.new_directory(), "fetched.db")
-    Path(file).touch(0o600)
-    step.call(Call("member_backups", {"state": "fetched", "path": path, "dest": file}, host=host))
+def _fetch_with_record(step: Step, on_host: HostFile, found: FoundFile) -> str:
+    """Returns a copy with the record and the time of the original. Raises OSError."""
+    file = snapshot_files.fetched(step, on_host)
     os.utime(file, (found["modified"], found["modified"]))
     if found["record"]:
         Path(file + SUFFIX).write_text(found["record"], "utf-8")
     return file
 
 
-def described(step: Step, file: str, path: str) -> Result:
-    """Verifies the file. Results and messages call it `path`."""
+def _described(step: Step, file: str, path: str) -> Result:
+    """Verifies a file on the controller. Results and messages call it `path`."""
     with progress(lambda: f"Verifying {path}"), shown_as(file, path), open_snapshot(file, **limits(step.run)) as found:
         for warning in record_warnings(found):
             step.warn(warning.replace(file, path))
         snapshot = snapshot_data(found._replace(path=path))
-        return {"snapshot": snapshot, **restore_plan.contents(step, snapshot, file, found.path)}
+        return {"snapshot": snapshot, **restore_plan.contents(step, snapshot, read_contents(file, found.path), file)}
 
 
-@reads(CONTROLLER)
-def clean_up(_step: Step) -> Result:
-    _plaintext.remove()
-    return {}
+def described_on_host(step: Step, file: HostFile, path: str, required: bool = True) -> Result:
+    """Verifies a file on its host. The result calls it `path`, and is empty unless the file is a plain snapshot."""
+    args = {"state": "described", "path": file["path"]}
+    with step.secret():
+        result = step.call(Call("member_backups", args, required=required, host=file["host"]))
+    if not result.get("snapshot"):
+        return {}
+    snapshot = {**result["snapshot"], "path": path}
+    return {"snapshot": snapshot, **restore_plan.contents(step, snapshot, result["contents"], "", file)}

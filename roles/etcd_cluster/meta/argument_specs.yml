@@ -769,10 +769,17 @@ argument_specs:
       etcd_cluster_restore_until:
         description:
           - The last Raft index to apply to the snapshot from a member's WAL, or V(end) for every committed write.
-          - Check mode lists the deletions since the snapshot, each with the value that stops before it.
+          - Check mode lists the deletions since the snapshot, each with the command that undoes it.
         type: raw
         default: ""
         version_added: 0.4.0
+      etcd_cluster_restore_keys:
+        description:
+          - A key pattern, or a list of them, to copy from the snapshot into the running cluster. No member is stopped.
+          - An asterisk matches any bytes, and a backslash escapes it. Only missing keys are created.
+          - An empty value is an error. To restore the whole cluster, leave the variable undefined.
+        type: raw
+        version_added: 0.5.0
       etcd_cluster_restore_again:
         description:
           - New label, such as the date, to restore the same snapshot again. Later writes are lost.

@@ -84,7 +84,7 @@
       quorum.etcd.role_step: {name: restore.end_recovery}
   always:
     - name: Delete the temporary snapshots on the controller
-      quorum.etcd.role_step: {name: restore_source.clean_up}
+      quorum.etcd.role_step: {name: snapshot_files.clean_up}
       run_once: true
 
     - name: Release the lease

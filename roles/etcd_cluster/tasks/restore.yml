@@ -1,67 +1,17 @@
 ---
-# The playbook `restore`: creates a new cluster from a snapshot on the hosts of the group.
+# The playbook `restore`: creates a new cluster from a snapshot, or copies keys from it into the running cluster.
 - name: Check the options
   ansible.builtin.import_tasks: phases/options.yml
   vars:
     etcd_cluster__entry_point: restore
 
-- name: Restore the cluster from a snapshot
-  any_errors_fatal: true
-  block:
-    - name: Find and verify the snapshot
-      quorum.etcd.role_step: {name: restore_source.verify}
-      register: etcd_cluster__snapshot
-      run_once: true
+- name: Include the tasks of a whole restore
+  ansible.builtin.include_tasks: restore/cluster.yml
+  when: etcd_cluster__desired.entry_point == 'restore'
 
-    - name: Copy the etcd binary from its image
-      quorum.etcd.role_step: {name: restore.copy_binary}
-
-    - name: Preflight
-      ansible.builtin.import_tasks: phases/preflight.yml
-
-    - name: Continue the snapshot with a member's WAL
-      ansible.builtin.include_tasks: phases/replay.yml
-      when: etcd_cluster__options.restore_until != '' or etcd_cluster__desired.check_mode
-
-    - name: Plan
-      ansible.builtin.import_tasks: phases/plan.yml
-
-    - name: Back up the current cluster
-      ansible.builtin.include_tasks: phases/backup.yml
-      when: etcd_cluster__plan.disposal.takes_backup
-
-    - name: Install the prerequisites and stage the files
-      ansible.builtin.import_tasks: phases/stage.yml
-
-    - name: Make the planned moves
-      ansible.builtin.include_tasks: moves/{{ etcd_cluster__move.file }}.yml
-      loop: "{{ lookup('quorum.etcd.role_value', 'moves') }}"
-      loop_control:
-        loop_var: etcd_cluster__move
-        label: "{{ etcd_cluster__move.label }}"
-
-    - name: Start the API servers and remove the temporary files
-      quorum.etcd.role_step: {name: restore.finish_foreign}
-
-    - name: Commit the change and verify the result
-      quorum.etcd.role_step: {name: change.finish}
-      register: etcd_cluster__history
-
-    - name: Set up the clients and the timers
-      ansible.builtin.include_tasks: phases/complete.yml
-      when: etcd_cluster__plan.needs_completion
-
-    - name: Verify the access to the restored data
-      quorum.etcd.role_step: {name: restore.verify_access}
-      register: etcd_cluster__compared_access
-      run_once: true
-  always:
-    - name: Delete the temporary snapshots on the controller
-      quorum.etcd.role_step: {name: restore_source.clean_up}
-      run_once: true
-
-    - name: Release the lease
-      ansible.builtin.import_tasks: phases/release.yml
+- name: Include the tasks of a key restore
+  ansible.builtin.include_tasks: restore/keys.yml
+  when: etcd_cluster__desired.entry_point == 'restore_keys'
 
 - name: Show the summary
   ansible.builtin.import_tasks: phases/summary.yml

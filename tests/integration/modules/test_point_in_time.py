@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import contextlib
 import json
-import shutil
 import subprocess
 
 import pytest
@@ -75,16 +74,34 @@ def choose(backup, members, until="end"):
     return point_in_time.choose(point_in_time.Backup(raft_index_of(str(backup)), None, ids), logs, str(until), False)
 
 
-def replay(cluster, backup, member, last_index, committed=None):
+def search(backup, member, last_index, patterns=()):
+    arguments = {
+        "state": "searched",
+        "data_dir": str(member.data_dir),
+        "path": str(backup),
+        "last_index": last_index,
+        "committed": last_index,
+        "patterns": list(patterns),
+    }
+    return run_main("member_replay", arguments, check_mode=True)
+
+
+def search_to_end(cluster, backup, patterns=()):
+    choice = choose(backup, cluster.members)
+    return search(backup, cluster[choice.candidates[0].host], choice.last_index, patterns)
+
+
+def replay(cluster, backup, member, last_index, only_keys=False):
     """Returns the run, and the path of its result."""
     result = backup.with_name(f"{backup.stem}-{member.name}-{last_index}.db")
-    shutil.copy(backup, result)
     arguments = {
+        "state": "applied",
         "data_dir": str(member.data_dir),
-        "src": str(backup),
-        **dict.fromkeys(("staging", "dest"), str(result)),
+        "path": str(backup),
+        "sha256": read_snapshot(str(backup)).sha256,
+        "staging": str(result),
         "last_index": last_index,
-        "committed": committed or last_index,
+        "only_keys": only_keys,
         "program": str(releases.find(cluster.version).etcd),
     }
     run = run_main("member_replay", arguments, check_mode=True)
@@ -125,16 +142,18 @@ def test_a_deletion_is_listed_and_undone_after_a_compaction(version, tmp_path):
         cluster.etcdctl("compaction", "--physical", str(cluster.put("later", "write")))
         wait_stored(cluster)
 
-        run, at_end = replay_to_end(cluster, backup, cluster.members)
+        run = search_to_end(cluster, backup)
         assert SECRET not in json.dumps(run.json)
         user = cluster.connection["username"]
-        assert [(one["target"], one["user"], one["key_count"]) for one in run["deletions"]] == [
-            ("/orders/old/0", user, 1),
-            ("prefix /orders/", "app", 50),
-            ("prefix /orders/", user, 50),
+        groups = run["found"]["deletions"]
+        assert [(group["patterns"], group["user"], group["key_count"]) for group in groups] == [
+            (["/orders/*"], user, 50),
+            (["/orders/*"], "app", 50),
+            (["/orders/old/0"], user, 1),
         ]
+        _run, at_end = replay_to_end(cluster, backup, cluster.members)
         assert read_snapshot(str(at_end)).revision == cluster.revision()
-        before_deletion = run["deletions"][-1]["index"] - 1
+        before_deletion = groups[0]["until"]
         _run, result = replay(cluster, backup, cluster.followers[0], before_deletion)
         assert contents(result) == contents(expected)
 
@@ -159,8 +178,9 @@ def test_end_has_the_last_acknowledged_write_and_no_uncommitted_one_without_any_
     choice = choose(backup, cluster.members)
     assert max(one.log["last_index"] for one in choice.candidates) > choice.last_index
     assert choose(backup, cluster.members, choice.last_index + 1).code == "entry_not_committed"
-    run, result = replay(cluster, backup, deposed, choice.last_index)
-    assert (contents(result), run["deletions"]) == (contents(expected), [])
+    _run, result = replay(cluster, backup, deposed, choice.last_index)
+    assert contents(result) == contents(expected)
+    assert search(backup, deposed, choice.last_index)["found"]["deletions"] == []
 
 
 @pytest.mark.follows("wal_mismatch")
@@ -181,6 +201,8 @@ def test_the_wal_of_a_cluster_that_was_created_again_is_refused(has_database, tm
         if not has_database:
             zero_database(member)
         assert replay_to_end(cluster, backup, [member])[0].refusal == "wal_mismatch"
+        assert search_to_end(cluster, backup)["difference"]
+        assert not search_to_end(cluster, newer)["difference"]
         assert read_snapshot(str(replay_to_end(cluster, newer, [member])[1])).revision == revision
 
 
@@ -203,5 +225,6 @@ def test_a_member_that_has_received_a_snapshot_has_a_gap(version, tmp_path):
         spans = {one: read_span(str(one.data_dir), "") for one in cluster.members}
         assert [one for one, span in spans.items() if not span[0] <= start < last <= span[1]] == [lagging]
         assert replay(cluster, backup, lagging, last)[0].refusal == "wal_incomplete"
+        assert search(backup, lagging, last)["gap"]
         assert contents(replay(cluster, backup, cluster.leader, last)[1]) == contents(expected)
         assert contents(replay(cluster, newer, lagging, last)[1]) == contents(expected)

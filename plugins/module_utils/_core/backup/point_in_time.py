@@ -19,7 +19,6 @@ from ..refusals.advice import joined
 from ..refusals.refusal import Refusal
 
 END = "end"
-_MAX_KEY_CHARS = 40
 _WITHOUT_REPLAY = "To restore the backup as it is, unset etcd_cluster_restore_until."
 
 
@@ -132,19 +131,3 @@ def none_usable(refusals: t.Sequence[tuple[str, Refusal]], choice: Choice, start
         until = f"-e etcd_cluster_restore_until={one.committed}"
         steps.insert(0, f"The WAL on {one.host} ends earlier. To lose the later writes, use {until}.")
     return Refusal(refusals[0][1].code, message, joined(" ", steps))
-
-
-def range_text(key: bytes, range_end: bytes) -> str:
-    """A key range, in the words of etcdctl's options."""
-    if range_end == b"\0":
-        return "all keys" if key in (b"", b"\0") else f"from {printable(key)}"
-    stem = key.rstrip(b"\xff")
-    if stem and range_end == stem[:-1] + bytes([stem[-1] + 1]):
-        return f"prefix {printable(key)}"
-    return f"{printable(key)} to {printable(range_end)}" if range_end else printable(key)
-
-
-def printable(content: bytes) -> str:
-    text = content.decode("utf-8", "backslashreplace")
-    text = "".join(one if one.isprintable() else ascii(one)[1:-1] for one in text)
-    return text if len(text) <= 2 * _MAX_KEY_CHARS else f"{text[:_MAX_KEY_CHARS]}...{text[-_MAX_KEY_CHARS:]}"

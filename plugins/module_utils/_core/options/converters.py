@@ -133,6 +133,19 @@ def log_position(value: t.Any) -> str:
     return str(int(word)) if word.isdigit() else word
 
 
+def key_patterns(value: t.Any) -> list[str]:
+    """Converts one pattern or a list. Keys may have commas and spaces, so text is neither split nor trimmed."""
+    if isinstance(value, str) and re.match(r"""\s*\[\s*["'\]]""", value):
+        value = _literal(value.strip())
+    patterns = list(value) if isinstance(value, (list, tuple)) else [value]
+    if not patterns or not all(isinstance(pattern, str) and pattern.strip() for pattern in patterns):
+        raise ConversionError(
+            'It must be a key pattern as text, such as "/orders/*", or a list of them. To restore the whole cluster '
+            "instead, do not define the variable."
+        )
+    return patterns
+
+
 def key_path(value: t.Any) -> str:
     if has_private_key(str(value)):
         raise ConversionError("It must be the path of a file on the controller, not the key itself.")

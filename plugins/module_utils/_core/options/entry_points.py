@@ -54,6 +54,7 @@ _PARTIAL_SCOPES = {
     "monitor": _scope(Use.IDENTITY, Use.MONITOR),
     "maintain": _scope(_LEASE, Use.CHANGE | Use.MAINTAIN),
     "remove": _scope(_LEASE, Use.CHANGE | Use.REMOVE | Use.CLIENTS),
+    "restore_keys": _scope(_LEASE, Use.CHANGE | Use.BACKUP | Use.RESTORE),
 }
 # Nothing is deployed on another tool's cluster, so the variables for that do not matter.
 _FOREIGN_SCOPES = {
@@ -65,6 +66,11 @@ _FOREIGN_SCOPES = {
         ("restart", "restore", "recover"), _scope(_LEASE, Use.CHANGE | Use.BACKUP | Use.RESTORE, needs_all_hosts=True)
     ),
 }
+
+
+def selected(entry_point: str, defined: t.Container[str]) -> str:
+    """Returns the name of the operation. A selection of keys never means a whole restore, whatever its value."""
+    return "restore_keys" if entry_point == "restore" and "etcd_cluster_restore_keys" in defined else entry_point
 
 
 def foreign_scope(entry_point: str, discovered: t.Container[str]) -> Scope:

@@ -174,6 +174,7 @@ _DECLARED = (
     Variable("monitoring_dir", optional_text, optional(absolute_path), Use.MONITOR, Kind.PATH, per_run=True),
     Variable("restore_from", optional_text, optional(checks.snapshot_file), Use.RESTORE, Kind.PATH, per_run=True),
     Variable("restore_until", types.log_position, use=Use.RESTORE, per_run=True),
+    Variable("restore_keys", types.key_patterns, use=Use.RESTORE, per_run=True),
     Variable("backup_identity", types.key_path, use=Use.BACKUP, kind=Kind.PATH, per_run=True),
     Variable("backup_recipients", types.public_keys, use=Use.BACKUP),
     Variable("rehearse_from", optional_text, optional(checks.backup_file), Use.BACKUP, Kind.PATH, per_run=True),

@@ -56,6 +56,7 @@ class Variables(t.TypedDict):
     forget: str
     restore_from: str
     restore_until: str
+    restore_keys: list[str]
     backup_identity: str
     backup_recipients: list[str]
     recover_from: str
@@ -157,6 +158,13 @@ class Adopted(t.TypedDict):
     is_default: bool
 
 
+class CommandLine(t.TypedDict):
+    """The arguments of ansible-playbook that can be printed, and the names of the extra variables that cannot."""
+
+    arguments: list[str]
+    omitted: list[str]
+
+
 class Options(Variables, HostFacts):
     desired: Desired
     # Another tool's instance that the run operates or replaces.
@@ -169,6 +177,7 @@ class Options(Variables, HostFacts):
     requests_plaintext: bool
     # The fields of a Sources.
     sources: Data
+    command_line: CommandLine
     other_data: list[str]
     adopted: dict[str, Adopted]
     addressing: Addressing

@@ -30,18 +30,29 @@ class BackupData(t.TypedDict):
     removed: list[str]
 
 
+class HostFile(t.TypedDict):
+    """A temporary one was made by this run, and is deleted when the run ends."""
+
+    host: str
+    path: str
+    is_temporary: bool
+
+
 class ContentsData(t.TypedDict):
-    """What the controller has read in the snapshot to restore."""
+    """What was read in the snapshot to restore, and where it is."""
 
     time: str
+    # The time of the file.
+    modified: str
     key_count: int | None
     raft_index: int
     # The size that etcd compares with its quota.
     database_size: int
     # One of the constants in restore_password.
     root_login: str
-    # The file to copy to the hosts. It is a temporary one if the snapshot was fetched, decrypted or replayed.
+    # The file on the controller, which may be temporary or an archive. It is empty while only a host has the snapshot.
     file: str
+    on_host: HostFile | None
     # For the plan.
     notes: str
 
@@ -129,15 +140,6 @@ class EarlierRestores(t.TypedDict):
 class Logs(t.TypedDict):
     logs: list[LogData]
     earlier: EarlierRestores
-
-
-class DeletionData(t.TypedDict):
-    """An entry that deletes keys. `key_count` is an estimate, and `target` describes the largest of its ranges."""
-
-    index: int
-    target: str
-    user: str
-    key_count: int
 
 
 class ReplayData(t.TypedDict):

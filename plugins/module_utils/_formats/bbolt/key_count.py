@@ -33,14 +33,22 @@ def count_keys(read_at: ReadAt) -> int:
     return counter.count + len(counter.hashes)
 
 
-def visit_keys(read_at: ReadAt, put: t.Callable[[bytes], object], delete: t.Callable[[bytes], object]) -> None:
-    """Passes on the key of each record, the oldest first. Raises InvalidDatabase and DamagedPage."""
+class Version(t.NamedTuple):
+    """A put or a deletion. `read` returns its KeyValue message, which is not needed for most keys."""
 
-    def visit(revision: bytes, content: Content, start: int, end: int) -> None:
+    key: bytes
+    is_deletion: bool
+    read: t.Callable[[], bytes]
+
+
+def visit_versions(read_at: ReadAt, visit: t.Callable[[Version], None]) -> None:
+    """Passes on each record, the oldest first. Raises InvalidDatabase and DamagedPage."""
+
+    def visit_record(revision: bytes, content: Content, start: int, end: int) -> None:
         if start < end:
-            (delete if len(revision) == _TOMBSTONE_SIZE else put)(_key(content, start))
+            visit(Version(_key(content, start), len(revision) == _TOMBSTONE_SIZE, lambda: content[start:end]))
 
-    walk(read_at, {b"key": visit})
+    walk(read_at, {b"key": visit_record})
 
 
 def _key(content: Content, start: int) -> bytes:

@@ -11,6 +11,8 @@ snapshots of one cluster agree on the revisions that both have reached.
 
 from __future__ import annotations
 
+import contextlib
+import hashlib
 import itertools
 import struct
 import typing as t
@@ -65,34 +67,72 @@ def newest_puts(read_at: ReadAt, count: int) -> list[Fields]:
         return []
 
 
+class HistorySample(t.NamedTuple):
+    """What a comparison needs from the newer database. It is valid JSON, and has neither keys nor values.
+
+    compacted: the revision of the last finished compaction.
+    records: the revision key in hexadecimal and a digest, for the last puts up to the older database's revision.
+    creation: without such puts, a digest of one key and its create_revision up to that revision.
+    """
+
+    compacted: int = 0
+    records: t.Sequence[t.Sequence[str]] = ()
+    creation: str = ""
+
+
 def histories_differ(older: ReadAt, newer: ReadAt) -> bool:
     """Whether the newer database has a write that the older one should have, but lacks. Compares a sample.
 
     Raises InvalidDatabase, ValueError.
     """
-    try:
-        return _compare(older, newer)
-    except _TooLarge:
-        return False
+    return lacks_sample(older, sample_history(newer, read_content(older).revision or 0))
 
 
-def _compare(older: ReadAt, newer: ReadAt) -> bool:
-    content, old, new = read_content(older), _History(older), _History(newer)
-    revision, compacted = content.revision or 0, content.compacted_revision or 0
-    # Until the newer one has finished the same compaction, it has records that the older one has removed.
-    is_compacted = _revision(dict(new.items(b"meta")).get(b"finishedCompactRev", b"")) >= compacted
-    shared = 0
-    for key, value in itertools.islice(new.puts(_end_of(revision)), _SAMPLE_RECORDS):
-        found = next(old.puts(key), (b"", b""))
-        if found != (key, value) and (found[0] == key or is_compacted or _revision(key) > compacted):
-            return True
-        shared += 1
-    if shared:
-        return False
-    # Every key was written again since, but a record still states when its key was created.
-    latest = (_creation(value) for _key, value in itertools.islice(new.puts(b"\xff"), _SAMPLE_RECORDS))
-    created = next((one for one in latest if one[1] <= revision), None)
-    return created is not None and all(_creation(value) != created for _key, value in old.puts(b"\xff"))
+def sample_history(read_at: ReadAt, revision: int) -> HistorySample:
+    """Samples the writes up to `revision`. Raises InvalidDatabase, ValueError."""
+    history = _History(read_at)
+    compacted = _revision(dict(history.items(b"meta")).get(b"finishedCompactRev", b""))
+    records = []
+    with contextlib.suppress(_TooLarge):
+        for key, value in itertools.islice(history.puts(_end_of(revision)), _SAMPLE_RECORDS):
+            records.append((key.hex(), _digest(value)))
+        if not records:
+            return HistorySample(compacted, creation=_sample_creation(history, revision))
+    return HistorySample(compacted, records)
+
+
+def _sample_creation(history: _History, revision: int) -> str:
+    """Every key was written again since, but a record still states when its key was created."""
+    for _key, value in itertools.islice(history.puts(b"\xff"), _SAMPLE_RECORDS):
+        if _creation(value)[1] <= revision:
+            return _creation_digest(value)
+    return ""
+
+
+def lacks_sample(older: ReadAt, sample: HistorySample) -> bool:
+    """Whether the database lacks one of the sampled writes. Raises InvalidDatabase, ValueError."""
+    history = _History(older)
+    compacted = read_content(older).compacted_revision or 0
+    with contextlib.suppress(_TooLarge):
+        for name, digest in sample.records:
+            key = bytes.fromhex(name)
+            found_key, found_value = next(history.puts(key), (b"", b""))
+            if found_key == key and _digest(found_value) != digest:
+                return True
+            # Until the newer one has finished the same compaction, it has records that the older one has removed.
+            if found_key != key and (sample.compacted >= compacted or _revision(key) > compacted):
+                return True
+        if sample.creation:
+            return all(_creation_digest(value) != sample.creation for _key, value in history.puts(b"\xff"))
+    return False
+
+
+def _digest(content: bytes) -> str:
+    return hashlib.sha256(content).hexdigest()
+
+
+def _creation_digest(value: bytes) -> str:
+    return _digest(b"%b %d" % _creation(value))
 
 
 def _end_of(revision: int) -> bytes:

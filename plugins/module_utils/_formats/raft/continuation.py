@@ -156,7 +156,7 @@ def writes(request: Fields) -> t.Iterator[tuple[str, bytes]]:
     while pending:
         one = pending.pop()
         yield from ((name, one[name]) for name in ("put", "delete_range") if name in one)
-        for branch in reversed(list(decode("TxnRequest", one.get("txn", b"")).values())):
+        for branch in reversed(list(decode("LoggedTxn", one.get("txn", b"")).values())):
             pending += reversed(branch)
 
 

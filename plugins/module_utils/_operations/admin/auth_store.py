@@ -17,14 +17,13 @@ from dataclasses import dataclass
 
 from ..._client import errors
 from ..._client.errors import EtcdError
-from ..._core.refusals.preconditions import check_changeable
 from ..._core.refusals.refusal import Refusal
 from ..._core.state.model import Cluster, Status
 from ..._core.state.steps import Step
+from ..cluster.changeable import observe_changeable
 from ..cluster.endpoint_pool import EndpointPool
 from ..cluster.exceptions import ApplyFailed, Refused
-from ..cluster.observe import observe
-from ..cluster.waiting import UNKNOWN_CLUSTER, Clock, Waiter
+from ..cluster.waiting import Clock, Waiter
 
 if t.TYPE_CHECKING:
     from ..._client.endpoint import Endpoint
@@ -128,7 +127,7 @@ class AuthChange(abc.ABC, t.Generic[State, Plan]):
 
     def _replan(self) -> tuple[State, Plan, Endpoint]:
         """The current state, the plan and the endpoint to send it to. Raises Refused, EtcdError."""
-        cluster = self._changeable_cluster()
+        cluster = observe_changeable(self._pool, self._waiter, self._remember)
         endpoint = t.cast("Endpoint", self._pool.voter_of(cluster))  # with quorum, a voting member responds
         state = self._read(endpoint)
         verdict = self._plan(state)
@@ -136,14 +135,5 @@ class AuthChange(abc.ABC, t.Generic[State, Plan]):
             raise Refused(verdict)
         return state, verdict, endpoint
 
-    def _changeable_cluster(self) -> Cluster:
-        while True:
-            try:
-                self._cluster = cluster = observe(self._pool)
-            except Refused as refused:
-                self._waiter.wait_out(refused.refusal, self._cluster or UNKNOWN_CLUSTER)
-                continue
-            refusal = check_changeable(cluster)
-            if refusal is None:
-                return cluster
-            self._waiter.wait_out(refusal, cluster)
+    def _remember(self, cluster: Cluster) -> None:
+        self._cluster = cluster

@@ -77,6 +77,13 @@ def append_checksum(path: str) -> str:
     return checksum.hexdigest()
 
 
+def is_plain(path: str) -> bool:
+    """Whether the file can be used as it is: a database that is followed by a checksum. Raises OSError."""
+    with open(path, "rb") as file:
+        kind = archives.format_of(file.read(archives.HEAD_BYTES))
+    return kind == "database" and os.path.getsize(path) % _BLOCK_BYTES != 0
+
+
 def _needs_conversion(path: str, skip_hash_check: bool) -> bool:
     if not os.path.exists(path):
         return False

@@ -7,17 +7,53 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
+import shutil
+from fnmatch import fnmatch
 
-from .backups import remove_leftovers
+from .backups import STAGING_NAME, remove_leftovers
+from .snapshot import require_disk_space
 
 # Their parent directory may be shared with other programs, as /tmp is.
 _ANSIBLE_TMP_DIRS = "ansible-tmp-*"
+# For the next two WAL segments of a member on the same disk.
+_RESERVE_BYTES = 128_000_000
 
 
 def remove_abandoned(staging: str) -> None:
     """Removes what killed tasks have left beside the directory of this file."""
     remove_leftovers(os.path.join(os.path.dirname(os.path.dirname(staging)), _ANSIBLE_TMP_DIRS))
+
+
+def make_room(staging: str, size: int) -> None:
+    """Requires the disk space for a file of this size. Raises Refused and OSError."""
+    remove_abandoned(staging)
+    require_disk_space(staging, size + _RESERVE_BYTES)
+
+
+def copy_privately(source: str, target: str, may_link: bool = False) -> None:
+    """Creates `target`. A link shares the owner and the mode, so only a temporary source may get one.
+
+    Raises Refused and OSError.
+    """
+    if may_link:
+        with contextlib.suppress(OSError):
+            os.link(source, target)
+            os.chmod(target, 0o600)
+            return
+    require_disk_space(target, os.path.getsize(source))
+    os.close(os.open(target, os.O_CREAT | os.O_EXCL, 0o600))
+    shutil.copyfile(source, target)
+
+
+def discard(staging: str) -> None:
+    """Removes the temporary directory that a task has kept for this file, and no other directory. Raises OSError."""
+    directory = os.path.dirname(staging)
+    if os.path.basename(staging) != STAGING_NAME or not fnmatch(os.path.basename(directory), _ANSIBLE_TMP_DIRS):
+        raise OSError("it is not a temporary file of this collection")
+    with contextlib.suppress(FileNotFoundError):
+        shutil.rmtree(directory)
 
 
 def give_to_owner(path: str, directory: str) -> None:

@@ -21,6 +21,7 @@ from ..._formats.bbolt.database_pages import DamagedPage
 from ..._formats.bbolt.database_records import verify_database
 from ..cluster.exceptions import Refused
 from ..data.offline import to_members
+from ..host.digest import file_digest
 from .snapshot_records import read_record
 
 # etcd appends the SHA-256 of the database, whose size is a multiple of this (server/etcdserver/api/v3rpc/maintenance.go
@@ -141,3 +142,9 @@ def _verify_checksum(path: str, file: io.BufferedReader, size: int) -> str:
         raise Refused(snapshot_refusals.damaged(path, why))
     checksum.update(expected)
     return checksum.hexdigest()
+
+
+def require_unchanged(path: str, sha256: str, name: str) -> None:
+    """Requires the content that the run has verified as the file `name`. Raises Refused and OSError."""
+    if file_digest(path) != sha256:
+        raise Refused(snapshot_refusals.damaged(name, "it has changed since this run verified it"))

@@ -17,9 +17,11 @@ from ..._core.discovery.containers import ENGINES
 from ..discovery.processes import database_holder
 from .atomic import replacing
 from .programs import Runner
+from .scratch import PARENTS, NoSpace, scratch_directory
 from .service import open_binary
 
 _SEARCH_PATH = ("usr/local/bin", "usr/bin", "bin")
+_BINARY_BYTES = 64 * 1024 * 1024
 _CONTAINER = "quorum-etcd-binary"
 _CTR = ("ctr", "--namespace", "k8s.io", "images")
 
@@ -31,6 +33,25 @@ def copy_binary(run: Runner, image: str, data_dir: str, dest: str) -> None:
     except OSError as error:
         message = f"cannot copy the etcd binary to {dest}: {error.strerror}"
         raise EtcdError(PREFLIGHT_FAILED, message, next_step="Check the disk space, and run with become.") from error
+
+
+@contextlib.contextmanager
+def temporary_binary(run: Runner, image: str, data_dir: str) -> t.Iterator[str]:
+    """Yields the path of a copy that is deleted afterwards. Raises EtcdError."""
+    # Hardened hosts mount all temporary directories with noexec.
+    parent = next((path for path in PARENTS if _allows_programs(path)), data_dir)
+    try:
+        with scratch_directory(_BINARY_BYTES, parent=parent) as directory:
+            path = os.path.join(directory, "etcd")
+            copy_binary(run, image, data_dir, path)
+            yield path
+    except NoSpace as error:
+        message = f"cannot copy the etcd binary: {error}"
+        raise EtcdError(PREFLIGHT_FAILED, message, next_step="Free disk space there.") from error
+
+
+def _allows_programs(directory: str) -> bool:
+    return os.access(directory, os.W_OK) and not os.statvfs(directory).f_flag & os.ST_NOEXEC
 
 
 def _copy(run: Runner, image: str, data_dir: str, dest: str) -> None:

@@ -21,7 +21,7 @@ from ..._core.state.data_directory import Replay
 from ..._formats.bbolt.database import newest_meta
 from ..._formats.bbolt.database_changes import Transaction, empty_database
 from ..._formats.raft.bootstrap_files import WAL_NAME, NewCluster, initial_snapshot, members_bucket, raft_state
-from ..._formats.raft.continuation import Continuation, ReplayWriter, Visit
+from ..._formats.raft.continuation import Continuation, ReplayWriter
 from ..._formats.wire_format import Fields
 from ..data.data_dir import wal_directory
 from ..data.database_file import database_path
@@ -67,10 +67,8 @@ class CopiedLog(t.NamedTuple):
     term_at: t.Callable[[int], int]
 
 
-def copy_entries(
-    data_dir: str, wal_dir: str, copy: str, replay: Replay, cluster: NewCluster, visit: Visit | None = None
-) -> CopiedLog:
-    """`visit` also gets the entries after the last one to copy. Raises OSError, and Unreadable if the WAL lacks one."""
+def copy_entries(data_dir: str, wal_dir: str, copy: str, replay: Replay, cluster: NewCluster) -> CopiedLog:
+    """Raises OSError, and Unreadable if the WAL lacks one."""
     os.mkdir(wal_directory(copy), 0o700)
     with open(os.path.join(wal_directory(copy), WAL_NAME), "xb") as file:
         writer, problem = ReplayWriter(file.write, cluster), ""
@@ -78,8 +76,6 @@ def copy_entries(
         def add(entry: Fields) -> None:
             if entry["Index"] <= replay.last_index:
                 writer.add(entry)
-            if visit:
-                visit(entry)
 
         reader = Continuation(replay.start_index, 0, add)
         try:

@@ -68,7 +68,7 @@ def test_the_same_command_finishes_a_killed_restore_and_then_changes_nothing(sit
     source, entries = deploy_and_write(site)
     command = {**source, "restore_until": entries["c"]}
     kill_after_first_activation(site, **command)
-    assert "n2" not in dict(saved_results(site))
+    assert list(dict(saved_results(site))) == ["n2"]
     site.play("restore", **command)
     put(site, "later")
     assert site.changes("restore", **command) == []

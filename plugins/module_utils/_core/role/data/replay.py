@@ -11,12 +11,10 @@ import typing as t
 
 from ...backup import point_in_time
 from ...backup.point_in_time import END, Candidate, Choice
-from ...output.lines import table, wrap
-from ...records.snapshots import DeletionData, ReplayOrigin
+from ...output.lines import wrap
+from ...records.snapshots import ReplayOrigin
 from ...refusals.refusal import Refusal
 from ..run.state import Run
-
-_HEAD = ("Entry", "Keys", "User", "Deleted", "Stop before it with")
 
 
 def origin(run: Run) -> ReplayOrigin:
@@ -24,17 +22,37 @@ def origin(run: Run) -> ReplayOrigin:
 
 
 def choose(run: Run) -> Choice | Refusal:
-    snapshot, logs = run.snapshot["snapshot"], [(one.host, log) for one in run.everywhere for log in one.logs["logs"]]
-    members = frozenset(one["id"] for one in snapshot["members"] or ())
+    """Selects the WALs. The host that has the backup comes first, because nothing must be copied to it."""
+    snapshot = run.snapshot["snapshot"]
+    members = frozenset(member["id"] for member in snapshot["members"] or ())
     backup = point_in_time.Backup(run.snapshot_contents["raft_index"], snapshot["cluster_id"], members)
-    return point_in_time.choose(backup, logs, run.options["restore_until"] or END, bool(run.options["restore_again"]))
+    logs = [(host.host, log) for host in run.everywhere for log in host.logs["logs"]]
+    # Copying keys loses no write, so it may always use a WAL that a restore has set aside.
+    again = bool(run.options["restore_again"]) or run.operation.copies_keys
+    until = run.options["restore_until"] or END
+    choice = point_in_time.choose(backup, logs, until, again)
+    if isinstance(choice, Refusal):
+        return choice
+    candidates = choice.candidates
+    if not run.options["restore_until"]:
+        # In a busy cluster, the WALs were read at different times. A search fails over if one is still behind.
+        candidates = [*candidates, *(behind for behind in choice.behind if _is_current(behind, candidates[0]))]
+    ordered = sorted(candidates, key=lambda candidate: candidate.host != run.source["host"])
+    return choice._replace(candidates=ordered)
 
 
-def plan_text(run: Run, choice: Choice, used: Candidate, deletions: t.Sequence[DeletionData], is_applied: bool) -> str:
-    lines = [line for one in _sentences(run, choice, used, is_applied) for line in wrap(one)]
-    if deletions:
-        rows = [_row(one) for one in deletions]
-        lines += ["The largest and the latest deletions since the backup, with estimated keys:", *table([_HEAD, *rows])]
+def _is_current(candidate: Candidate, newest: Candidate) -> bool:
+    return candidate.log["in_use"] and candidate.log["last_term"] == newest.log["last_term"]
+
+
+def has_binary(run: Run, choice: Choice) -> bool:
+    """Whether a host with one of the WALs can run etcd."""
+    hosts = [run.of(candidate.host) for candidate in choice.candidates]
+    return any(host.observed["version"] or host.desired["image"] for host in hosts)
+
+
+def plan_text(run: Run, choice: Choice, used: Candidate, is_applied: bool) -> str:
+    lines = [line for sentence in _sentences(run, choice, used, is_applied) for line in wrap(sentence)]
     return "\n".join(["", *lines, ""]) if lines else ""
 
 
@@ -63,11 +81,6 @@ def _sentences(run: Run, choice: Choice, used: Candidate, is_applied: bool) -> t
         )
 
 
-def _row(one: DeletionData) -> tuple[str, ...]:
-    stop = f"-e etcd_cluster_restore_until={one['index'] - 1}"
-    return str(one["index"]), str(one["key_count"]), one["user"] or "-", one["target"], stop
-
-
-def unavailable_text(refusal: Refusal) -> str:
+def unavailable_text(cause: str) -> str:
     """For the plan of a restore without a replay."""
-    return "\n".join(["", *wrap(f"The writes since the backup cannot be replayed: {refusal.message}."), ""])
+    return "\n".join(["", *wrap(f"The writes since the backup cannot be listed or replayed: {cause}."), ""])

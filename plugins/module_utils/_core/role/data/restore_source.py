@@ -16,12 +16,21 @@ from ...refusals import terms
 from ...refusals.advice import advise
 from ...refusals.refusal import Refusal
 from ...state.peer_urls import addresses
-from ..run.reachability import connection_errors
+from ..run.reachability import connected
 from ..run.state import Run
 
 CONTROLLER = "controller"
 _HEAD = ("Time (UTC)", "Revision", "Keys", "Location", "etcd_cluster_restore_from")
 _MAX_ROWS = 30
+_CHOOSE = (
+    "Choose the latest one from before the loss, and use {}. A newer one may already lack the data. With --check, the "
+    "plan lists the deletions since that backup."
+)
+
+
+def searched_hosts(run: Run) -> list[Run]:
+    """Returns the reachable hosts. A key restore has inspected them, and continues without the others."""
+    return run.everywhere if run.operation.copies_keys else list(connected(run))
 
 
 def holders(listings: t.Mapping[str, Listing]) -> list[tuple[str, FoundFile]]:
@@ -57,7 +66,7 @@ def no_snapshot(run: Run, on_controller: Listing, on_hosts: t.Mapping[str, Listi
     cause = "etcd_cluster_restore_from is not set"
     if path:
         cause = f"{path} exists neither on the controller nor on {', '.join(on_hosts)}"
-    unread = [f"{host} is unreachable" for host in connection_errors(run)]
+    unread = [f"{host} is unreachable" for host in run.group if host not in on_hosts]
     unread += [
         f"{one['problem']} on {host}" for host, one in {CONTROLLER: on_controller, **on_hosts}.items() if one["problem"]
     ]
@@ -71,10 +80,8 @@ def no_snapshot(run: Run, on_controller: Listing, on_hosts: t.Mapping[str, Listi
         return Refusal(code, f"{message}, and no backup was found in {' or '.join(filter(None, places))}", step)
     rows = table([_HEAD, *map(_row, backups[:_MAX_ROWS])])
     older = [f"    and {len(backups) - _MAX_ROWS} older ones"] if len(backups) > _MAX_ROWS else []
-    taken = (backup for _place, backup in backups if not backup["replay"])
-    newest = terms.setting("restore_from", next(taken, backups[0][1])["path"])
     text = "\n".join((f"{message}. The backups are:", *rows, *older, f"There are {len(backups)} in all"))
-    return Refusal(code, text, advise("Choose one. For the newest, use {}.", newest))
+    return Refusal(code, text, advise(_CHOOSE, terms.setting("restore_from", "FILE")))
 
 
 def _is_own(run: Run, backup: ListedBackup) -> bool:
@@ -101,6 +108,8 @@ def encrypts_backup(run: Run) -> bool:
     options, operation = run.options, run.operation
     if not options.get("backup_recipients"):
         return False
+    if operation.copies_keys:
+        return options["backup_before_change"] and codes.KEYS_DIFFER in options["accept"]
     if operation.only_backs_up or operation.uses_survivor:
         return not run.desired["backup"]["src"]
     is_due = operation.backs_up_before and (options.get("rotate_ca") or not operation.rotates_certificates)

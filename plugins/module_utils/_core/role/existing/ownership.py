@@ -201,10 +201,10 @@ def _check_replaceable(options: Options) -> Refusal | None:
 
 
 def _refuse_distribution(instance: InstanceData, operation: Operation) -> Refusal:
-    supported = ", ".join(name for name, one in OPERATIONS.items() if one.on_distribution)
+    supported = ", ".join(name for name, one in OPERATIONS.items() if one.on_distribution and not one.copies_keys)
     return Refusal(
         codes.MANAGED_ELSEWHERE,
-        f"{instance['distribution']} manages this etcd, so only {supported} work on it",
+        f"{instance['distribution']} manages this etcd, so only {supported} and a restore of keys work on it",
         DISTRIBUTIONS[instance["distribution"]].alternative(operation.name),
     )
 

@@ -14,7 +14,7 @@ from ...tls.ca_state import SIGNING, TRUSTED
 from ...tls.expiry import expiring_on, expiry_lines
 from ..clients.client_checks import client_notes
 from ..clients.clients import has_clients
-from ..data import disposal, former_hosts, quota, restoration
+from ..data import disposal, former_hosts, key_restore, quota, restoration
 from ..data.rebuild import data_location, rebuilds_foreign
 from ..install.etcdctl import script_path
 from ..install.installation import version_difference
@@ -30,6 +30,7 @@ from ..run.operations import (
     REMOVE,
     REPLACE,
     RESTORE,
+    RESTORE_KEYS,
     ROTATE_CERTIFICATES,
     UNINSTALL,
     UPGRADE,
@@ -159,6 +160,12 @@ def _restore(run: Run) -> Notes:
         )
 
 
+def _restore_keys(run: Run) -> Notes:
+    yield from map(_change, key_restore.changes(run))
+    yield from map(_next, key_restore.planned_notes(run))
+    yield from map(_next, key_restore.written_notes(run))
+
+
 def _recover(run: Run) -> Notes:
     recovery = run.recovery
     if recovery["action"] == "start":
@@ -283,6 +290,7 @@ _BY_OPERATION = {
     RECOVER: _recover,
     REMOVE: _remove,
     RESTORE: _restore,
+    RESTORE_KEYS: _restore_keys,
     ROTATE_CERTIFICATES: _rotate_certificates,
     UNINSTALL: _uninstall,
 }
@@ -293,6 +301,8 @@ def preview_notes(run: Run) -> list[str]:
     rule = _BY_OPERATION.get(run.operation)
     if rule is _deploy:
         return list(version_difference(run))
+    if rule is _restore_keys:
+        return list(key_restore.planned_notes(run))
     return [text for _kind, text in _remove(run)] if rule is _remove else []
 
 

@@ -219,7 +219,7 @@ def _rehearsal_binary(options: Options, operation: ops.Operation, binary: str) -
 def _backup(options: Options, operation: ops.Operation, binary: str) -> BackupOptions:
     """The options of a backup to the controller."""
     # Retention could delete the snapshot that is about to be restored.
-    keeps_all = operation.restores and operation.backs_up_first
+    keeps_all = operation.restores_file or operation.copies_keys
     existing = options["rehearse_from"] if operation.only_backs_up else ""
     return {
         "keep": _KEEP_ALL_BACKUPS if keeps_all else options["backup_keep"],

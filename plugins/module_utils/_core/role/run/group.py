@@ -53,6 +53,12 @@ def unusable_files(run: Run) -> list[str]:
     return [one["path"] for one in run.observed["certificates"] if not one["usable"] and files[one["path"]]]
 
 
+def can_connect(run: Run) -> bool:
+    """Whether the host has what a client of the cluster needs."""
+    has_member = run.observed["host"]["data_dir"]["state"] == "data"
+    return has_member and not (run.desired["lacks_client_certificate"] or unusable_files(run))
+
+
 def query_host(run: Run) -> str:
     """The host from which to query the cluster: preferably a running member, which has valid certificates."""
     plan = run.certificate_plan if run.maybe_checked else None

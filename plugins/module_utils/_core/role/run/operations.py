@@ -35,7 +35,7 @@ class Guard(enum.Flag):
 
 
 class Operation(t.NamedTuple):
-    """`name` is the entry point."""
+    """`name` is the entry point, except for the variant of `restore` that copies keys."""
 
     name: str
     # The guards that do not stop it.
@@ -84,6 +84,8 @@ class Operation(t.NamedTuple):
     restores: bool = False
     # That snapshot is made from the data of a surviving member.
     uses_survivor: bool = False
+    # It copies keys from a snapshot into the running cluster.
+    copies_keys: bool = False
     # It backs up the cluster before it discards the data, and needs the running members only for that.
     backs_up_first: bool = False
     # It takes a backup before its change, unless etcd_cluster_backup_before_change is false.
@@ -137,7 +139,7 @@ class Operation(t.NamedTuple):
 
     @property
     def playbook(self) -> str:
-        return "deploy" if self.name == "main" else self.name
+        return {"main": "deploy", "restore_keys": "restore"}.get(self.name, self.name)
 
 
 # For an operation that changes nothing and stores no backup.
@@ -219,6 +221,15 @@ REMOVE = Operation(
     stops_members=True,
 )
 RESTORE = _RESTORE._replace(name="restore", backs_up_first=True, backs_up_before=True)
+RESTORE_KEYS = Operation(
+    "restore_keys",
+    exempt=_USES_API | Guard.VARIABLES,
+    relies_on=("backup_recipients",),
+    copies_keys=True,
+    on_foreign=True,
+    on_distribution=True,
+    installs_certificates=False,
+)
 RECOVER = _RESTORE._replace(name="recover", uses_survivor=True)
 UPGRADE = _VERSION_CHANGE._replace(name="upgrade", version_option="upgrade_to", supports_limit=True)
 DOWNGRADE = _VERSION_CHANGE._replace(name="downgrade", version_option="downgrade_to")
@@ -237,7 +248,7 @@ UNINSTALL = Operation(
 
 _ALL = (
     *(DEPLOY, PLAN, ADOPT, MIGRATE_TLS, REPLACE, STATUS, CHECK, BACKUP, MAINTAIN, REBOOT, MONITOR),
-    *(RESTART, REMOVE, RESTORE, RECOVER, UPGRADE, DOWNGRADE, ROTATE_CERTIFICATES, UNINSTALL),
+    *(RESTART, REMOVE, RESTORE, RESTORE_KEYS, RECOVER, UPGRADE, DOWNGRADE, ROTATE_CERTIFICATES, UNINSTALL),
 )
 # By entry point, including the deprecated `preview`.
 OPERATIONS: t.Mapping[str, Operation] = {**{one.name: one for one in _ALL}, "preview": PLAN}

@@ -27,6 +27,7 @@ from ...records.desired import Desired
 from ...records.discovery import Data
 from ...records.disposal import Disposal
 from ...records.hosts import ChangeData, HostData, Observed
+from ...records.keys import KeyPlan, WrittenKeys
 from ...records.options import Options
 from ...records.snapshots import BackupData, ContentsData, DataDirInfo, Logs, RecoveryData, Restored, SourceData
 from ...records.steps import (
@@ -135,6 +136,8 @@ class Run:
     snapshot_contents = _Required[ContentsData]("root_login", shared=True, name="snapshot")
     source = _Required[SourceData]("replay", shared=True, name="snapshot")
     logs = _Required[Logs]("logs")
+    key_plan = _Required[KeyPlan]("outcomes", shared=True)
+    written_keys = _Required[WrittenKeys]("outcomes", shared=True)
     staged_data = _Required[Restored]("was_in_place")
     restored = _Optional[Restored]("cluster_id")
     activated = _Required[Restored]("cluster_id", name="restored")

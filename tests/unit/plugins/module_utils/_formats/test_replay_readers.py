@@ -45,7 +45,7 @@ def test_a_large_deletion_stays_listed_among_many_later_ones():
 def test_a_transaction_counts_once_and_a_repeated_deletion_finds_nothing():
     nested = {
         "txn": encode(
-            "TxnRequest", {"success": [delete(b"a"), {"txn": encode("TxnRequest", {"failure": [delete(b"b", b"\0")]})}]}
+            "LoggedTxn", {"success": [delete(b"a"), {"txn": encode("LoggedTxn", {"failure": [delete(b"b", b"\0")]})}]}
         )
     }
     entries = [data(put(key)) for key in (b"a", b"b", b"c")] + [data(nested)] * 2

@@ -335,6 +335,7 @@ class ScriptedEndpoint(Endpoint):
     def _unscripted(self, *_arguments: Any, **_options: Any) -> Any:
         raise NotImplementedError
 
+    txn = lease_exists = _unscripted
     check_password = user_delete = user_revoke_role = _unscripted
     role_permissions = role_grant_permission = role_revoke_permission = _unscripted
 

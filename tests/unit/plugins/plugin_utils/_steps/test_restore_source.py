@@ -137,7 +137,7 @@ def test_an_encrypted_file_is_decrypted_into_the_temporary_directory(identity, o
 def test_the_temporary_directory_is_deleted(monkeypatch):
     calls = []
     monkeypatch.setattr(_plaintext, "remove", lambda: calls.append("remove"))
-    assert (play("restore_source.clean_up", Run("restore").context()).outcome, bool(calls)) == ("ok", True)
+    assert (play("snapshot_files.clean_up", Run("restore").context()).outcome, bool(calls)) == ("ok", True)
 
 
 @pytest.mark.parametrize(

@@ -118,8 +118,8 @@ def test_a_separate_wal_identifies_the_member(disk, tmp_path):
 
 def test_lost_keys_are_counted_in_transactions(disk):
     first, second = (encode("KeyRequest", {"key": key}) for key in (b"a", b"b"))
-    inner = encode("TxnRequest", {"failure": [{"delete_range": second}]})
-    outer = encode("TxnRequest", {"success": [{"put": first}, {"txn": inner}]})
+    inner = encode("LoggedTxn", {"failure": [{"delete_range": second}]})
+    outer = encode("LoggedTxn", {"success": [{"put": first}, {"txn": inner}]})
     disk.log.snapshot(50, term=3)
     disk.log.entry(51, encode("InternalRaftRequest", {"txn": outer}), term=3)
     disk.log.state(51, term=3)

@@ -1,0 +1,173 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The rules for copying keys from a backup into a running cluster."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..records.keys import Outcomes
+from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import advise, in_order
+from ..refusals.alarms import FREE_SPACE
+from ..refusals.refusal import Refusal
+from ..state.model import CORRUPT, NOSPACE, Cluster, Status, hex_id
+from ..state.quorum import has_alarm
+from ..state.sizes import size_text
+from .patterns import patterns_text, printable
+
+# What becomes of a selected key.
+CREATE = "create"
+OVERWRITE = "overwrite"
+SAME = "same"
+DIFFERENT = "different"
+LEASE_GONE = "lease_gone"
+# A client has written it since the plan, so it is left alone.
+CHANGED_SINCE_PLAN = "changed_since_plan"
+# It was restored, and a client has already changed or deleted it.
+CHANGED_AGAIN = "changed_again"
+TOO_LARGE = "too_large"
+
+_SHOWN_NAMES = 10
+# The revision, the record's other fields and its element in a page.
+_RECORD_BYTES = 64
+# A page may stay half empty.
+_PAGE_FACTOR = 2
+# etcd adds the size of a request to that of the file, even if it fits into free pages.
+_REQUEST_BYTES = 1536 * 1024
+
+
+class Record(t.NamedTuple):
+    """A key of the source. It is written only while the cluster has it at `mod_revision`, which is 0 if missing."""
+
+    key: bytes
+    value: bytes
+    lease: int = 0
+    mod_revision: int = 0
+
+    @property
+    def size(self) -> int:
+        return len(self.key) + len(self.value) + _RECORD_BYTES
+
+    def __repr__(self) -> str:
+        return f"Record({self.key!r})"
+
+
+class Live(t.NamedTuple):
+    """A key in the cluster, compared with its record. The default is a missing key."""
+
+    mod_revision: int = 0
+    has_same_value: bool = False
+
+
+class Source(t.NamedTuple):
+    """The backup. `cluster_id` is None without a record. `has_other_history` is the evidence of the members' data."""
+
+    cluster_id: str | None
+    member_ids: t.Sequence[str]
+    revision: int
+    has_other_history: bool
+
+
+class Tally:
+    """Counts the keys by outcome, and keeps the first names."""
+
+    def __init__(self) -> None:
+        self.outcomes: Outcomes = {}
+
+    def add(self, outcome: str, key: bytes) -> None:
+        found = self.outcomes.setdefault(outcome, {"count": 0, "names": []})
+        found["count"] += 1
+        if len(found["names"]) < _SHOWN_NAMES:
+            found["names"].append(printable(key))
+
+
+def has_writes(outcomes: Outcomes) -> bool:
+    return CREATE in outcomes or OVERWRITE in outcomes
+
+
+def plan_key(live: Live, is_lease_gone: bool, may_overwrite: bool) -> str:
+    """Decides what becomes of one key. Without its lease, a lock or a leader key would never expire."""
+    if live.has_same_value:
+        return SAME
+    if is_lease_gone:
+        return LEASE_GONE
+    if not live.mod_revision:
+        return CREATE
+    return OVERWRITE if may_overwrite else DIFFERENT
+
+
+def no_keys_selected(patterns: t.Sequence[str]) -> Refusal:
+    return Refusal(
+        codes.NO_KEYS_SELECTED,
+        f"no key in the source matches {patterns_text(patterns)}",
+        "A pattern must match the whole key, so end a prefix with *, and give several patterns as a list. If the keys "
+        "are newer than the backup, set etcd_cluster_restore_until to an entry at which they existed. If they were "
+        "already deleted, choose an earlier entry or backup.",
+    )
+
+
+def check_source(source: Source, cluster: Cluster) -> Refusal | None:
+    """Requires a backup from this cluster's own past."""
+    cluster_id = hex_id(cluster.cluster_id)
+    revision = max(status.revision for status in cluster.statuses)
+    member_ids = {hex_id(member.member_id) for member in cluster.members}
+    if source.cluster_id not in (None, cluster_id):
+        evidence = f"it has the cluster ID {source.cluster_id}. A restore or recovery also changes the ID"
+    elif source.cluster_id is None and member_ids.isdisjoint(source.member_ids):
+        evidence = "it has none of the present members"
+    elif source.revision > revision:
+        evidence = f"it has revision {source.revision}, and the cluster only {revision}"
+    elif source.has_other_history:
+        evidence = "the members have other writes, as happens if a cluster is created again with the same IDs"
+    else:
+        return None
+    return Refusal(
+        codes.OTHER_CLUSTER_BACKUP,
+        f"the backup is not from the running cluster {cluster_id}: {evidence}",
+        advise(
+            "Check the inventory and etcd_cluster_restore_from. To copy the keys from this backup, use {}.",
+            terms.accept(codes.OTHER_CLUSTER_BACKUP),
+        ),
+    )
+
+
+def check_alarms(cluster: Cluster) -> Refusal | None:
+    """Requires a cluster that accepts writes."""
+    if has_alarm(cluster, CORRUPT):
+        step = advise("Find the damaged member ({}), and repair it first.", terms.playbook("status"))
+        return Refusal(codes.MEMBER_CORRUPT, "the cluster has a CORRUPT alarm, and rejects reads and writes", step)
+    if has_alarm(cluster, NOSPACE):
+        step = advise("Free space and disarm it ({}).", FREE_SPACE)
+        return Refusal(codes.QUOTA_EXCEEDED, "the cluster has a NOSPACE alarm, and rejects writes", step, binding=True)
+    return None
+
+
+def check_quota(cluster: Cluster, size: int, configured_quota: int) -> Refusal | None:
+    """Requires room for records of this size. `configured_quota` applies to a member that does not report its own."""
+    needed = _PAGE_FACTOR * size
+    for status in cluster.statuses:
+        quota = status.db_size_quota or configured_quota
+        if needed and 0 < quota < _size_after(status, needed):
+            member = cluster.member(status.member_id)
+            return Refusal(
+                codes.QUOTA_EXCEEDED,
+                f"the keys need up to {size_text(needed)}, and the database of {member.label if member else 'a member'}"
+                f" already has {size_text(status.db_size)} of its quota of {size_text(quota)}. A NOSPACE alarm would "
+                "stop the writes of all clients",
+                in_order(
+                    "Select fewer keys, or raise quota-backend-bytes.",
+                    advise("If much of the database is unused, defragment it ({}).", terms.playbook("maintain")),
+                ),
+            )
+    return None
+
+
+def _size_after(status: Status, needed: int) -> int:
+    # Before 3.4, etcd does not report the size in use.
+    in_use = status.db_size_in_use or status.db_size
+    return max(status.db_size, in_use + needed) + min(needed, _REQUEST_BYTES)

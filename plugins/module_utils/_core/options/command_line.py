@@ -1,0 +1,82 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Repeats the arguments of this run in a printed command, without its secrets, its consents and `--check`."""
+
+from __future__ import annotations
+
+import json
+import re
+import typing as t
+
+from ..records.options import CommandLine
+from .variables import PREFIX, VARIABLES, Use
+
+# The options of ansible-playbook that say how to reach the hosts, by the names under which Ansible stores them.
+_OPTIONS = {
+    "inventory": "-i",
+    "subset": "--limit",
+    "remote_user": "--user",
+    "private_key_file": "--private-key",
+    "vault_ids": "--vault-id",
+    "vault_password_files": "--vault-password-file",
+    "become_password_file": "--become-password-file",
+    "connection_password_file": "--connection-password-file",
+    "ssh_common_args": "--ssh-common-args",
+    "ssh_extra_args": "--ssh-extra-args",
+    "connection": "--connection",
+    "become_method": "--become-method",
+    "become_user": "--become-user",
+    "tags": "--tags",
+    "skip_tags": "--skip-tags",
+    "become": "--become",
+    "ask_vault_pass": "--ask-vault-pass",
+    "ask_pass": "--ask-pass",
+    "become_ask_pass": "--ask-become-pass",
+}
+_DEFAULTS = {"connection": "ssh", "become_method": "sudo", "tags": "all"}
+_REPLACED = ("restore_from", "restore_until", "restore_keys", "restore_again", "forget", "accept")
+_NEEDED = Use.IDENTITY | Use.QUERY | Use.LEASE | Use.CHANGE | Use.BACKUP | Use.RESTORE
+_MAY_HOLD_SECRETS = ("backup_offsite_command",)
+# In NAME=VALUE, Ansible splits at spaces, and interprets quotes and backslashes.
+_PLAIN = re.compile(r"[A-Za-z0-9/_.:@+~*-]+")
+
+
+def extra_variable(name: str, value: object) -> list[str]:
+    """Returns the arguments that set a role variable."""
+    if isinstance(value, (str, int)) and _PLAIN.fullmatch(str(value)):
+        return ["-e", f"{PREFIX}{name}={value}"]
+    return ["-e", json.dumps({PREFIX + name: value})]
+
+
+def repeated(given: t.Mapping[str, t.Any], inline: t.Iterable[str], values: t.Mapping[str, t.Any]) -> CommandLine:
+    """`given` has the parsed command line, `inline` the names in its `-e NAME=VALUE`, and `values` the role's."""
+    arguments = [argument for name in _OPTIONS for argument in _option(name, given.get(name))]
+    arguments += given.get("args", ())
+    for text in given.get("extra_vars", ()):
+        if text.startswith("@"):
+            arguments += ["-e", text]
+    omitted = []
+    for name in inline:
+        variable = VARIABLES.get(name)
+        if variable is None or variable.secret or variable.name in _MAY_HOLD_SECRETS:
+            omitted.append(name)
+        elif variable.use & _NEEDED and variable.name not in _REPLACED and name in values:
+            arguments += extra_variable(variable.name, values[name])
+    return {"arguments": arguments, "omitted": omitted}
+
+
+def _option(name: str, given: t.Any) -> t.Iterator[str]:
+    flag = _OPTIONS[name]
+    values = given if isinstance(given, (list, tuple)) else [given]
+    for value in values:
+        if value is True:
+            yield flag
+        elif not value or value == _DEFAULTS.get(name):
+            continue
+        elif value.startswith("-"):
+            yield f"{flag}={value}"
+        else:
+            yield from (flag, value)

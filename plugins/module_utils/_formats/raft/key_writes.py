@@ -1,0 +1,58 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Reads the puts and deletions in a WAL's committed entries. An entry does not show whether its request succeeded."""
+
+from __future__ import annotations
+
+import typing as t
+from collections import deque
+
+from ..wire_format import Fields, decode
+from .continuation import Continuation, data_request, writes
+
+
+class LoggedWrite(t.NamedTuple):
+    """`value` is None for a deletion. `is_update` means that the transaction requires the key to exist."""
+
+    entry: int
+    user: str
+    key: bytes
+    range_end: bytes
+    value: bytes | None
+    is_update: bool
+
+
+class WriteReader(Continuation):
+    """Holds each entry after `start` back until it is committed, because a later term may overwrite it."""
+
+    def __init__(self, start: int, visit: t.Callable[[LoggedWrite], None]) -> None:
+        super().__init__(start, 0, self._hold)
+        self._visit_write = visit
+        self._held: deque[Fields] = deque()
+
+    def release(self, committed: int) -> None:
+        """Passes on the writes up to this entry. Raises Malformed."""
+        while self._held and self._held[0]["Index"] <= committed:
+            for write in dict.fromkeys(_writes_of(self._held.popleft())):
+                self._visit_write(write)
+
+    def _hold(self, entry: Fields) -> None:
+        while self._held and self._held[-1]["Index"] >= entry["Index"]:
+            self._held.pop()
+        self._held.append(entry)
+        self.release(self._commit)
+
+
+def _writes_of(entry: Fields) -> t.Iterator[LoggedWrite]:
+    request = data_request(entry) or {}
+    user = decode("RequestHeader", request.get("header", b"")).get("username", "")
+    guards = decode("LoggedGuards", request.get("txn", b"")).get("compare", ())
+    existing = {guard.get("key") for guard in guards if guard.get("mod_revision") and "result" not in guard}
+    for name, content in writes(request):
+        fields = decode("PutRequest" if name == "put" else "DeleteRangeRequest", content)
+        key = fields.get("key", b"")
+        value = fields.get("value", b"") if name == "put" else None
+        yield LoggedWrite(entry["Index"], user, key, fields.get("range_end", b""), value, key in existing)

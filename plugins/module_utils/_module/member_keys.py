@@ -1,0 +1,107 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""member_keys: copies selected keys from a backup into the running cluster."""
+
+from __future__ import annotations
+
+import os
+import typing as t
+
+from ansible.module_utils.basic import AnsibleModule
+
+from .._client.errors import EtcdError
+from .._core.keys import restore as rules
+from .._core.refusals.refusal import KEYS_DIFFER, Check, Refusal, run_checks
+from .._operations.backup.staging import make_room, remove_abandoned
+from .._operations.backup.verification import path_error, require_unchanged
+from .._operations.cluster.endpoint_pool import EndpointPool
+from .._operations.cluster.exceptions import Refused
+from .._operations.cluster.unauthenticated import with_metrics
+from .._operations.keys.keyspace import Keyspace
+from .._operations.keys.restore import Writer, plan_writes
+from .._operations.keys.selection import select_keys
+from .._operations.keys.spool import read_records
+from .arguments import ACCEPT, CONNECTION, CONNECTION_TOGETHER, connection_of
+from .results import Result, failure, run_module
+
+Params = t.Mapping[str, t.Any]
+
+
+def main() -> None:
+    module = AnsibleModule(
+        argument_spec={
+            "state": {"type": "str", "required": True, "choices": ["planned", "written"]},
+            "path": {"type": "path"},
+            "sha256": {"type": "str"},
+            "patterns": {"type": "list", "elements": "str"},
+            "source": {"type": "dict"},
+            "quota": {"type": "int", "default": 0},
+            "backup_revision": {"type": "int"},
+            "wait_timeout": {"type": "float", "default": 120.0},
+            "src": {"type": "path"},
+            "keep_staged": {"type": "bool", "default": False},
+            "staging": {"type": "path"},
+            "staging_size": {"type": "int"},
+            **ACCEPT,
+            **CONNECTION,
+        },
+        required_if=[("state", "planned", ("source",)), ("state", "written", ("path",))],
+        required_together=CONNECTION_TOGETHER,
+        supports_check_mode=True,
+    )
+    run_module(module, lambda: {"changed": False, **_run(module.params, module.check_mode)})
+
+
+def _run(params: Params, check_mode: bool) -> Result:
+    try:
+        if params["staging_size"]:
+            # The plan is a second file.
+            make_room(params["staging"], 2 * params["staging_size"])
+            return {}
+        with EndpointPool(connection_of(params)) as pool:
+            return _plan(params, pool) if params["state"] == "planned" else _write(params, pool, check_mode)
+    except OSError as error:
+        raise path_error(params["path"] or params["staging"], error) from error
+
+
+def _plan(params: Params, pool: EndpointPool) -> Result:
+    """Replaces the selected keys at `staging` with the planned writes."""
+    staging = params["staging"]
+    warnings = []
+    if params["path"]:
+        remove_abandoned(staging)
+        warnings += select_keys(params["path"], params["patterns"], staging)
+    if params["sha256"]:
+        require_unchanged(params["path"], params["sha256"], params["path"])
+    keyspace = Keyspace(pool, params["wait_timeout"])
+    cluster = with_metrics(pool, keyspace.cluster)
+    warnings += _require(params, lambda: rules.check_source(rules.Source(**params["source"]), cluster))
+    warnings += _require(params, lambda: rules.check_alarms(cluster))
+    outcomes, size = plan_writes(keyspace, staging, f"{staging}.plan", KEYS_DIFFER in params["accept"])
+    warnings += _require(params, lambda: rules.check_quota(cluster, size, params["quota"]))
+    os.replace(f"{staging}.plan", staging)
+    return {"outcomes": outcomes, "warnings": warnings}
+
+
+def _require(params: Params, check: Check) -> tuple[str, ...]:
+    verdict = run_checks([check], params["accept"])
+    if isinstance(verdict, Refusal):
+        raise Refused(verdict)
+    return verdict
+
+
+def _write(params: Params, pool: EndpointPool, check_mode: bool) -> Result:
+    """A failure also reports the keys that were written before it."""
+    if check_mode:
+        return {"changed": os.path.getsize(params["path"]) > 0, "outcomes": {}}
+    writer = Writer(Keyspace(pool, params["wait_timeout"]))
+    result: Result = {}
+    try:
+        with open(params["path"], "rb") as plan:
+            writer.write(read_records(plan), params["backup_revision"])
+    except (Refused, EtcdError) as cause:
+        result = {"failed": True, **failure(cause)}
+    return {**result, "changed": rules.has_writes(writer.tally.outcomes), "outcomes": writer.tally.outcomes}

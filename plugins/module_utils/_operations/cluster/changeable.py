@@ -1,0 +1,38 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Waits for a cluster that can accept a change."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._core.refusals.preconditions import check_changeable
+from .exceptions import Refused
+from .observe import observe
+from .waiting import UNKNOWN_CLUSTER, Waiter
+
+if t.TYPE_CHECKING:
+    from ..._core.state.model import Cluster
+    from .endpoint_pool import EndpointPool
+
+
+def observe_changeable(
+    pool: EndpointPool, waiter: Waiter, on_seen: t.Callable[[Cluster], None] | None = None
+) -> Cluster:
+    """Returns a single cluster with quorum. `on_seen` gets each observation. Raises Refused and EtcdError."""
+    cluster = UNKNOWN_CLUSTER
+    while True:
+        try:
+            cluster = observe(pool)
+        except Refused as refused:
+            waiter.wait_out(refused.refusal, cluster)
+            continue
+        if on_seen:
+            on_seen(cluster)
+        refusal = check_changeable(cluster)
+        if refusal is None:
+            return cluster
+        waiter.wait_out(refusal, cluster)

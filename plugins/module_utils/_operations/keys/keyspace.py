@@ -1,0 +1,134 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Reads and writes keys in a running cluster, within its limits and across a change of its leader."""
+
+from __future__ import annotations
+
+import functools
+import typing as t
+
+from ..._client import errors, transactions
+from ..._client.errors import EtcdError
+from ..._core.keys.restore import Live, Record
+from ..cluster.changeable import observe_changeable
+from ..cluster.waiting import Waiter
+
+if t.TYPE_CHECKING:
+    from ..._client.endpoint import Endpoint, TxnResult
+    from ..._core.state.model import Cluster
+    from ..cluster.endpoint_pool import EndpointPool
+
+Value = t.TypeVar("Value")
+
+# etcd's default for max-txn-ops. etcd does not report its limits, so a batch shrinks when one is rejected.
+_BATCH_KEYS = 128
+# Far below max-request-bytes, so that other clients' writes do not wait long.
+_BATCH_BYTES = 256 * 1024
+_CACHED_LEASES = 1024
+_RETRY_SECONDS = 0.2
+_TRANSIENT = errors.UNCERTAIN | {errors.TOO_MANY_REQUESTS}
+OVER_LIMIT = (errors.TOO_MANY_OPS, errors.TOO_LARGE)
+
+
+class Keyspace:
+    """All methods raise Refused and EtcdError. A request is retried for up to `wait_timeout` seconds."""
+
+    def __init__(self, pool: EndpointPool, wait_timeout: float) -> None:
+        self._pool = pool
+        self._wait_timeout = wait_timeout
+        self._max_keys = _BATCH_KEYS
+        self._max_bytes = _BATCH_BYTES
+        self.cluster = self._await_quorum()
+        self.retries = 0
+        self.is_lease_gone = functools.lru_cache(_CACHED_LEASES)(self._is_lease_gone)
+
+    def batches(self, records: t.Iterable[Record]) -> t.Iterator[list[Record]]:
+        batch: list[Record] = []
+        size = 0
+        for record in records:
+            if batch and (len(batch) >= self._max_keys or size + record.size > self._max_bytes):
+                yield batch
+                batch = []
+                size = 0
+            batch.append(record)
+            size += record.size
+        if batch:
+            yield batch
+
+    def shrink(self, rejected: t.Sequence[Record], code: str) -> None:
+        """Halves the limit that a batch of several keys has exceeded."""
+        if code == errors.TOO_MANY_OPS:
+            self._max_keys = len(rejected) // 2
+        else:
+            self._max_bytes = sum(record.size for record in rejected) // 2
+
+    def compare(self, batch: t.Sequence[Record]) -> list[Live]:
+        if len(batch) == 1:
+            return [self._compare_one(batch[0])]
+        try:
+            found = self._endpoint().txn(transactions.read_values(record.key for record in batch)).found
+        except EtcdError as error:
+            if error.code == errors.TOO_MANY_OPS:
+                self.shrink(batch, error.code)
+                return [live for part in self.batches(batch) for live in self.compare(part)]
+            # The cluster's values may be too large for one response. Any other error occurs again.
+            return list(map(self._compare_one, batch))
+        return [
+            Live(found[key].mod_revision, found[key].value == value) if key in found else Live()
+            for key, value, _lease, _revision in batch
+        ]
+
+    def put(self, batch: t.Sequence[Record]) -> int:
+        """Returns the revision of the writes, or 0 if a guard has failed. The guards make a retry safe."""
+        result = self._txn(transactions.put_guarded(batch))
+        return result.revision if result.succeeded else 0
+
+    def was_written(self, key: bytes, revision: int) -> bool:
+        """Whether the history has a put of the key at this revision. After a compaction, etcd's response must do."""
+        try:
+            found = self._txn(transactions.read_at_revision(key, revision)).found
+        except EtcdError as error:
+            if error.code != errors.COMPACTED_REVISION:
+                raise
+            return True
+        return key in found and found[key].mod_revision == revision
+
+    def _compare_one(self, record: Record) -> Live:
+        try:
+            result = self._txn(transactions.compare_value(record.key, record.value))
+        except EtcdError as error:
+            if error.code != errors.TOO_LARGE:
+                raise
+            # The put will be rejected too, and is reported then.
+            result = self._txn(transactions.read_at_revision(record.key, 0))._replace(succeeded=False)
+        found = result.found.get(record.key)
+        return Live(found.mod_revision, result.succeeded) if found else Live()
+
+    def _is_lease_gone(self, lease: int) -> bool:
+        return lease != 0 and not self._send(lambda endpoint: endpoint.lease_exists(lease))
+
+    def _txn(self, request: dict[str, t.Any]) -> TxnResult:
+        return self._send(lambda endpoint: endpoint.txn(request))
+
+    def _send(self, request: t.Callable[[Endpoint], Value]) -> Value:
+        clock = self._pool.clock
+        deadline = clock.monotonic() + self._wait_timeout
+        while True:
+            try:
+                return request(self._endpoint())
+            except EtcdError as error:
+                if error.code not in _TRANSIENT or clock.monotonic() >= deadline:
+                    raise
+            self.retries += 1
+            clock.sleep(_RETRY_SECONDS)
+            self.cluster = self._await_quorum()
+
+    def _endpoint(self) -> Endpoint:
+        # With quorum, a voting member responds.
+        return t.cast("Endpoint", self._pool.voter_of(self.cluster))
+
+    def _await_quorum(self) -> Cluster:
+        return observe_changeable(self._pool, Waiter(self._pool.clock, self._wait_timeout, self._wait_timeout))

@@ -1,0 +1,57 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Searches a member's WAL for the deletions since a backup. Changes nothing."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._core.keys.accidents import Accidents, SelectedWrites, Write
+from ..._core.records.keys import SearchData
+from ..._formats.kubernetes_objects import is_object, is_terminating
+from ..._formats.raft.key_writes import LoggedWrite, WriteReader
+from ..data.raft_files import Unreadable, read_entries
+from ..restore.member_logs import Paths
+from .outline import Outline
+
+
+def search_log(
+    outline: Outline, paths: Paths, last_index: int, committed: int, patterns: t.Sequence[str]
+) -> SearchData:
+    """Reads the entries up to `committed`. Raises Unreadable if the WAL lacks one up to `last_index`."""
+    accidents = Accidents(outline.keys, outline.roots, outline.marked)
+    selected = SelectedWrites(patterns)
+
+    def add(logged: LoggedWrite) -> None:
+        write = _without_value(logged)
+        accidents.add(write)
+        selected.add(write)
+
+    reader = WriteReader(outline.ending.raft_index, add)
+    problem = ""
+    try:
+        read_entries(*paths, reader.start, reader)
+    except Unreadable as error:
+        problem = str(error)
+    last = reader.end(is_whole=not problem)[1]
+    if last < last_index:
+        raise Unreadable(problem or f"the WAL has no entry after {last}")
+    reader.release(min(last, committed))
+    return {"deletions": accidents.notable(), "writes": selected.shown(), "write_count": selected.count}
+
+
+def _without_value(logged: LoggedWrite) -> Write:
+    if logged.value is None:
+        return Write(logged.entry, logged.user, logged.key, logged.range_end)
+    return Write(
+        logged.entry,
+        logged.user,
+        logged.key,
+        is_put=True,
+        is_update=logged.is_update,
+        is_object=is_object(logged.value),
+        is_terminating=is_terminating(logged.value),
+    )

@@ -1,0 +1,41 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Reads what the plan of a restore needs from a verified snapshot, on the machine that has the file."""
+
+from __future__ import annotations
+
+import os
+import typing as t
+
+from ..._formats.bbolt.database_content import read_content
+from ..backup.snapshot_records import time_text
+from ..data.database_file import open_database
+from ..data.member_data import stored_key_count
+from .root_password import stored_hash
+
+
+class Contents(t.TypedDict):
+    """`root_hash` is in hexadecimal, and None without authentication. It must not become a task's result."""
+
+    modified: str
+    raft_index: int
+    database_size: int
+    key_count: int | None
+    root_hash: str | None
+
+
+def read_contents(file: str, unpacked: str) -> Contents:
+    """Raises OSError."""
+    with open_database(unpacked) as (read_at, _size, _in_use):
+        database = read_content(read_at)
+    root_hash = stored_hash(unpacked)
+    return {
+        "modified": time_text(os.path.getmtime(file)),
+        "raft_index": database.consistent_index or 0,
+        "database_size": database.size,
+        "key_count": stored_key_count(unpacked),
+        "root_hash": None if root_hash is None else root_hash.hex(),
+    }

@@ -1,0 +1,96 @@
+#!/usr/bin/python
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: member_keys
+short_description: "Internal: Copy selected keys from a backup into the running cluster"
+version_added: 0.5.0
+description:
+  - This module is private to the role P(quorum.etcd.etcd_cluster#role), and can change in any release.
+author:
+  - The quorum.etcd founders (@quorum-etcd)
+extends_documentation_fragment:
+  - quorum.etcd._accept
+  - quorum.etcd._attributes
+  - quorum.etcd._attributes.full_support
+  - quorum.etcd._connection
+options:
+  state:
+    description:
+      - V(planned) compares the selected keys with the cluster, and saves the necessary writes in a temporary file.
+      - V(written) applies such a file.
+    type: str
+    choices: [planned, written]
+    required: true
+  path:
+    description: For V(planned), a database on the host. For V(written), the file with the planned writes.
+    type: path
+  sha256:
+    description: The checksum with which the database was verified.
+    type: str
+  patterns:
+    description: The keys to select from the database.
+    type: list
+    elements: str
+  src:
+    description: The keys that the controller has selected, instead of a database.
+    type: path
+  source:
+    description: The cluster ID, the member IDs and the revision of the backup, and whether it has another history.
+    type: dict
+  quota:
+    description: The quota in bytes of a member that does not report its own.
+    type: int
+    default: 0
+  backup_revision:
+    description: The revision of the backup before the change. No later value is overwritten.
+    type: int
+  wait_timeout:
+    description: The seconds for which a request is retried.
+    type: float
+    default: 120
+  keep_staged:
+    description: Whether the action plugin keeps the result on the host, and returns its path.
+    type: bool
+    default: false
+  staging:
+    description: The temporary path on the host. Set by the action plugin.
+    type: path
+  staging_size:
+    description: Only verify that there is room for a file of this size at O(staging). Set by the action plugin.
+    type: int
+"""
+
+EXAMPLES = r"""
+- name: Write the planned keys
+  quorum.etcd.member_keys:
+    state: written
+    path: "{{ planned.staged }}"
+"""
+
+RETURN = r"""
+outcomes:
+  description: The number of keys and some of their names, for each outcome.
+  type: dict
+  returned: success
+  sample: {create: {count: 1, names: [/orders/17]}}
+staged:
+  description: The temporary file with the result.
+  type: str
+  returned: when O(keep_staged=true)
+  sample: /root/.ansible/tmp/ansible-tmp-1/etcd-backup.db
+"""
+
+from ansible_collections.quorum.etcd.plugins.module_utils._module import member_keys
+
+
+def main() -> None:
+    member_keys.main()
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,112 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Moves the snapshot of a restore only to the machines that need it, and deletes the temporary files."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import typing as t
+from pathlib import Path
+
+from ansible.errors import AnsibleConnectionFailure
+
+from ...module_utils._core.records.snapshots import HostFile
+from ...module_utils._core.role.run.state import Run
+from ...module_utils._operations.backup.snapshot_input import is_plain, open_snapshot
+from ...module_utils._operations.backup.verification import path_error, require_unchanged
+from .. import _plaintext
+from .._action import Result
+from .._scope import CONTROLLER, reads
+from .._step import Call, Step
+
+
+def limits(run: Run) -> Result:
+    return {"max_size": run.options["restore_max_size"], "skip_hash_check": run.options["restore_skip_hash_check"]}
+
+
+def path_on(run: Run, host: str) -> str:
+    """Returns the path of the snapshot if this host has it."""
+    on_host = run.snapshot_contents["on_host"]
+    return on_host["path"] if on_host and on_host["host"] == host else ""
+
+
+def new_file() -> str:
+    """Returns an unused private path on the controller. Raises OSError."""
+    return os.path.join(_plaintext.new_directory(), "snapshot.db")
+
+
+def fetched(step: Step, on_host: HostFile) -> str:
+    """Returns the path of a copy on the controller. Raises OSError."""
+    file = new_file()
+    Path(file).touch(0o600)
+    args = {"state": "fetched", "path": on_host["path"], "is_temporary": on_host["is_temporary"], "dest": file}
+    step.call(Call("member_backups", args, host=on_host["host"]))
+    return file
+
+
+def kept(host: str, result: Result) -> HostFile:
+    """Takes over the file that a module has left with `keep_staged`."""
+    _plaintext.note_host_file(host, result["staged"])
+    return {"host": host, "path": result["staged"], "is_temporary": True}
+
+
+@contextlib.contextmanager
+def on_controller(step: Step) -> t.Iterator[str]:
+    """Yields the snapshot as a plain file on the controller. An OSError in the block becomes a refusal."""
+    contents = step.run.snapshot_contents
+    snapshot = step.run.snapshot["snapshot"]
+    try:
+        if contents["on_host"]:
+            file = fetched(step, contents["on_host"])
+            require_unchanged(file, snapshot["sha256"], snapshot["path"])
+            yield file
+        elif is_plain(contents["file"]):
+            yield contents["file"]
+        else:
+            with open_snapshot(contents["file"], **limits(step.run)) as unpacked:
+                yield unpacked.path
+    except OSError as error:
+        raise path_error(snapshot["path"], error) from error
+
+
+@reads(CONTROLLER)
+def fetch(step: Step) -> Result:
+    """Returns the snapshot to restore, with a file on the controller if a host will need one."""
+    run = step.run
+    is_needed = run.snapshot_contents["on_host"] and len(run.hosts) > 1 and run.plan["restore"] and not run.check_mode
+    step.when(is_needed, "only one of the hosts to restore has the snapshot", keep=run.snapshot)
+    with on_controller(step) as file:
+        return {**run.snapshot, "file": file}
+
+
+def copy_call(run: Run) -> Call:
+    """Returns the call that gives the host its copy of the snapshot."""
+    contents = run.snapshot_contents
+    on_host = contents["on_host"]
+    target = run.desired["snapshot_copy"]
+    if on_host and on_host["host"] == run.host:
+        source = {"path": on_host["path"], "is_temporary": on_host["is_temporary"]}
+        sha256 = run.snapshot["snapshot"]["sha256"]
+        return Call("member_backups", {"state": "placed", **source, "sha256": sha256, "target": target})
+    return Call(
+        "host_copy", {"src": contents["file"], "dest": target, "owner": "root", "group": "root", "mode": "0600"}
+    )
+
+
+@reads(CONTROLLER)
+def clean_up(step: Step) -> Result:
+    """Also runs after a failure, whose cause it must not replace."""
+    files = _plaintext.host_files()
+    _plaintext.remove()
+    for host, path in files:
+        try:
+            result = step.call(Call("member_backups", {"state": "discarded", "path": path}, required=False, host=host))
+        except AnsibleConnectionFailure:
+            result = {"failed": True, "msg": "The host is unreachable."}
+        if result.get("failed"):
+            step.warn(f"Delete the temporary copy of the data in {os.path.dirname(path)} on {host}. {result['msg']}")
+    return {}

@@ -1,0 +1,45 @@
+---
+# Copies keys from a snapshot into the running cluster. It needs quorum, but not every host.
+- name: Copy the selected keys
+  any_errors_fatal: true
+  block:
+    - name: Inspect the reachable hosts
+      ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/examine_reachable.yml"
+
+    - name: Take the lease
+      ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/lease.yml"
+
+    - name: Find and verify the snapshot
+      quorum.etcd.role_step: {name: restore_source.verify}
+      register: etcd_cluster__snapshot
+      run_once: true
+
+    - name: Read the WAL
+      quorum.etcd.role_step: {name: replay.read_logs}
+      register: etcd_cluster__logs
+
+    - name: Compare the selected keys with the cluster
+      quorum.etcd.role_step: {name: restore_keys.plan}
+      register: etcd_cluster__key_plan
+      diff: true
+      run_once: true
+
+    - name: Copy the etcd binary from its image
+      quorum.etcd.role_step: {name: restore.copy_binary}
+      when: etcd_cluster__key_plan.takes_backup
+
+    - name: Back up the values that will be overwritten
+      ansible.builtin.include_tasks: phases/backup.yml
+      when: etcd_cluster__key_plan.takes_backup
+
+    - name: Write the keys and read them back
+      quorum.etcd.role_step: {name: restore_keys.write}
+      register: etcd_cluster__written_keys
+      run_once: true
+  always:
+    - name: Delete the temporary snapshots
+      quorum.etcd.role_step: {name: snapshot_files.clean_up}
+      run_once: true
+
+    - name: Release the lease
+      ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/release.yml"
