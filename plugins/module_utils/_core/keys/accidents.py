@@ -113,15 +113,17 @@ class Accidents:
         deletion = deletion._replace(scopes=(own, *wider))
         self._ranking.add(group_of(own, [deletion]))
         # A job that empties the same range again and again is no series.
-        earlier = self._created.items.get(own.prefix, 0)
+        earlier = min(self._created.items.get(own.prefix, 0), deletion.entry - 1)
         self._created.store(own.prefix, deletion.entry)
         for scope in wider:
             self._bursts.add(scope, deletion._replace(created=earlier))
 
     def _delete_key(self, deletion: Deletion) -> None:
+        begun = self._marked.items.pop(deletion.key, deletion.entry)
         deletion = deletion._replace(
-            created=self._created.items.get(deletion.key, 0),
-            begun=self._marked.items.pop(deletion.key, deletion.entry),
+            # One transaction may put a key in one branch, and delete it in the other.
+            created=min(self._created.items.get(deletion.key, 0), begun - 1),
+            begun=begun,
             scopes=self._layout.scopes(deletion.key) or _scopes(deletion.key),
         )
         if any(self._namespaces.delete(scope, deletion) for scope in deletion.scopes):

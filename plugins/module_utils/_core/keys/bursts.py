@@ -3,17 +3,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Finds the deletions by one user in one scope that follow each other closely.
+"""Divides one user's deletions in one scope into bursts.
 
-Every key of a burst existed when the burst began. Locks and queues delete what was just created, so their bursts stay
-small, however many keys they delete.
+All keys of a burst existed when it began, so one entry restores them. Locks and queues delete what was just created, so
+their bursts stay small, however many keys they delete.
 """
 
 from __future__ import annotations
 
-from collections import deque
+import typing as t
+from collections import OrderedDict
 
-from .existing import Recent
 from .groups import SERIES, Deletion, Group, Ranking, Scope, group_of
 
 # In entries. A few deletions belong together only if they are near each other, and a series up to the larger gap.
@@ -22,99 +22,135 @@ _MAX_GAP = 1000
 # How many times faster a series must be to count as a new burst: after a few deletions, and after another series.
 _SPEEDUP_AFTER_FEW = 10
 _SPEEDUP_AFTER_SERIES = 4
-_MAX_OPEN_SCOPES = 500
-_BURSTS_PER_SCOPE = 3
-_MAX_INHERITED = 128
+# The deletions that are divided at once, and how many of their bursts are of interest.
+_WINDOW = 1000
+_BURSTS_PER_WINDOW = 5
+_MAX_BUFFERED = 20_000
+
+Burst = t.List[Deletion]
 
 
-class _Burst:
-    """`_tail` has the latest deletions, and `_head` sums up the others."""
+def _bursts(deletions: list[Deletion]) -> t.Iterator[Burst]:
+    """Yields the heaviest bursts, and the last deletion. The deletions are in the order in which they began."""
+    remaining = deletions
+    for _round in range(_BURSTS_PER_WINDOW):
+        if not remaining:
+            return
+        begun = _best_beginning(remaining)
+        burst = [deletion for deletion in remaining if deletion.existed_before(begun)]
+        speedup = _find_speedup(burst)
+        if speedup:
+            yield from _bursts([deletion for deletion in remaining if deletion.begun < speedup])
+            yield from _bursts([deletion for deletion in remaining if deletion.begun >= speedup])
+            return
+        yield burst
+        remaining = [deletion for deletion in remaining if not deletion.existed_before(begun)]
+    if remaining:
+        yield remaining[-1:]
 
-    def __init__(self, scope: Scope, inherited: list[Deletion], ranking: Ranking) -> None:
+
+def _best_beginning(deletions: list[Deletion]) -> int:
+    """Returns the last entry before which the most keys existed. A key weighs more, the longer it has existed."""
+    changes = []
+    for deletion in deletions:
+        weight = deletion.lifetime.bit_length()
+        changes += [(deletion.created, weight), (deletion.begun, -weight)]
+    total = 0
+    best = (0, 0)
+    for entry, change in sorted(changes):
+        best = max(best, (total, entry))
+        total += change
+    return best[1]
+
+
+def _find_speedup(burst: Burst) -> int:
+    """Returns the entry at which a much faster series begins, or 0."""
+    entries = [deletion.begun for deletion in burst]
+    for start in range(1, len(entries) - SERIES + 1):
+        later_gap = max(1.0, (entries[start + SERIES - 1] - entries[start]) / (SERIES - 1))
+        earlier_gap = min(entries[start] - entries[start - 1], (entries[start] - entries[0]) / start)
+        if earlier_gap > later_gap * (_SPEEDUP_AFTER_FEW if start < SERIES else _SPEEDUP_AFTER_SERIES):
+            return entries[start]
+    return 0
+
+
+def _near_each_other(deletions: t.Iterable[Deletion]) -> list[Burst]:
+    parts: list[Burst] = []
+    for deletion in deletions:
+        if not parts or deletion.begun - parts[-1][-1].begun > NEAR:
+            parts.append([])
+        parts[-1].append(deletion)
+    return parts
+
+
+class _Window:
+    """The deletions of one user and scope that are not yet in a group."""
+
+    def __init__(self, scope: Scope, ranking: Ranking) -> None:
+        self.deletions: list[Deletion] = []
         self._scope = scope
         self._ranking = ranking
-        self._head: Group | None = None
-        self._tail: list[Deletion] = []
-        # Without the inherited ones, which a queue would otherwise pass on with each deletion.
-        self._own: deque[Deletion] = deque(maxlen=_MAX_INHERITED)
-        for deletion in inherited:
-            self._append(deletion)
-
-    @property
-    def requests(self) -> int:
-        return len(self._tail) + (self._head.requests if self._head else 0)
-
-    def is_over(self, entry: int) -> bool:
-        return entry - self._tail[-1].entry > _MAX_GAP
-
-    def accepts(self, deletion: Deletion) -> bool:
-        begun = (self._head or self._tail[0]).begun
-        return deletion.created < begun <= deletion.begun + _MAX_GAP and not self.is_over(deletion.entry)
-
-    def shared_with(self, deletion: Deletion) -> list[Deletion]:
-        """Returns the deletions since that key was created. An accident may have begun with older keys."""
-        if not deletion.created or self.is_over(deletion.entry):
-            return []
-        return [earlier for earlier in self._own if earlier.begun > deletion.created]
+        # The earlier part of each burst that may continue, by its next deletion.
+        self._heads: dict[Deletion, Group] = {}
 
     def add(self, deletion: Deletion) -> None:
-        self._own.append(deletion)
-        self._append(deletion)
+        if self.deletions and deletion.entry - self.deletions[-1].entry > _MAX_GAP:
+            self.flush()
+        elif len(self.deletions) >= _WINDOW:
+            self.flush(_WINDOW // 2)
+        self.deletions.append(deletion)
 
-    def _append(self, deletion: Deletion) -> None:
-        self._tail.append(deletion)
-        if len(self._tail) <= SERIES:
+    def flush(self, keep: int = 0) -> None:
+        """Ranks the bursts, except those that begin within the last `keep` deletions."""
+        deletions = sorted(self.deletions, key=lambda deletion: deletion.begun)
+        kept = set(deletions[len(deletions) - keep :])
+        heads = self._heads
+        self._heads = {}
+        for found in _bursts(deletions):
+            if found[0] in kept:
+                continue
+            head = heads.pop(found[0], None)
+            burst = [deletion for deletion in found if deletion.existed_before((head or found[0]).begun)]
+            if len(burst) > SERIES and burst[-SERIES] in kept:
+                self._heads[burst[-SERIES]] = group_of(self._scope, burst[:-SERIES], head)
+                kept.difference_update(burst[:-SERIES])
+            else:
+                self._rank(burst, head)
+                kept.difference_update(burst)
+        for head in heads.values():
+            self._ranking.add(head)
+        self.deletions = [deletion for deletion in self.deletions if deletion in kept]
+
+    def _rank(self, burst: Burst, head: Group | None) -> None:
+        if head or len(burst) >= SERIES:
+            self._ranking.add(group_of(self._scope, burst, head))
             return
-        self._head = group_of(self._scope, [self._tail.pop(0)], self._head)
-        if self._has_sped_up(self._head):
-            self._ranking.add(self._head)
-            self._head = None
-
-    def _has_sped_up(self, head: Group) -> bool:
-        start = self._tail[0].entry
-        tail_gap = max(1.0, (self._tail[-1].entry - start) / (SERIES - 1))
-        head_gap = min(start - head.last_entry, (start - head.first.entry) / head.requests)
-        return head_gap > tail_gap * (_SPEEDUP_AFTER_FEW if head.requests < SERIES else _SPEEDUP_AFTER_SERIES)
-
-    def close(self) -> None:
-        if self.requests >= SERIES:
-            self._ranking.add(group_of(self._scope, self._tail, self._head))
-            return
-        parts: list[list[Deletion]] = []
-        # The others are also in a burst of their narrowest scope.
-        for deletion in filter(self._is_direct, self._tail):
-            if not parts or deletion.entry - parts[-1][-1].entry > NEAR:
-                parts.append([])
-            parts[-1].append(deletion)
-        for part in parts:
+        # A few deletions are listed only in their narrowest scope.
+        for part in _near_each_other(deletion for deletion in burst if deletion.scopes[0] == self._scope):
             self._ranking.add(group_of(self._scope, part))
-
-    def _is_direct(self, deletion: Deletion) -> bool:
-        return deletion.scopes[0] == self._scope
 
 
 class Bursts:
-    """Keeps the largest bursts and the newest of each user and scope open, so that routine work splits no accident."""
+    """Passes the bursts to the ranking. To limit its memory, it ends those of the least recently used scopes."""
 
     def __init__(self, ranking: Ranking) -> None:
         self._ranking = ranking
-        self._open: Recent[tuple[str, Scope], list[_Burst]] = Recent(_MAX_OPEN_SCOPES)
+        self._windows: OrderedDict[tuple[str, Scope], _Window] = OrderedDict()
+        self._buffered = 0
 
     def add(self, scope: Scope, deletion: Deletion) -> None:
-        bursts = self._open.items.get((deletion.user, scope), [])
-        accepting = [burst for burst in bursts if burst.accepts(deletion)]
-        if not accepting:
-            accepting = [_Burst(scope, bursts[-1].shared_with(deletion) if bursts else [], self._ranking)]
-            if len(bursts) == _BURSTS_PER_SCOPE:
-                bursts.sort(key=lambda burst: (not burst.is_over(deletion.entry), burst.requests))
-                bursts.pop(0).close()
-            bursts += accepting
-        for burst in accepting:
-            burst.add(deletion)
-        for burst in self._open.store((deletion.user, scope), bursts) or ():
-            burst.close()
+        window = self._windows.pop((deletion.user, scope), None) or _Window(scope, self._ranking)
+        self._windows[deletion.user, scope] = window
+        self._buffered -= len(window.deletions)
+        window.add(deletion)
+        self._buffered += len(window.deletions)
+        self._reduce(_MAX_BUFFERED)
 
     def close(self) -> None:
-        for bursts in self._open.items.values():
-            for burst in bursts:
-                burst.close()
+        self._reduce(0)
+
+    def _reduce(self, limit: int) -> None:
+        while self._buffered > limit:
+            _name, window = self._windows.popitem(last=False)
+            self._buffered -= len(window.deletions)
+            window.flush()

@@ -36,7 +36,7 @@ class Scope(t.NamedTuple):
 class Deletion(t.NamedTuple):
     """One request.
 
-    created: the entry that created the key, or 0 if that is long ago.
+    created: the entry that created the key, or 0 if that is long ago. It is below `begun`.
     begun: the entry that marked the key for deletion, or else `entry`.
     scopes: those that contain the keys, the narrowest first.
     """
@@ -50,9 +50,17 @@ class Deletion(t.NamedTuple):
     begun: int
     scopes: tuple[Scope, ...]
 
+    def existed_before(self, entry: int) -> bool:
+        return self.created < entry <= self.begun
+
+    @property
+    def lifetime(self) -> int:
+        """The entries for which the key has existed, up to a limit."""
+        return min(self.entry - self.created, _SHORT_LIFE) if self.created else _SHORT_LIFE
+
     @property
     def is_short_lived(self) -> bool:
-        return self.created > 0 and self.entry - self.created < _SHORT_LIFE
+        return self.lifetime < _SHORT_LIFE
 
 
 class Group(t.NamedTuple):
@@ -66,6 +74,8 @@ class Group(t.NamedTuple):
     key_count: int = 0
     keys: tuple[bytes, ...] = ()
     score: float = 0.0
+    # By how many levels the scope is wider than the narrowest one of its keys.
+    levels: int = 0
     is_namespace: bool = False
 
     def extended(self, deletion: Deletion) -> Group:
@@ -74,17 +84,13 @@ class Group(t.NamedTuple):
         key_count = self.key_count + deletion.key_count
         mean_gap = max(1.0, (deletion.entry - self.first.entry) / requests)
         return self._replace(
-            begun=min(self.begun, deletion.begun),
-            last_entry=deletion.entry,
+            last_entry=max(self.last_entry, deletion.entry),
             requests=requests,
             key_count=key_count,
             keys=(*self.keys, deletion.key)[:_NAMED_KEYS],
+            levels=max(self.levels, deletion.scopes.index(self.scope)),
             score=max(self.score, key_count / math.sqrt(mean_gap)),
         )
-
-    @property
-    def is_wide(self) -> bool:
-        return not self.is_namespace and self.scope != self.first.scopes[0]
 
     @property
     def rank(self) -> tuple[float, int]:
@@ -94,7 +100,7 @@ class Group(t.NamedTuple):
             return self.key_count + SERIES, self.last_entry
         if self.requests < SERIES and self.first.is_short_lived:
             return self.score / SERIES, self.last_entry
-        return self.score * _WIDER_PENALTY ** self.first.scopes.index(self.scope), self.last_entry
+        return self.score * _WIDER_PENALTY**self.levels, self.last_entry
 
     def contains(self, other: Group) -> bool:
         scopes = other.first.scopes
@@ -120,8 +126,6 @@ class Ranking:
         self._groups: list[Group] = []
 
     def add(self, group: Group) -> None:
-        if group.is_wide and group.requests < SERIES:
-            return
         self._groups.append(group)
         if len(self._groups) > 10 * _KEPT:
             self._groups = _select(self._groups, _KEPT, _KEPT)
@@ -129,16 +133,9 @@ class Ranking:
     def notable(self, highest: int, latest: int) -> list[Group]:
         """Returns the highest ranked groups in that order, and then the latest ones."""
         groups = _select(self._groups, _KEPT, _KEPT)
-        groups = [group for group in groups if not any(_repeats(group, other) for other in groups)]
         groups = [group for group in groups if not any(_adds_nothing(group, other) for other in groups)]
         groups = [group for group in groups if not any(_absorbs(other, group) for other in groups)]
         return _select(groups, highest, latest)
-
-
-def _repeats(part: Group, whole: Group) -> bool:
-    """Whether a burst began during another one, and has gained at most a key that was held at that moment."""
-    is_alike = part.scope == whole.scope and part.first.user == whole.first.user and not part.first.range_end
-    return is_alike and whole.begun < part.begun <= whole.last_entry and part.key_count <= whole.key_count + 1
 
 
 def _adds_nothing(wider: Group, narrower: Group) -> bool:

@@ -118,8 +118,7 @@ class Namespaces:
         if found is None:
             return False
         group = found.group or Group(scope, deletion, found.begun, is_namespace=True)
-        # An object that was marked earlier was deleted on its own.
-        found.group = group.extended(deletion._replace(begun=deletion.entry))
+        found.group = group.extended(deletion)
         found.is_finished |= namespace_of(deletion.key) == scope
         return found.is_certain
 

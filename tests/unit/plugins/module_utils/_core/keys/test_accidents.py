@@ -1,0 +1,289 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The groups of deletions that a plan lists, among routine traffic."""
+
+from __future__ import annotations
+
+import itertools
+import random
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.keys import bursts
+from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.accidents import Accidents, SelectedWrites, Write
+from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.existing import KeySample
+from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.patterns import Pattern
+
+NAMESPACE = "/registry/namespaces/shop"
+SHOP = [NAMESPACE, "/registry/*/shop/*"]
+CONTENTS = [
+    "/registry/deployments/shop/web",
+    "/registry/services/specs/shop/web",
+    "/registry/example.com/widgets/shop/one",
+    *(f"/registry/secrets/shop/{number}" for number in range(20)),
+]
+
+
+class Log:
+    """The writes after a backup with these keys. `entry` is the index of the last one."""
+
+    def __init__(self, keys=(), scale=1, **options):
+        sample = KeySample(scale=scale)
+        for key in keys:
+            sample.put(key.encode())
+        self.entry = 100
+        self._accidents = Accidents(sample, **options)
+        self._numbers = itertools.count()
+
+    def put(self, *keys, **fields):
+        for key in keys:
+            self.entry += 1
+            self._accidents.add(Write(self.entry, "app", key.encode(), is_put=True, **fields))
+
+    def delete(self, *keys, end="", user="app"):
+        for key in keys:
+            self.entry += 1
+            self._accidents.add(Write(self.entry, user, key.encode(), end.encode()))
+
+    def work(self, prefix, jobs, backlog=0):
+        """Runs a queue, whose keys are deleted after `backlog` newer ones were created."""
+        for number in itertools.islice(self._numbers, jobs):
+            self.put(f"{prefix}job{number}")
+            self.delete(f"{prefix}job{number - backlog}")
+
+    def groups(self):
+        return [(group["patterns"], group["key_count"], group["until"]) for group in self._accidents.notable()]
+
+
+def named(template, count):
+    return [template.format(number) for number in range(count)]
+
+
+@pytest.mark.parametrize("scale", [1, 8])
+@pytest.mark.parametrize("backlog", [0, 5])
+@pytest.mark.parametrize("queue", ["/jobs/", "/app/jobs/"])
+@pytest.mark.parametrize(
+    ("template", "pattern"),
+    [
+        ("/app/config/{}", "/app/config/*"),
+        ("/app/users/{}/profile", "/app/users/*"),
+        ("user:{}:name", "user:*"),
+        ("order-{}", "order-*"),
+    ],
+)
+def test_single_deletions_stand_out_among_many_more_routine_ones(template, pattern, queue, backlog, scale):
+    keys = named(template, 100)
+    log = Log(keys[:50], scale)
+    log.work(queue, 100, backlog)
+    log.put(*keys[50:])
+    log.work(queue, 10, backlog)
+    until = log.entry
+    for key in keys:
+        log.delete(key)
+        log.work(queue, 2, backlog)
+    log.work(queue, 100, backlog)
+    assert log.groups()[0] == ([pattern], 100, until)
+
+
+@pytest.mark.parametrize("seed", range(20))
+def test_the_first_group_restores_every_key_beside_a_queue_with_the_same_prefix(seed):
+    draw = random.Random(seed)
+    keys = named("/app/{}", 60)
+    backlog = draw.choice([0, 1, 4])
+    log = Log(keys[:40])
+    log.work("/app/", 30, backlog)
+    log.put(*keys[40:])
+    earliest = log.entry
+    log.work("/app/", draw.randrange(3), backlog)
+    latest = log.entry
+    draw.shuffle(keys)
+    for key in keys:
+        log.delete(key)
+        log.work("/app/", draw.randrange(3), backlog)
+    patterns, _count, until = log.groups()[0]
+    assert patterns == ["/app/*"]
+    assert earliest <= until <= latest
+
+
+@pytest.mark.parametrize("older", [1, 5, 40])
+@pytest.mark.parametrize("newer", [5, 40])
+def test_an_earlier_deletion_does_not_split_an_accident_with_older_and_newer_keys(older, newer):
+    keys = named("/app/{}", older + newer)
+    log = Log(["/app/intended", *keys[:older]])
+    log.delete("/app/intended")
+    log.put(*keys[older:])
+    until = log.entry
+    log.delete(*keys)
+    assert log.groups()[0] == (["/app/*"], len(keys), until)
+
+
+@pytest.mark.parametrize("earlier", [1, 300])
+def test_a_burst_is_separated_from_slow_deletions_with_the_same_prefix(earlier):
+    keys = named("/app/{}", earlier + 100)
+    log = Log(keys)
+    for key in keys[:earlier]:
+        log.delete(key)
+        log.entry += 50
+    until = log.entry
+    log.delete(*keys[earlier:])
+    assert log.groups()[0] == (["/app/*"], 100, until)
+
+
+@pytest.mark.parametrize("routine", [0, 480, 995])
+def test_an_accident_is_one_group_wherever_a_window_ends(routine):
+    keys = named("/app/{}", 2500)
+    log = Log(keys)
+    log.work("/app/", routine)
+    log.entry += 50
+    until = log.entry
+    log.delete(*keys)
+    log.work("/app/", 1200)
+    assert log.groups()[0] == (["/app/*"], 2500, until)
+
+
+def test_a_long_queue_forms_no_group_beyond_its_backlog():
+    log = Log()
+    log.work("/jobs/", 4000, backlog=600)
+    assert max(count for _patterns, count, _until in log.groups()) <= 601
+
+
+def test_users_and_long_pauses_separate_groups():
+    keys = named("/app/{}", 60)
+    log = Log(keys)
+    log.delete(*keys[:30])
+    log.delete(*keys[30:50], user="other")
+    log.entry += 5000
+    log.delete(*keys[50:])
+    assert log.groups() == [(["/app/*"], 30, 100), (["/app/*"], 20, 130), (["/app/*"], 10, 5150)]
+
+
+def test_one_old_key_ranks_above_routine_pairs_and_is_selected_exactly():
+    log = Log(["/config/a*{{", "/config/b"])
+    log.delete("/config/b")
+    log.entry += 99
+    log.delete("/config/a*{{", "/config/missing")
+    log.work("/jobs/", 1100, backlog=1)
+    assert log.groups()[:2] == [([r"/config/a\x2a\x7b\x7b"], 1, 200), (["/config/b"], 1, 100)]
+
+
+def test_a_range_counts_again_only_for_another_user_who_may_have_had_the_permission():
+    log = Log(named("/app/{}", 10))
+    for user in ("denied", "root", "root"):
+        log.delete("/app/", end="/app0", user=user)
+    assert log.groups() == [(["/app/*"], 10, 101), (["/app/*"], 10, 100), (["/app/*"], 0, 102)]
+
+
+@pytest.mark.parametrize(("key", "end", "pattern", "count"), [("/a/2", "/a/5", "/a/*", 3), ("\0", "\0", "*", 10)])
+def test_any_range_gets_a_pattern_that_covers_it(key, end, pattern, count):
+    log = Log(named("/a/{}", 10))
+    log.delete(key, end=end)
+    assert log.groups() == [([pattern], count, 100)]
+
+
+def test_a_series_of_prefixes_is_one_group_but_a_regular_job_does_not_fill_the_list():
+    log = Log(named("/users/{}/name", 20))
+    for prefix in named("/users/{}", 20):
+        log.delete(f"{prefix}/", end=f"{prefix}0")
+    for _run in range(12):
+        log.put(*named("/app/cache/{}", 30))
+        log.delete("/app/cache/", end="/app/cache0")
+    assert [group[:2] for group in log.groups()] == [*[(["/app/cache/*"], 30)] * 3, (["/users/*"], 20)]
+
+
+def delete_namespace(log, is_terminating=True, keys=(NAMESPACE, *CONTENTS)):
+    """Writes what Kubernetes does, and returns the entry before it."""
+    until = log.entry
+    namespace, *contents = keys
+    log.put(namespace, is_update=True, is_terminating=is_terminating, is_object=True)
+    log.work("/registry/secrets/other/", 30)
+    log.delete(*contents[:5])
+    log.put(namespace, contents[5], is_update=True, is_terminating=is_terminating)
+    log.entry += 5000
+    log.delete(*contents[5:], namespace, user="another API server")
+    return until
+
+
+@pytest.mark.parametrize("is_encrypted", [False, True])
+@pytest.mark.parametrize("between", ["nothing", "update", "replacement"])
+def test_a_namespace_is_one_group_that_stops_before_its_mark(is_encrypted, between):
+    log = Log([NAMESPACE, *CONTENTS])
+    log.put(NAMESPACE, is_update=True, is_terminating=None if is_encrypted else False)
+    if between == "nothing":
+        log.entry += 100
+    elif between == "update":
+        log.put(CONTENTS[0], is_update=True)
+    else:
+        log.delete(CONTENTS[0])
+        log.put(CONTENTS[0])
+    until = delete_namespace(log, None if is_encrypted else True)
+    first, *others = log.groups()
+    assert first == (SHOP, 24, until)
+    assert not [group for group in others if group[2] >= until and "shop" in str(group)]
+
+
+def test_a_namespace_that_was_created_again_is_listed_twice():
+    log = Log([NAMESPACE, *CONTENTS])
+    first = delete_namespace(log, None)
+    log.put(NAMESPACE, *CONTENTS)
+    second = delete_namespace(log, None)
+    assert log.groups()[:2] == [(SHOP, 24, second), (SHOP, 24, first)]
+
+
+def test_a_namespace_that_the_backup_has_as_marked_gets_no_entry():
+    log = Log([NAMESPACE, *CONTENTS], marked=[NAMESPACE.encode()])
+    delete_namespace(log)
+    assert log.groups()[0] == (SHOP, 24, None)
+
+
+def test_another_prefix_of_the_api_server_is_learned():
+    keys = [key.replace("/registry", "/prod/k8s") for key in (NAMESPACE, *CONTENTS)]
+    log = Log(keys)
+    delete_namespace(log, keys=keys)
+    assert log.groups()[0] == (["/prod/k8s/namespaces/shop", "/prod/k8s/*/shop/*"], 24, 100)
+
+
+def test_a_namespace_with_the_name_of_a_resource_selects_no_other_namespace():
+    foreign = "/registry/example.com/shop/other/one"
+    log = Log([NAMESPACE, *CONTENTS, foreign])
+    delete_namespace(log)
+    log.delete(foreign)
+    patterns = list(map(Pattern, log.groups()[0][0]))
+    keys = [NAMESPACE, *CONTENTS, foreign]
+    assert [key for key in keys if not any(pattern.matches(key.encode()) for pattern in patterns)] == [foreign]
+
+
+def test_an_object_with_a_finalizer_stops_before_its_mark():
+    key = "/registry/persistentvolumes/data"
+    log = Log([key])
+    log.put(key, key, is_update=True, is_terminating=True)
+    log.entry += 300
+    log.delete(key)
+    assert log.groups() == [([key], 1, 100)]
+
+
+def test_the_estimate_for_many_keys_is_close_and_the_sample_is_bounded():
+    keys = KeySample()
+    for number in range(50_000):
+        keys.put(b"/%d/%d" % (number % 2, number))
+    assert len(keys.keys) <= 20_000
+    assert keys.delete(b"/1/", b"/10") == pytest.approx(25_000, rel=0.05)
+
+
+def test_a_group_survives_more_scopes_than_are_kept_open(monkeypatch):
+    monkeypatch.setattr(bursts, "_MAX_BUFFERED", 100)
+    accident = named("/app/{}", 20)
+    routine = named("/{}/key", 1200)
+    log = Log(accident + routine)
+    log.delete(*accident, *routine)
+    assert log.groups()[0] == (["/app/*"], 20, 100)
+
+
+def test_the_first_and_the_last_writes_to_the_selected_keys_are_listed():
+    selected = SelectedWrites(["/a/*"])
+    for entry in range(50):
+        selected.add(Write(entry, "app", b"/a/1", is_put=True))
+        selected.add(Write(entry, "app", b"/b/1", is_put=True))
+    selected.add(Write(50, "\x1b", b"/", b"0"))
+    shown = selected.shown()
+    assert (selected.count, [write["index"] for write in shown]) == (51, [*range(10), *range(41, 51)])
+    assert shown[-1] == {"index": 50, "action": "delete", "user": r"\x1b", "target": "prefix /"}
