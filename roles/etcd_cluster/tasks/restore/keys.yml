@@ -5,6 +5,8 @@
   block:
     - name: Inspect the reachable hosts
       ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/examine_reachable.yml"
+      # Ansible would end the play after an unreachable host, although that is ignored.
+      any_errors_fatal: false
 
     - name: Take the lease
       ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/lease.yml"

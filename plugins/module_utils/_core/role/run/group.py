@@ -87,6 +87,9 @@ def lost_vote_ids(run: Run) -> list[str]:
 
     The database of a stopped one may date from the middle of a replay, before a promotion.
     """
+    # The task's own host is unreachable, so the run ends before any inspection.
+    if not run.maybe_options:
+        return []
     histories = [observed["history"] for observed in run.reachable.values() if observed["host"]["running"]]
     return sorted({member_id for history in histories for member_id in history["lost_votes"]})
 
