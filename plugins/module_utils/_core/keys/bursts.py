@@ -65,13 +65,18 @@ def _best_beginning(deletions: list[Deletion]) -> int:
 
 def _find_speedup(burst: Burst) -> int:
     """Returns the entry at which a much faster series begins, or 0."""
-    entries = [deletion.begun for deletion in burst]
-    for start in range(1, len(entries) - SERIES + 1):
-        later_gap = max(1.0, (entries[start + SERIES - 1] - entries[start]) / (SERIES - 1))
-        earlier_gap = min(entries[start] - entries[start - 1], (entries[start] - entries[0]) / start)
-        if earlier_gap > later_gap * (_SPEEDUP_AFTER_FEW if start < SERIES else _SPEEDUP_AFTER_SERIES):
-            return entries[start]
+    gaps = [later.begun - earlier.begun for earlier, later in zip(burst, burst[1:])]
+    for start in range(1, len(burst) - SERIES + 1):
+        later_gap = max(1.0, (burst[start + SERIES - 1].begun - burst[start].begun) / (SERIES - 1))
+        limit = later_gap * (_SPEEDUP_AFTER_FEW if start < SERIES else _SPEEDUP_AFTER_SERIES)
+        if gaps[start - 1] > limit and _usual_gap(gaps[:start]) > limit:
+            return burst[start].begun
     return 0
+
+
+def _usual_gap(gaps: list[int]) -> float:
+    """Returns the mean of a few gaps. For a series it is the median, so that a pause between batches does not count."""
+    return sum(gaps) / len(gaps) if len(gaps) < SERIES else sorted(gaps)[len(gaps) // 2]
 
 
 def _near_each_other(deletions: t.Iterable[Deletion]) -> list[Burst]:

@@ -141,6 +141,34 @@ def test_an_accident_is_one_group_wherever_a_window_ends(routine):
     assert log.groups()[0] == (["/app/*"], 2500, until)
 
 
+@pytest.mark.parametrize("batch", [1, 5, 10, 25])
+def test_pauses_between_batches_do_not_split_an_accident(batch):
+    keys = named("/app/{}", 100)
+    log = Log(keys)
+    for start in range(0, 100, batch):
+        log.delete(*keys[start : start + batch])
+        log.entry += 300
+    assert log.groups() == [(["/app/*"], 100, 100)]
+
+
+def test_a_group_at_the_end_of_a_window_outlasts_later_ones():
+    keys = named("/app/{}", 1000)
+    log = Log(keys)
+    log.delete(*keys)
+    for _run in range(5):
+        log.put(*keys[:100])
+        log.delete(*keys[:100])
+    assert log.groups()[0] == (["/app/*"], pytest.approx(1000, abs=10), 100)
+
+
+def test_a_lock_is_listed_with_its_latest_deletions():
+    log = Log()
+    for _run in range(5):
+        log.put("/lock")
+        log.delete("/lock")
+    assert log.groups() == [(["/lock"], 1, until) for until in (109, 107, 105)]
+
+
 def test_a_long_queue_forms_no_group_beyond_its_backlog():
     log = Log()
     log.work("/jobs/", 4000, backlog=600)
