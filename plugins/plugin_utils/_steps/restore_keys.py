@@ -7,6 +7,7 @@
 
 from __future__ import annotations
 
+from ...module_utils._core.backup.point_in_time import Choice
 from ...module_utils._core.keys.restore import has_writes
 from ...module_utils._core.records.snapshots import HostFile
 from ...module_utils._core.refusals.refusal import Refusal
@@ -28,14 +29,7 @@ def plan(step: Step) -> Result:
     has_other_history = False
     # A replay compares the histories itself.
     if run.check_mode or not run.options["restore_until"]:
-        searched = wal.unusable(choice) if isinstance(choice, Refusal) else wal.search(step, choice)
-        if isinstance(searched, wal.Unusable):
-            has_other_history = searched.has_other_history
-            listing = replay.unavailable_text(searched.cause)
-        else:
-            listing = deletions.search_text(run, searched[1])
-        # Now, because it helps to correct a selection that is refused.
-        step.show(listing if run.check_mode else "")
+        has_other_history = _search(step, choice)
     if run.options["restore_until"]:
         if isinstance(choice, Refusal):
             step.refuse(choice)
@@ -49,6 +43,20 @@ def plan(step: Step) -> Result:
         step.show(text)
     takes_backup = key_restore.takes_backup(run, planned["outcomes"])
     return {**planned, **protections.review(step, takes_backup), "takes_backup": takes_backup, "text": text}
+
+
+def _search(step: Step, choice: Choice | Refusal) -> bool:
+    """Returns whether the members have another history than the backup.
+
+    Check mode shows the later writes at once, because they help to correct a selection that is refused.
+    """
+    searched = wal.unusable(choice) if isinstance(choice, Refusal) else wal.search(step, choice)
+    if isinstance(searched, wal.Unusable):
+        step.show(replay.unavailable_text(searched.cause))
+        return searched.has_other_history
+    if step.run.check_mode:
+        step.show(deletions.search_text(step.run, searched[1]))
+    return False
 
 
 def _compare(step: Step, source: HostFile | None, has_other_history: bool) -> Result:
@@ -70,7 +78,7 @@ def _compare(step: Step, source: HostFile | None, has_other_history: bool) -> Re
         args["src"] = _select_on_controller(step, source)
     with step.on(host):
         result = step.call(step.etcd("member_keys", **args))
-    return {"outcomes": result["outcomes"], "file": snapshot_files.kept(host, result)}
+    return {"outcomes": result["outcomes"], "file": snapshot_files.kept(step, host, result)}
 
 
 def _select_on_controller(step: Step, source: HostFile | None) -> str:

@@ -12,7 +12,7 @@ import os
 import typing as t
 from pathlib import Path
 
-from ansible.errors import AnsibleConnectionFailure
+from ansible.errors import AnsibleError
 
 from ...module_utils._core.records.snapshots import HostFile
 from ...module_utils._core.role.run.state import Run
@@ -48,9 +48,13 @@ def fetched(step: Step, on_host: HostFile) -> str:
     return file
 
 
-def kept(host: str, result: Result) -> HostFile:
+def kept(step: Step, host: str, result: Result) -> HostFile:
     """Takes over the file that a module has left with `keep_staged`."""
-    _plaintext.note_host_file(host, result["staged"])
+    try:
+        _plaintext.note_host_file(host, result["staged"])
+    except OSError as error:
+        _discard(step, host, result["staged"])
+        raise path_error("the controller's temporary directory", error) from error
     return {"host": host, "path": result["staged"], "is_temporary": True}
 
 
@@ -103,10 +107,14 @@ def clean_up(step: Step) -> Result:
     files = _plaintext.host_files()
     _plaintext.remove()
     for host, path in files:
-        try:
-            result = step.call(Call("member_backups", {"state": "discarded", "path": path}, required=False, host=host))
-        except AnsibleConnectionFailure:
-            result = {"failed": True, "msg": "The host is unreachable."}
-        if result.get("failed"):
-            step.warn(f"Delete the temporary copy of the data in {os.path.dirname(path)} on {host}. {result['msg']}")
+        _discard(step, host, path)
     return {}
+
+
+def _discard(step: Step, host: str, path: str) -> None:
+    try:
+        result = step.call(Call("member_backups", {"state": "discarded", "path": path}, required=False, host=host))
+    except AnsibleError as error:
+        result = {"failed": True, "msg": str(error)}
+    if result.get("failed"):
+        step.warn(f"Delete the copy of the data in {os.path.dirname(path)} on {host}. {result.get('msg', '')}")

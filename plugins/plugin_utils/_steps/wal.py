@@ -49,7 +49,7 @@ def replay(step: Step, choice: Choice) -> tuple[Candidate, HostFile]:
     if isinstance(used, Unusable):
         raise End(used.result)
     candidate, result = used
-    return candidate, snapshot_files.kept(candidate.host, result)
+    return candidate, snapshot_files.kept(step, candidate.host, result)
 
 
 def _first_usable(

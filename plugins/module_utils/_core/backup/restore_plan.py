@@ -20,12 +20,16 @@ from ..deploy.host_checks import check_dirs_unchanged, check_unique_identities, 
 from ..deploy.move import RESTORE, START, Move
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import Advice, advise
+from ..refusals.advice import Advice, Text, advise
 from ..refusals.refusal import Refusal
 from ..state.hosts import DATA, STAGED, Host, Overrides
 from ..state.model import Cluster, hex_id
 from ..state.quorum import Quorum, quorum_of
 from .restore_checks import check_snapshot_version
+
+_ONLY_KEYS = Advice(
+    "", "To bring back only deleted keys, set etcd_cluster_restore_keys; --check prints the command for each deletion. "
+)
 
 
 class Source(t.NamedTuple):
@@ -127,7 +131,8 @@ def _check_overwrite(
     start = f"Starting {host_names(stopped)} loses no data, so try that first. " if stopped else ""
     if cluster is not None and cluster.cluster_id != source.cluster_id:
         quorum = quorum_of(cluster)
-        return _confirmation_required(_describe(cluster, quorum), "" if quorum.holds else start, overrides, quorum)
+        first = _ONLY_KEYS if quorum.holds else start
+        return _confirmation_required(_describe(cluster, quorum), first, overrides, quorum)
     with_data = [host for host in others if not host.data_dir.is_vacant and host.data_dir.state != STAGED]
     if with_data:
         has = "has" if len(with_data) == 1 else "have"
@@ -150,7 +155,7 @@ def _describe(cluster: Cluster, quorum: Quorum) -> str:
     return f"this group's cluster {hex_id(cluster.cluster_id)} responds and {state}"
 
 
-def _confirmation_required(found: str, first: str, overrides: Overrides, before: Quorum | None = None) -> Refusal:
+def _confirmation_required(found: str, first: Text, overrides: Overrides, before: Quorum | None = None) -> Refusal:
     """`first` is what to try instead, if anything applies."""
     mismatch = f", not {overrides.forget}" if overrides.forget else ""
     return Refusal(

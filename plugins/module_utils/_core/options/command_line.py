@@ -12,7 +12,7 @@ import re
 import typing as t
 
 from ..records.options import CommandLine
-from .variables import PREFIX, VARIABLES, Use
+from .variables import PREFIX, RECIPIENTS, VARIABLES, Use
 
 # The options of ansible-playbook that say how to reach the hosts, by the names under which Ansible stores them.
 _OPTIONS = {
@@ -24,8 +24,6 @@ _OPTIONS = {
     "vault_password_files": "--vault-password-file",
     "become_password_file": "--become-password-file",
     "connection_password_file": "--connection-password-file",
-    "ssh_common_args": "--ssh-common-args",
-    "ssh_extra_args": "--ssh-extra-args",
     "connection": "--connection",
     "become_method": "--become-method",
     "become_user": "--become-user",
@@ -36,6 +34,8 @@ _OPTIONS = {
     "ask_pass": "--ask-pass",
     "become_ask_pass": "--ask-become-pass",
 }
+# A proxy command may have a password.
+_PRIVATE_OPTIONS = {"ssh_common_args": "--ssh-common-args", "ssh_extra_args": "--ssh-extra-args"}
 _DEFAULTS = {"connection": "ssh", "become_method": "sudo", "tags": "all"}
 _REPLACED = ("restore_from", "restore_until", "restore_keys", "restore_again", "forget", "accept")
 _NEEDED = Use.IDENTITY | Use.QUERY | Use.LEASE | Use.CHANGE | Use.BACKUP | Use.RESTORE
@@ -58,11 +58,14 @@ def repeated(given: t.Mapping[str, t.Any], inline: t.Iterable[str], values: t.Ma
     for text in given.get("extra_vars", ()):
         if text.startswith("@"):
             arguments += ["-e", text]
-    omitted = []
+    omitted = [flag for name, flag in _PRIVATE_OPTIONS.items() if given.get(name)]
     for name in inline:
         variable = VARIABLES.get(name)
         if variable is None or variable.secret or variable.name in _MAY_HOLD_SECRETS:
             omitted.append(name)
+        elif name == RECIPIENTS and not values.get(name):
+            # A literal [] would be the consent to a plain backup.
+            continue
         elif variable.use & _NEEDED and variable.name not in _REPLACED and name in values:
             arguments += extra_variable(variable.name, values[name])
     return {"arguments": arguments, "omitted": omitted}

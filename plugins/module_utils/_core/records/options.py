@@ -159,7 +159,7 @@ class Adopted(t.TypedDict):
 
 
 class CommandLine(t.TypedDict):
-    """The arguments of ansible-playbook that can be printed, and the names of the extra variables that cannot."""
+    """The arguments of ansible-playbook that can be printed, and the names of the options and variables that cannot."""
 
     arguments: list[str]
     omitted: list[str]

@@ -37,7 +37,9 @@ def deletions_text(run: Run, groups: t.Sequence[DeletionData]) -> str:
         lines += [f"    # {number}", f"    {_undo(run, group)}"]
     omitted = run.options["command_line"]["omitted"]
     if omitted:
-        lines += wrap(f"Add this run's other extra variables, which may hold secrets: {', '.join(omitted)}.")
+        lines += wrap(
+            f"Add these arguments of this run, which are not shown because they may hold secrets: {', '.join(omitted)}."
+        )
     return "\n".join([*lines, ""])
 
 
