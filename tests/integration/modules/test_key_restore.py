@@ -11,7 +11,7 @@ import json
 import uuid
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._client import transport_auto
+from ansible_collections.quorum.etcd.plugins.module_utils._client import transactions, transport_auto
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import TIMEOUT, EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._client.grpc.transport_http2 import Http2Transport
 from ansible_collections.quorum.etcd.plugins.module_utils._client.transport_endpoint import TransportEndpoint
@@ -232,3 +232,14 @@ def test_clients_may_change_keys_before_the_read_back_and_a_killed_run_is_finish
     after_first_write(monkeypatch, interfere)
     assert counts(write(cluster, plan(cluster, backup)[1])) == {"create": 12, "changed_again": 2}
     assert len(stored(cluster)) == 139
+
+
+@pytest.mark.etcd(size=1)
+def test_an_acknowledged_write_that_is_not_stored_fails_the_run(cluster, tmp_path, monkeypatch):
+    put_many(cluster, "key", 2)
+    backup = save(cluster, tmp_path / "backup.db")
+    cluster.etcdctl("del", "--prefix", "key")
+    put_guarded = transactions.put_guarded
+    monkeypatch.setattr(transactions, "put_guarded", lambda batch: put_guarded(batch[:1]))
+    run = write(cluster, plan(cluster, backup)[1])
+    assert (run.ok, run.error, run["changed"]) == (False, "verification_failed", True)

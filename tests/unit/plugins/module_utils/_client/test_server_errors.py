@@ -65,7 +65,10 @@ TABLE = [
     (ALL, 11, "etcdserver: mvcc: required revision is a future revision", errors.FUTURE_REVISION),
     (ALL, 11, "etcdserver: mvcc: required revision has been compacted", errors.COMPACTED_REVISION),
     ("3.3", 12, "unknown method MemberPromote", errors.UNIMPLEMENTED),
-    (ALL, 8, "etcdserver: too many requests", errors.SERVER_ERROR),
+    (ALL, 8, "etcdserver: too many requests", errors.TOO_MANY_REQUESTS),
+    (ALL, 3, "etcdserver: too many operations in txn request", errors.TOO_MANY_OPS),
+    (ALL, 3, "etcdserver: request is too large", errors.TOO_LARGE),
+    (ALL, 8, "grpc: received message larger than max (900070 vs. 534288)", errors.TOO_LARGE),
     (ALL, 13, "something new", errors.SERVER_ERROR),
     (ALL, 14, "", errors.SERVER_ERROR),
     # Words that only resemble others are not taken for them.

@@ -8,7 +8,8 @@ from __future__ import annotations
 import contextlib
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.deletions import Deletions, KeySample
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.kubernetes_objects import is_terminating
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.key_writes import WriteReader
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.origin import OriginReader, Reached, StoredPut
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.raft_log import read_wal
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
@@ -29,36 +30,48 @@ def data(request, user="root"):
     return encode("InternalRaftRequest", {**request, "header": encode("RequestHeader", {"username": user})})
 
 
-def notable(*entries, is_committed=lambda _index, _term: True):
-    deletions = Deletions(KeySample())
-    for index, content in enumerate(entries, 1):
-        deletions.add({"Index": index, "Term": 2, "Data": content})
-    return [(one.entry, one.key_count) for one in deletions.notable(2, is_committed)]
+def logged_writes(log, committed):
+    found = []
+    reader = WriteReader(0, found.append)
+    read_wal(named(log.segments), reader)
+    reader.release(committed)
+    return found
 
 
-def test_a_large_deletion_stays_listed_among_many_later_ones():
-    keys = [data(put(b"/a/%d" % number)) for number in range(10)]
-    churn = [data(one) for _time in range(200) for one in (put(b"lock"), delete(b"lock"))]
-    assert notable(*keys, data(delete(b"/a/", b"/a0")), *churn) == [(11, 10), (409, 1), (411, 1)]
+def test_overwritten_and_uncommitted_entries_have_no_writes():
+    log = LogBytes()
+    log.entry(1, data(put(b"first")), term=2)
+    log.state(1, term=2)
+    for index, key, term in ((2, b"lost", 2), (3, b"lost", 2), (2, b"kept", 3), (3, b"uncommitted", 3)):
+        log.entry(index, data(delete(key), "app"), term=term)
+    assert logged_writes(log, 2) == [(1, "root", b"first", b"", b"v", False), (2, "app", b"kept", b"", None, False)]
 
 
-def test_a_transaction_counts_once_and_a_repeated_deletion_finds_nothing():
-    nested = {
-        "txn": encode(
-            "LoggedTxn", {"success": [delete(b"a"), {"txn": encode("LoggedTxn", {"failure": [delete(b"b", b"\0")]})}]}
-        )
-    }
-    entries = [data(put(key)) for key in (b"a", b"b", b"c")] + [data(nested)] * 2
-    assert notable(*entries) == [(4, 3), (5, 0)]
-    assert notable(*entries, is_committed=lambda index, _term: index != 4) == [(5, 0)]
+@pytest.mark.parametrize(("mod_revision", "is_update"), [(0, False), (7, True)])
+def test_a_transaction_has_the_writes_of_all_its_branches_once(mod_revision, is_update):
+    guard = encode("LoggedGuards", {"compare": [{"target": "MOD", "key": b"a", "mod_revision": mod_revision}]})
+    nested = {"txn": encode("LoggedTxn", {"failure": [delete(b"b", b"\0")]})}
+    log = LogBytes()
+    log.entry(1, data({"txn": guard + encode("LoggedTxn", {"success": [put(b"a"), nested], "failure": [put(b"a")]})}))
+    found = [(write.key, write.range_end, write.is_update) for write in logged_writes(log, 1)]
+    assert found == [(b"a", b"", is_update), (b"b", b"\0", False)]
 
 
-def test_the_estimate_for_many_keys_is_close_and_the_sample_is_bounded():
-    keys = KeySample()
-    for number in range(100_000):
-        keys.put(b"/%d/%d" % (number % 2, number))
-    assert len(keys._keys) <= 20_000
-    assert keys.delete(b"/1/", b"/10") == pytest.approx(50_000, rel=0.05)
+@pytest.mark.parametrize(
+    ("value", "expected"),
+    [
+        (b"k8s\0\x12\x08\x0a\x06\x0a\x04shop", False),
+        (b"k8s\0\x12\x06\x0a\x04\x4a\x02\x08\x01", True),
+        (b'{"metadata": {"deletionTimestamp": "2026-01-01T00:00:00Z"}}', True),
+        (b'{"metadata": {}, "spec": "deletionTimestamp"}', False),
+        (b'{"metadata": "deletionTimestamp"}', None),
+        (b'{"metadata": deletionTimestamp', None),
+        (b"k8s\0\x12\x7f", None),
+        (b"k8s:enc:aescbc:v1:key1:", None),
+    ],
+)
+def test_the_deletion_mark_of_a_kubernetes_object(value, expected):
+    assert is_terminating(value) is expected
 
 
 def difference(first, count, stored, term=2, restored=False):

@@ -25,12 +25,16 @@ KINDS = {
     wire_format.DOWNGRADE_ACTION: TYPES.TYPE_ENUM,
     wire_format.ALARM_ACTION: TYPES.TYPE_ENUM,
     wire_format.PERMISSION_TYPE: TYPES.TYPE_ENUM,
+    wire_format.COMPARE_TARGET: TYPES.TYPE_ENUM,
+    wire_format.COMPARE_RESULT: TYPES.TYPE_ENUM,
 }
 NAMES = {
     wire_format.ALARM_TYPE: ("NONE", "NOSPACE", "CORRUPT"),
     wire_format.DOWNGRADE_ACTION: ("VALIDATE", "ENABLE", "CANCEL"),
     wire_format.ALARM_ACTION: ("GET", "ACTIVATE", "DEACTIVATE"),
     wire_format.PERMISSION_TYPE: ("READ", "WRITE", "READWRITE"),
+    wire_format.COMPARE_TARGET: ("VERSION", "CREATE", "MOD", "VALUE", "LEASE"),
+    wire_format.COMPARE_RESULT: ("EQUAL", "GREATER", "LESS", "NOT_EQUAL"),
 }
 VALUES = {
     wire_format.UINT64: st.integers(0, 2**64 - 1),
@@ -42,6 +46,8 @@ VALUES = {
     wire_format.DOWNGRADE_ACTION: st.sampled_from(NAMES[wire_format.DOWNGRADE_ACTION]),
     wire_format.ALARM_ACTION: st.sampled_from(NAMES[wire_format.ALARM_ACTION]),
     wire_format.PERMISSION_TYPE: st.sampled_from(NAMES[wire_format.PERMISSION_TYPE]),
+    wire_format.COMPARE_TARGET: st.sampled_from(NAMES[wire_format.COMPARE_TARGET]),
+    wire_format.COMPARE_RESULT: st.sampled_from(NAMES[wire_format.COMPARE_RESULT]),
 }
 
 

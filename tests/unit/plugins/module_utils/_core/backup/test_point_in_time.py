@@ -68,23 +68,6 @@ def test_the_refusals_of_a_replay_have_their_codes():
     assert [one.code for one in refusals] == ["wal_incomplete", "wal_mismatch"]
 
 
-@pytest.mark.parametrize(
-    ("key", "end", "text"),
-    [
-        (b"/a", b"", "/a"),
-        (b"/a/", b"/a0", "prefix /a/"),
-        (b"a\xff", b"b", "prefix a\\xff"),
-        (b"\0", b"\0", "all keys"),
-        (b"m", b"\0", "from m"),
-        (b"a", b"z", "a to z"),
-        ("é\x1b[2J\n".encode(), b"", "é\\x1b[2J\\n"),
-        (b"a" * 50 + b"b" * 50, b"", f"{'a' * 40}...{'b' * 40}"),
-    ],
-)
-def test_a_range_is_short_and_printable(key, end, text):
-    assert point_in_time.range_text(key, end) == text
-
-
 def test_status_says_whether_a_wal_reaches_back_to_the_newest_backup():
     backup = HostBackups("n1", taken_at="2026-12-18T03:02:11Z", path="/b.db", cluster_id="c1", raft_index=8)
     wals = [WalSpan("purged", "c1", 9, 20), WalSpan("restored", "c2", 0, 20), WalSpan("rebuilt", "c1", 0, 7)]

@@ -60,7 +60,7 @@ def buckets_of(path):
         return {name: dict(found.items(name)) for name in found.buckets()}
 
 
-def replay(tmp_path, program="", suffix=""):
+def replay(tmp_path, program="etcd", suffix=""):
     """Continues a backup of the first two entries with the third. Returns the code of a refusal, or None."""
     path = tmp_path / "backup.db"
     path.write_bytes(database("ab"))
@@ -69,7 +69,7 @@ def replay(tmp_path, program="", suffix=""):
     code = None
     try:
         with opened(str(tmp_path / "data"), "", suffix) as paths:
-            point_in_time.replay_backup(str(path), point_in_time.Request(paths, 3, 4, program))
+            point_in_time.replay_backup(str(path), point_in_time.Request(paths, 3, program))
     except Refused as refused:
         code = refused.refusal.code
     assert files_in(tmp_path / "data") == before
@@ -104,12 +104,12 @@ def compacted(monkeypatch):
     ],
     ids=str,
 )
-def test_each_sign_of_another_history_is_enough_for_a_refusal(tmp_path, member, code):
+def test_each_sign_of_another_history_is_enough_for_a_refusal(tmp_path, compacted, member, code):
     write_member(tmp_path / "data/member", **member)
     assert replay(tmp_path) == code
 
 
-def test_the_suffix_selects_the_data_that_a_restore_has_set_aside(tmp_path):
+def test_the_suffix_selects_the_data_that_a_restore_has_set_aside(tmp_path, compacted):
     suffix = "-before-restore-20260101T000000Z"
     write_member(tmp_path / "data/member", logged="xyz", stored="xyz")
     write_member(tmp_path / f"data/member{suffix}")
