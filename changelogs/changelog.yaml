@@ -973,6 +973,9 @@ releases:
       - restore playbook - a repeated point-in-time restore with ``etcd_cluster_restore_again``
         restored again if the saved result had been deleted. Every host now keeps
         a record of the restore.
+      - restore playbook - no listed entry restored a deleted Kubernetes namespace,
+        and the list of backups recommended the newest one, which may already lack
+        the data.
       - restore playbook - the result of a replay was saved under the name of its
         backup. If the backup was on another host, later runs used the result instead,
         so an interrupted restore was refused with ``wal_mismatch`` while all members
@@ -1034,6 +1037,15 @@ releases:
       - etcd_member - the wait for another member's join ends after 15 seconds without
         progress if that learner has stopped, or if the task removes a voting member
         that is down.
+      - restore playbook - a backup is verified, searched and replayed on the machine
+        that has it, and the result of a replay is no longer uploaded to the host
+        that made it. Check mode also replays on static pods.
+      - restore playbook - add ``etcd_cluster_restore_keys``, which copies selected
+        keys from a backup into the running cluster, without an outage and without
+        losing later writes.
+      - restore playbook - check mode groups and ranks the deletions since the backup,
+        and prints the command that undoes each group. A deleted Kubernetes namespace
+        is one group.
       - restore, etcd_backup - an identity file may have a BOM, indentation or UTF-16,
         and any mix of classic, post-quantum and SSH keys.
       release_summary: Backups stay encrypted until you turn encryption off, and plans
@@ -1061,6 +1073,11 @@ releases:
     - protections.yml
     - remedies.yml
     - replay-results.yml
+    - restore-keys.yml
     - slow-disk-and-settings.yml
     - true-health.yml
+    modules:
+    - description: 'Internal: Copy selected keys from a backup into the running cluster'
+      name: member_keys
+      namespace: ''
     release_date: '2026-12-31'
