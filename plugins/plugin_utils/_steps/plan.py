@@ -65,8 +65,8 @@ def _losses(step: Step, run: Run) -> Result:
     text = disposal.plan_text(planned) + former_hosts.plan_text(run)
     if restores:
         planned["revisions"] += past_revisions(run.options["backup_dir"], revision.controller_file(run))
-        text += restore_plan.comparison(step, {host: planned["found"][host] for host in planned["fates"]})
         text += revision.plan_text(planned, initial_revision(run, planned)) + restoration.access_text(run)
+        text += restore_plan.comparison(step, {host: planned["found"][host] for host in planned["fates"]})
     step.extend_plan(text)
     return {"disposal": planned, "text": run.plan["text"] + text}
 

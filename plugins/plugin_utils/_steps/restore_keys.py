@@ -48,14 +48,13 @@ def plan(step: Step) -> Result:
 def _search(step: Step, choice: Choice | Refusal) -> bool:
     """Returns whether the members have another history than the backup.
 
-    Check mode shows the later writes at once, because they help to correct a selection that is refused.
+    The later writes are shown at once, because they help to correct a selection that is refused.
     """
     searched = wal.unusable(choice) if isinstance(choice, Refusal) else wal.search(step, choice)
     if isinstance(searched, wal.Unusable):
         step.show(replay.unavailable_text(searched.cause))
         return searched.has_other_history
-    if step.run.check_mode:
-        step.show(deletions.search_text(step.run, searched[1]))
+    step.show(deletions.search_text(step.run, searched[1]))
     return False
 
 

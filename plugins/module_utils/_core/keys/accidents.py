@@ -44,12 +44,22 @@ class Write(t.NamedTuple):
 
 
 class Accidents:
-    """Starts with the backup's keys, its Kubernetes prefixes, and the keys of its marked namespaces."""
+    """Starts with the backup's keys, its Kubernetes prefixes, and the keys of its marked namespaces.
 
-    def __init__(self, keys: KeySample, roots: t.Iterable[bytes] = (), marked: t.Iterable[bytes] = ()) -> None:
+    Only the groups that may have keys of the `selection` are listed.
+    """
+
+    def __init__(
+        self,
+        keys: KeySample,
+        roots: t.Iterable[bytes] = (),
+        marked: t.Iterable[bytes] = (),
+        selection: t.Iterable[str] = ("*",),
+    ) -> None:
+        self._selection = list(map(Pattern, selection))
         self._keys = keys
         self._layout = Layout(roots)
-        self._ranking = Ranking()
+        self._ranking = Ranking(self._is_selected)
         self._bursts = Bursts(self._ranking)
         self._namespaces = Namespaces(filter(None, map(namespace_of, marked)), self._ranking)
         # The entries that created a key, and that marked it for deletion.
@@ -131,6 +141,12 @@ class Accidents:
         for scope in deletion.scopes:
             self._bursts.add(scope, deletion)
 
+    def _is_selected(self, group: Group) -> bool:
+        if group.names_all_keys:
+            return any(pattern.matches(key) for pattern in self._selection for key in group.keys)
+        prefix = group.scope.prefix
+        return any(pattern.may_overlap(prefix, prefix_end(prefix)) for pattern in self._selection)
+
     def _describe(self, group: Group) -> DeletionData:
         target = ""
         if group.is_namespace:
@@ -149,7 +165,7 @@ class Accidents:
     def _patterns(self, group: Group) -> list[str]:
         if group.scope.namespace:
             return self._layout.patterns(group.scope)
-        if group.first.range_end or group.requests > len(group.keys):
+        if not group.names_all_keys:
             return [f"{escaped(group.scope.prefix)}*"]
         return list(map(escaped, dict.fromkeys(group.keys)))
 

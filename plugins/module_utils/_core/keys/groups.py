@@ -93,6 +93,10 @@ class Group(t.NamedTuple):
         )
 
     @property
+    def names_all_keys(self) -> bool:
+        return not (self.scope.namespace or self.first.range_end) and self.requests == len(self.keys)
+
+    @property
     def rank(self) -> tuple[float, int]:
         """Of two equal groups the later one ranks higher, because the earlier one may have been denied."""
         if self.is_namespace:
@@ -122,11 +126,13 @@ def group_of(scope: Scope, deletions: t.Sequence[Deletion], head: Group | None =
 class Ranking:
     """Keeps the highest ranked and the latest groups, in constant memory."""
 
-    def __init__(self) -> None:
+    def __init__(self, is_wanted: t.Callable[[Group], bool]) -> None:
+        self._is_wanted = is_wanted
         self._groups: list[Group] = []
 
     def add(self, group: Group) -> None:
-        self._groups.append(group)
+        if self._is_wanted(group):
+            self._groups.append(group)
         if len(self._groups) > 10 * _KEPT:
             self._groups = _select(self._groups, _KEPT, _KEPT)
 

@@ -94,14 +94,15 @@ def range_text(key: bytes, range_end: bytes) -> str:
 
 
 def printable(content: bytes) -> str:
-    """Escapes control characters and invalid UTF-8, and shortens a long text."""
-    text = "".join(map(_printable_character, content.decode("utf-8", "backslashreplace")))
+    """Returns a key as a readable pattern that selects it, unless it is so long that it is shortened."""
+    text = _without_controls(re.sub(rb"[*\\]", rb"\\\g<0>", content))
     return text if len(text) <= 2 * _MAX_KEY_CHARS else f"{text[:_MAX_KEY_CHARS]}...{text[-_MAX_KEY_CHARS:]}"
 
 
-def _printable_character(character: str) -> str:
-    return character if character.isprintable() else escaped(character.encode())
-
-
 def patterns_text(patterns: t.Iterable[str]) -> str:
-    return ", ".join(printable(pattern.encode("utf-8", "surrogateescape")) for pattern in patterns)
+    return _without_controls(", ".join(patterns).encode("utf-8", "surrogateescape"))
+
+
+def _without_controls(content: bytes) -> str:
+    text = content.decode("utf-8", "backslashreplace")
+    return "".join(character if character.isprintable() else escaped(character.encode()) for character in text)

@@ -22,7 +22,7 @@ def search_log(
     outline: Outline, paths: Paths, last_index: int, committed: int, patterns: t.Sequence[str]
 ) -> SearchData:
     """Reads the entries up to `committed`. Raises Unreadable if the WAL lacks one up to `last_index`."""
-    accidents = Accidents(outline.keys, outline.roots, outline.marked)
+    accidents = Accidents(outline.keys, outline.roots, outline.marked, patterns or ["*"])
     selected = SelectedWrites(patterns)
 
     def add(logged: LoggedWrite) -> None:

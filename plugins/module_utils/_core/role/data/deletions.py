@@ -18,7 +18,8 @@ from ..run.state import Run
 
 def search_text(run: Run, found: SearchData) -> str:
     """For a key restore. With a target entry, the user has already chosen a deletion."""
-    groups = "" if run.options["restore_until"] else deletions_text(run, found["deletions"])
+    lists_groups = run.check_mode and found["deletions"] and not run.options["restore_until"]
+    groups = deletions_text(run, found["deletions"]) if lists_groups else ""
     return groups + _writes_text(found)
 
 
@@ -30,6 +31,7 @@ def deletions_text(run: Run, groups: t.Sequence[DeletionData]) -> str:
         "",
         "The most notable and the latest deletions since the backup (keys estimated):",
         *table([("#", "Keys", "User", "Stop at", "Last entry", "Deleted"), *rows]),
+        '"Stop at" is the value of etcd_cluster_restore_until that precedes the group.',
         "",
         "To copy a group's keys into the running cluster and keep all later writes:",
     ]

@@ -57,8 +57,10 @@ def takes_backup(run: Run, outcomes: Outcomes) -> bool:
 
 def plan_text(run: Run, last_index: int | None, outcomes: Outcomes) -> str:
     """`last_index` is the last replayed entry, if any."""
-    state = f"as of {run.snapshot_contents['time']}" if last_index is None else f"replayed to entry {last_index}"
-    lines = wrap(f"Source: {_source_text(run)}, {state}", rest="        ")
+    state = f"replayed to entry {last_index}"
+    if last_index is None:
+        state = f"as of {run.snapshot_contents['time']}, without later puts (etcd_cluster_restore_until is not set)"
+    lines = wrap(f"{_source_text(run)}, {state}", "Source: ", "        ")
     lines.append(f"Keys:   {patterns_text(run.options['restore_keys'])}")
     for outcome, template in _PLANNED.items():
         if outcome in outcomes:

@@ -72,7 +72,7 @@ def summary(run: Run, state: Membership | None) -> SummaryData:
         "unhealthy": [label(member) for member in members if not member["healthy"]],
         "endpoints": voter_endpoints(run, members),
         "etcdctl": _etcdctl(run),
-        "back_up": [] if left else list(_to_back_up(run)),
+        "back_up": [] if left or run.operation.copies_keys else list(_to_back_up(run)),
         **left,
         "next_steps": [text for kind, text in own if kind == NEXT_STEP],
     }

@@ -194,6 +194,13 @@ def test_one_old_key_ranks_above_routine_pairs_and_is_selected_exactly():
     assert log.groups()[:2] == [([r"/config/a\x2a\x7b\x7b"], 1, 200), (["/config/b"], 1, 100)]
 
 
+def test_a_selection_finds_a_small_group_among_larger_ones():
+    keys = [f"/{prefix}/{number}" for prefix in range(9) for number in range(20)]
+    log = Log(["/config/a", "/other", *keys], selection=["/config/*", "/0/7"])
+    log.delete("/config/a", "/other", *keys)
+    assert log.groups() == [(["/0/*"], 20, 102), (["/config/a"], 1, 100)]
+
+
 def test_a_range_counts_again_only_for_another_user_who_may_have_had_the_permission():
     log = Log(named("/app/{}", 10))
     for user in ("denied", "root", "root"):

@@ -66,7 +66,7 @@ def test_a_range_beside_the_prefix_does_not_overlap(key, end):
 
 
 def test_a_shown_key_has_no_control_characters_and_can_be_selected():
-    key = "é\x1b[2J\n\u202e".encode() + b"\xff"
+    key = "é\x1b[2J\n\u202e".encode() + b"\xff" + rb"\x41\*"
     assert printable(key).isprintable()
     assert Pattern(printable(key)).matches(key)
     assert patterns_text(["a\n", "b"]) == r"a\x0a, b"
