@@ -12,6 +12,9 @@ from pathlib import Path
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import PLAYBOOK, worded
 
 RECORDED = Path(__file__).with_name("recording") / "results"
+# The temporary files that modules leave on their host.
+REPLAYED = "/staging/replay/etcd-backup.db"
+PLANNED_WRITES = "/staging/keys/etcd-backup.db"
 _CHANGED = {"changed": True}
 # For Ansible's modules, for host_copy, which wraps one, and for those that the recorded playbooks do not call.
 WRITTEN = {
@@ -33,7 +36,18 @@ WRITTEN = {
         "problem": "",
         "earlier": {"records": [], "saved": [], "initial_revision": None},
     },
-    "member_replay": {"changed": False, "logs": [], "deletions": []},
+    "member_backups described": {"changed": False, "snapshot": None},
+    "member_keys planned": {"changed": False, "outcomes": {}, "staged": PLANNED_WRITES},
+    "member_keys written": {"changed": True, "outcomes": {}},
+    "member_replay": {"changed": False, "logs": []},
+    "member_replay applied": {"changed": False, "staged": REPLAYED},
+    "member_replay searched": {
+        "changed": False,
+        "difference": "",
+        "gap": "",
+        "history": {"compacted": 0, "records": [], "creation": ""},
+        "found": {"deletions": [], "writes": [], "write_count": 0},
+    },
     "member_binaries": {"changed": True, "binaries": ["etcd", "etcdctl"], "version": "3.6.16"},
     "member_image_binary": {"changed": True, "diff": {}},
     "release_archive": {"changed": True, "path": "/cache/etcd.tar.gz", "checksum": "sha256:00"},
@@ -54,8 +68,9 @@ def variant(args):
 
 def default(module, args):
     """A variant that was not recorded gets the module's first result."""
-    if module in WRITTEN:
-        return WRITTEN[module]
+    for name in (f"{module} {variant(args)}", module):
+        if name in WRITTEN:
+            return WRITTEN[name]
     results = _recorded(module)
     return results.get(variant(args), next(iter(results.values())))
 

@@ -436,6 +436,7 @@ TABLE: dict[str, list[tuple[Any, str]]] = {
     "etcd_cluster_downgrade_cancel": [("maybe", NO_BOOLEAN)],
     "etcd_cluster_restore_from": [("/", "It must be an absolute path on the controller")],
     "etcd_cluster_restore_until": [("14:00", "It must be a Raft index or end")],
+    "etcd_cluster_restore_keys": [(value, "It must be a key pattern") for value in ("", None, [], ["/a", " "], 7)],
     "etcd_cluster_backup_recipients": [(["AGE-SECRET-KEY-1"], "It has a private key")],
     "etcd_cluster_backup_identity": [("AGE-SECRET-KEY-1", "not the key itself")],
     "etcd_cluster_restore_max_size": [(0, "1 byte or more"), ("16G", "with a full unit")],

@@ -39,6 +39,8 @@ FILES = {
 }
 TASKS = [task for tasks in FILES.values() for task in tasks]
 ENTRY_POINTS = [name for name in FILES if "/" not in name]
+# restore.yml only selects one of these operations.
+RESTORES = {"restore": "restore/cluster.yml", "restore_keys": "restore/keys.yml"}
 MOVES = [name for name in FILES if name.startswith("moves/")]
 INTERNAL = {name for path in (ROLE / "vars").rglob("*.yml") for name in yaml.safe_load(path.read_text())}
 STATE = {PREFIX + one.name for one in vars(Run).values() if hasattr(one, "shared")}
@@ -56,7 +58,7 @@ def test_only_moves_are_dispatched_by_name_and_every_file_is_used():
     assert {name for task in TASKS for name in included(task)} | {*ENTRY_POINTS} == set(FILES)
 
 
-@pytest.mark.parametrize("entry_point", ENTRY_POINTS)
+@pytest.mark.parametrize("entry_point", sorted({*ENTRY_POINTS, *RESTORES.values()} - {"restore.yml"}))
 def test_includes_are_at_most_three_levels_deep(entry_point):
     def depth(name, parents=()):
         children = {child for task in FILES[name] for child in included(task)}
@@ -108,7 +110,9 @@ def steps_of(name, parents=()):
             yield from steps_of(child, (*parents, name))
 
 
-@pytest.mark.parametrize("name", [*(f"{one}.yml" for one in OPERATIONS), "phases/cancel_downgrade.yml"])
+@pytest.mark.parametrize(
+    "name", [*(RESTORES.get(one, f"{one}.yml") for one in OPERATIONS), "phases/cancel_downgrade.yml"]
+)
 def test_no_host_changes_before_the_cluster_is_identified(name):
     early = itertools.takewhile(lambda step: step not in ("hosts.check", "identity.verify"), steps_of(name))
     writing = {step for step in early if STEPS[step][1].writes and STEPS[step][1].place is not _scope.CONTROLLER}
@@ -149,3 +153,29 @@ def test_steps_that_return_private_keys_are_not_logged():
 
 def test_a_limit_only_adds_the_excluded_hosts_to_the_examination():
     assert [task for task in FILES["limit/examine.yml"] if "loop" not in task] == FILES["phases/examine.yml"]
+
+
+def test_restore_runs_only_the_operation_that_the_options_have_selected():
+    assert [(included(task), task.get("when")) for task in FILES["restore.yml"]] == [
+        (["phases/options.yml"], None),
+        *(([file], f"etcd_cluster__desired.entry_point == '{name}'") for name, file in RESTORES.items()),
+        (["phases/summary.yml"], None),
+    ]
+
+
+def test_a_key_restore_has_no_step_that_stops_or_reconfigures_a_member():
+    writing = {step for step in steps_of(RESTORES["restore_keys"]) if STEPS[step][1].writes}
+    others = {step for step in writing if not step.startswith(("lease.", "hosts.inspect"))}
+    assert others == {"restore.copy_binary", "protections.record_encryption", "backup.take", "restore_keys.write"}
+
+
+@pytest.mark.parametrize("name", RESTORES.values())
+def test_temporary_files_are_deleted_after_the_failure_of_any_task(name):
+    (block,) = yaml.safe_load((ROLE / "tasks" / name).read_text())
+    first = block["always"][0]
+    assert (first[STEP]["name"], "when" in first) == ("snapshot_files.clean_up", False)
+
+
+def test_an_unreachable_host_does_not_end_a_key_restore():
+    inspection = FILES[RESTORES["restore_keys"]][0]
+    assert (included(inspection), inspection["any_errors_fatal"]) == (["phases/examine_reachable.yml"], False)

@@ -14,6 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.config.flags imp
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.settings import RESERVED_FLAGS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.instance import urls_of
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import converters, entry_points
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options.entry_points import selected
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.variables import PREFIX, RECIPIENTS, VARIABLES
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.operations import OPERATIONS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.service.preflight import correction
@@ -52,10 +53,12 @@ def test_the_specification_agrees_with_the_record(name):
 
 
 @pytest.mark.parametrize("name", sorted(set(VARIABLES) - set(DEFAULTS)))
-def test_only_required_deprecated_and_optional_flag_variables_lack_a_default(name):
+def test_only_required_deprecated_selecting_and_optional_flag_variables_lack_a_default(name):
     option, variable = OPTIONS[name], VARIABLES[name]
     assert "default" not in option
-    assert option.get("required") or variable.replaced_by or (variable.flag and variable.flag not in RESERVED_FLAGS)
+    is_optional_flag = variable.flag and variable.flag not in RESERVED_FLAGS
+    selects_operation = selected("restore", [name]) != "restore"
+    assert option.get("required") or variable.replaced_by or is_optional_flag or selects_operation
 
 
 @pytest.mark.parametrize("name", DEFAULTS)

@@ -169,4 +169,28 @@ SECRETS = (
     ),
 )
 
-STEP_FAULTS = (*DATA, *QUORUM, *LEASE, *SECRETS)
+RESTORE_FILES = (
+    in_step(
+        "snapshot_files",
+        "a copy of the data stays on a host",
+        '_plaintext.note_host_file(host, result["staged"])',
+        "pass",
+    ),
+    in_step(
+        "snapshot_files",
+        "a fetched snapshot is not compared with the verified one",
+        'require_unchanged(file, snapshot["sha256"], snapshot["path"])',
+        "pass",
+    ),
+    in_step(
+        "wal", "a search ignores the history of the member's database", "if backup and not difference:", "if False:"
+    ),
+    in_step(
+        "restore_keys",
+        "keys are copied from the backup instead of the replay's result",
+        'if source and source["is_temporary"]:',
+        "if False:",
+    ),
+)
+
+STEP_FAULTS = (*DATA, *RESTORE_FILES, *QUORUM, *LEASE, *SECRETS)

@@ -44,7 +44,8 @@ TOLERATED = {
     # A backup must also work on a full disk.
     "protections.record_encryption": ("etcd_host_files",),
     # They try again.
-    "replay.apply": ("member_replay",),
+    "replay.apply": ("member_replay", "member_backups described"),
+    "restore_keys.plan": ("member_replay",),
     "change.finish": (INFO,),
     "members.promote": ("etcd_member",),
     "members.restart": (INSPECTION, *HOLDS),
@@ -56,6 +57,7 @@ TOLERATED = {
     "jobs.run_once": ("systemctl start", "journalctl"),
     # The cleanup continues, and the host of a removed member may be dead.
     "lease.release": ("member_change", RENEWAL, "file", "member_service"),
+    "snapshot_files.clean_up": ("member_backups discarded",),
     "maintenance.clean_up": ("member_data",),
     "former_hosts.clean": ("member_discovery_info", "member_data", "host_cleanup"),
 }

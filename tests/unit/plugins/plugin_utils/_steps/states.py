@@ -3,16 +3,20 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """States of a run that the tests of several step files need."""
 
+import hashlib
 from pathlib import Path
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data import disposal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.sequence import moves
 
 from tests.support.module_results import default
+from tests.unit.plugins.module_utils._core.backup.test_point_in_time import log
 from tests.unit.plugins.module_utils._core.role.instances import instance
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, move
 
 SNAPSHOT = next(Path(__file__).parents[3].glob("stored_formats/fixtures/cc66e10/backups/*.db"))
+SHA256 = hashlib.sha256(SNAPSHOT.read_bytes()).hexdigest()
+ON_HOST = "/var/backups/etcd/on-a-host.db"
 DATA = "/var/lib/etcd/data"
 STAGING = "/usr/bin/.quorum-etcd"
 PASSWORD = "root-password"
@@ -69,6 +73,25 @@ def restoring(entry_point="restore", root_login="current", **options):
     run.shared["snapshot"].update(
         file=snapshot["path"], raft_index=8, database_size=968, notes="", host="", is_encrypted=False, replay=None
     )
+    run.shared["snapshot"].update(on_host=None, modified="2001-02-03T04:05:06Z")
     run.plan.update(restore=["n1", "n2", "n3"], disposal=planned_disposal(disposal.REPLACED))
     run.moves(*(move("restore", number) for number in (1, 2, 3)))
+    return run
+
+
+def with_backup(run, host=""):
+    """The run has verified the sample snapshot on this host, or else on the controller. It ends with entry 8."""
+    verified = run.shared["snapshot"] = restoring().shared["snapshot"]
+    verified["snapshot"].update(cluster_id="c1", sha256=SHA256, revision=4, members=[{"id": "a1"}])
+    on_host = {"host": host, "path": ON_HOST, "is_temporary": False} if host else None
+    verified.update(host=host, on_host=on_host, file="" if host else str(SNAPSHOT))
+    return run
+
+
+def with_logs(run, ends=(20, 20, 20), **fields):
+    for number, (host, end) in enumerate(zip(HOSTS, ends, strict=True), 1):
+        run.of[host]["logs"] = {
+            "logs": [log(number, end, **{"commit": end, **fields})],
+            "earlier": {"records": [], "saved": [], "initial_revision": None},
+        }
     return run

@@ -100,6 +100,15 @@ def test_the_planner_of_a_recovery_gets_the_data_of_every_host():
     assert playbooks(step.result["findings"][0]) == ["restore"]
 
 
+def test_the_planner_of_a_recovery_connects_like_the_query_and_gets_no_consent():
+    incident = Incident().down("h1", CRC).down("h2", CRC).down("h3", CRC)
+    step = diagnosed("diagnosis.status", incident, etcd_recovery_plan=refused("no_survivor"))
+    query, planning = step.args("etcd_cluster_info"), step.args("etcd_recovery_plan")
+    for name in ("endpoints", "ca_cert", "request_timeout"):
+        assert planning[name] == query[name]
+    assert planning["accept"] == []
+
+
 def test_a_host_that_is_lost_meanwhile_does_not_end_the_diagnosis():
     incident = Incident(entry_point="main").silent("h2")
     answers = [{}, AnsibleConnectionFailure("no route"), {}]

@@ -7,14 +7,15 @@ from __future__ import annotations
 
 import hashlib
 import json
-import shutil
 from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps.plan import restored_id
 
+from tests.support.module_results import REPLAYED, merged, refused
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS
 from tests.unit.plugins.plugin_utils._steps.checked import play
+from tests.unit.plugins.plugin_utils._steps.host_backups import serving
 from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT
 from tests.unit.plugins.plugin_utils._steps.test_replay import replaying, replays
 from tests.unit.plugins.plugin_utils._steps.test_restore import COPY, ROOM, STAGED
@@ -27,7 +28,7 @@ SAVED = "/var/backups/etcd/result.db"
 
 def restored(evidence="records", origin=ORIGIN, unfinished=False, **options):
     """Returns a run whose hosts were restored from RESULT. Only h2 has `evidence` of that."""
-    run = replaying(options={"restore_again": "label", **options}, suffix="-before-restore-1")
+    run = replaying(options={"restore_again": "label", **options}, holder="h1", suffix="-before-restore-1")
     run.shared["snapshot"]["snapshot"]["sha256"] = ORIGIN["sha256"]
     cluster_id = restored_id(run.context(snapshot={"snapshot": {"sha256": RESULT}}))
     for host in HOSTS:
@@ -43,14 +44,16 @@ def earlier(run):
     return run.of["h2"]["logs"]["earlier"]
 
 
-def apply(run, intact=(), damaged=()):
-    """`intact` and `damaged` have the host and the path of each copy of the result."""
+def apply(run, intact=(), damaged=(), replaced=()):
+    """The lists have the host and the path of each copy of the result."""
 
     def answer(call):
         place = (call.host, call.args["path"])
-        if call.args["state"] == "fetched" and place in intact:
-            shutil.copy(SNAPSHOT, call.args["dest"])
-        return {"file": {"size": 1, "modified": 1, "record": ""} if place in (*intact, *damaged) else None}
+        if place in intact or call.args["path"] == REPLAYED:
+            return serving()(call)
+        if place in replaced:
+            return merged(serving()(call), {"snapshot": {"sha256": "other"}})
+        return refused("snapshot_damaged" if place in damaged else "path_unusable")
 
     return play("replay.apply", run.context(), member_replay=replays(), member_backups=answer)
 
@@ -58,6 +61,7 @@ def apply(run, intact=(), damaged=()):
 @pytest.mark.parametrize("evidence", ["records", "saved"])
 def test_a_finished_restore_is_recognized_without_any_file(evidence):
     step = apply(restored(evidence))
+    assert step.result["on_host"] is None
     assert (step.calls, step.result["snapshot"]["sha256"], step.result["file"]) == ([], RESULT, "")
 
 
@@ -70,7 +74,7 @@ def test_a_result_that_has_taken_the_place_of_its_backup_is_not_replayed():
 @pytest.mark.parametrize("origin", [None, {**ORIGIN, "until": "9"}, {**ORIGIN, "sha256": "other"}])
 def test_another_backup_or_target_is_replayed(origin):
     step = apply(restored(origin=origin))
-    assert (step.outcome, step.labels) == ("ok", ["member_replay"])
+    assert (step.outcome, step.labels) == ("ok", ["member_replay applied", "member_backups described"])
 
 
 @pytest.mark.parametrize("evidence", ["records", "saved"])
@@ -79,7 +83,7 @@ def test_a_new_label_is_replayed(evidence):
     for host in HOSTS:
         run.of[host]["options"]["restore_again"] = "new"
     step = apply(run)
-    assert (step.outcome, step.labels) == ("ok", ["member_replay"])
+    assert (step.outcome, step.labels) == ("ok", ["member_replay applied", "member_backups described"])
 
 
 @pytest.mark.parametrize(
@@ -91,10 +95,12 @@ def test_an_interrupted_restore_continues_with_any_intact_copy(intact, damaged):
     step = apply(run, [intact], damaged)
     assert (step.all("member_replay"), step.result["snapshot"]["sha256"]) == ([], RESULT)
     assert (step.result["replay"]["host"], step.result["replay"]["origin"]) == (intact[0], ORIGIN)
+    assert step.result["on_host"] == {"host": intact[0], "path": intact[1], "is_temporary": False}
 
 
 def test_an_interrupted_restore_without_a_copy_is_refused():
-    assert apply(restored(unfinished=True), damaged=[("h1", COPY)]).outcome == "snapshot_missing"
+    step = apply(restored(unfinished=True), damaged=[("h1", COPY)], replaced=[("h2", COPY)])
+    assert step.outcome == "snapshot_missing"
 
 
 @pytest.mark.parametrize(

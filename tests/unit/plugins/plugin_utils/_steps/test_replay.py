@@ -5,45 +5,35 @@
 
 from __future__ import annotations
 
-import shutil
-
 import pytest
 
-from tests.support.module_results import error, refused
+from tests.support.module_results import REPLAYED, error, refused
 from tests.support.next_steps import step_of
-from tests.unit.plugins.module_utils._core.backup.test_point_in_time import log
+from tests.unit.plugins.module_utils._core.role.data.test_deletions import DELETION
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS
 from tests.unit.plugins.plugin_utils._steps.checked import play
-from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT, restoring
+from tests.unit.plugins.plugin_utils._steps.host_backups import serving
+from tests.unit.plugins.plugin_utils._steps.states import ON_HOST, SHA256, SNAPSHOT, restoring, with_backup, with_logs
 
-DELETION = {"index": 15, "target": "prefix /orders/", "user": "", "key_count": 3}
 GAP = refused("wal_incomplete")
+# A write that the sample snapshot lacks.
+OTHER_HISTORY = {"history": {"creation": "another digest"}}
 
 
-def replaying(until="end", ends=(20, 20, 20), check_mode=False, options=None, **fields):
-    """The backup ends with entry 8."""
-    run = restoring(restore_until=until, check_mode=check_mode, **(options or {}))
-    run.shared["snapshot"]["file"] = str(SNAPSHOT)
-    run.shared["snapshot"]["snapshot"]["cluster_id"] = "c1"
-    for number, (host, end) in enumerate(zip(HOSTS, ends, strict=True), 1):
-        run.of[host]["logs"] = {
-            "logs": [log(number, end, **{"commit": end, **fields})],
-            "earlier": {"records": [], "saved": [], "initial_revision": None},
-        }
-    return run
+def replaying(until="end", ends=(20, 20, 20), check_mode=False, options=None, holder="", **fields):
+    run = restoring(restore_from=ON_HOST, restore_until=until, check_mode=check_mode, **(options or {}))
+    return with_logs(with_backup(run, holder), ends, **fields)
 
 
-def replays(**failures):
+def replays(**by_host):
     def answer(call):
-        if "dest" in call.args:
-            shutil.copy(SNAPSHOT, call.args["dest"])
-        return failures.get(call.host, {"deletions": [DELETION]})
+        return by_host.get(call.host, {"found": {"deletions": [DELETION]}} if call.args["state"] == "searched" else {})
 
     return answer
 
 
-def apply(run, **failures):
-    return play("replay.apply", run.context(), member_replay=replays(**failures))
+def apply(run, **by_host):
+    return play("replay.apply", run.context(), member_replay=replays(**by_host), member_backups=serving())
 
 
 @pytest.mark.parametrize(
@@ -56,14 +46,73 @@ def test_earlier_wals_and_results_are_read_only_for_a_replay(until, labels):
 
 def test_the_next_wal_is_tried_and_the_result_replaces_the_backup():
     step = apply(replaying("14"), h1=GAP)
-    assert [(call.host, call.args["last_index"], call.args["committed"]) for call in step.calls] == [
-        ("h1", 14, 20),
-        ("h2", 14, 20),
-    ]
+    assert [(call.host, call.args["last_index"]) for call in step.all("member_replay")] == [("h1", 14), ("h2", 14)]
     result = step.result
-    assert (result["file"], result["snapshot"]["cluster_id"]) == (step.calls[1].args["dest"], "c1")
+    assert (result["file"], result["on_host"]) == ("", {"host": "h2", "path": REPLAYED, "is_temporary": True})
+    assert (result["snapshot"]["cluster_id"], result["snapshot"]["path"]) == ("c1", "/backups/monday.db")
     assert (result["replay"]["host"], result["replay"]["origin"]["until"]) == ("h2", "14")
-    assert "-e etcd_cluster_restore_until=14" in result["notes"]
+
+
+@pytest.mark.parametrize(("until", "states"), [("", ["searched"]), ("18", ["searched", "applied"])])
+def test_check_mode_prints_the_command_that_undoes_a_deletion(until, states):
+    step = apply(replaying(until, check_mode=True))
+    assert [call.args["state"] for call in step.all("member_replay")] == states
+    assert "-e etcd_cluster_restore_until=14" in step.result["notes"]
+
+
+@pytest.mark.parametrize(("taken_at", "expected"), [("Monday", "Monday"), (None, "2001-02-03T04:05:06Z")])
+def test_the_result_has_the_time_of_the_backup(taken_at, expected):
+    run = replaying()
+    run.shared["snapshot"]["snapshot"]["taken_at"] = taken_at
+    assert apply(run).result["snapshot"]["taken_at"] == expected
+
+
+def test_a_damaged_result_is_refused():
+    step = play("replay.apply", replaying().context(), member_backups=refused("snapshot_damaged"))
+    assert step.outcome == "snapshot_damaged"
+
+
+@pytest.mark.parametrize(
+    ("answer", "outcome"),
+    [
+        ({"gap": "a segment is missing", "found": None}, "wal_incomplete"),
+        ({"difference": "another term", "found": None}, "wal_mismatch"),
+        (OTHER_HISTORY, "wal_mismatch"),
+        ({**OTHER_HISTORY, "gap": "a segment is missing", "found": None}, "wal_mismatch"),
+    ],
+)
+def test_a_search_refuses_what_a_replay_would(answer, outcome):
+    step = apply(replaying(check_mode=True), **dict.fromkeys(HOSTS, answer))
+    assert (step.outcome, step.labels) == (outcome, ["member_replay searched"] * 3)
+
+
+@pytest.mark.parametrize(
+    ("until", "fields", "host"),
+    [
+        ("", {"in_use": True}, "h3"),
+        ("", {"in_use": False}, "h1"),
+        ("", {"in_use": True, "last_term": 2}, "h1"),
+        ("18", {}, "h3"),
+        ("end", {"in_use": True}, "h1"),
+    ],
+)
+def test_the_host_of_the_backup_comes_first_unless_its_wal_lacks_entries(until, fields, host):
+    run = replaying(until, (20, 20, 18), check_mode=True, holder="h3")
+    run.of["h3"]["logs"]["logs"][0].update(fields)
+    assert {call.host for call in apply(run).all("member_replay")} == {host}
+
+
+def test_the_backup_of_a_host_is_fetched_once_for_the_other_wals():
+    step = apply(replaying(holder="h2"), h2=GAP, h1=GAP)
+    fetched = step.args("member_backups fetched")["dest"]
+    sources = [(call.host, call.args.get("path"), call.args.get("src")) for call in step.all("member_replay")]
+    assert (step.outcome, sources) == ("ok", [("h2", ON_HOST, None), ("h1", None, fetched), ("h3", None, fetched)])
+
+
+def test_a_host_without_a_binary_is_passed_over():
+    run = replaying()
+    run.observed("h1")["version"] = None
+    assert [call.host for call in apply(run).all("member_replay")] == ["h2"]
 
 
 def test_a_wal_that_ends_earlier_is_offered_but_not_used():
@@ -72,9 +121,11 @@ def test_a_wal_that_ends_earlier_is_offered_but_not_used():
     assert "-e etcd_cluster_restore_until=12" in step_of(step.result)
 
 
-@pytest.mark.parametrize(("until", "outcome"), [("end", "server_error"), ("", "idle")])
+@pytest.mark.parametrize(("until", "outcome"), [("end", "server_error"), ("", "ok")])
 def test_an_error_is_not_reported_as_a_gap(until, outcome):
-    assert apply(replaying(until), h1=GAP, h2=error("server_error"), h3=GAP).outcome == outcome
+    step = apply(replaying(until), h1=GAP, h2=error("server_error"), h3=GAP)
+    text = step.result["msg" if until else "notes"]
+    assert (step.outcome, "server_error" in text, "wal_incomplete" in text) == (outcome, True, False)
 
 
 @pytest.mark.parametrize(("until", "outcome"), [("end", "wal_mismatch"), ("", "idle")])
@@ -84,7 +135,7 @@ def test_the_wal_of_another_cluster_is_not_read(until, outcome):
 
 
 @pytest.mark.parametrize(
-    ("end", "failures", "words"), [(20, {}, "9 to 20"), (8, {}, "prefix"), (20, dict.fromkeys(HOSTS, GAP), "cannot")]
+    ("end", "failures", "words"), [(20, {}, "9 to 20"), (8, {}, "/orders/*"), (20, dict.fromkeys(HOSTS, GAP), "cannot")]
 )
 def test_without_a_target_the_plan_only_says_what_a_replay_could_keep(end, failures, words):
     step = apply(replaying("", [end] * 3, check_mode=True), **failures)
@@ -104,7 +155,7 @@ def test_only_check_mode_can_do_without_a_binary(check_mode, outcome):
     ("fields", "words"), [({"in_use": True}, "running"), ({"commit": 18, "voters": []}, "19 to 20"), ({}, "entry 20.")]
 )
 def test_the_plan_says_what_end_can_lose(fields, words):
-    step = apply(replaying(**fields), h1={"deletions": []})
+    step = apply(replaying(**fields))
     assert words in " ".join(step.result["notes"].split())
 
 
@@ -132,7 +183,9 @@ def test_the_chosen_wal_is_replayed_with_the_paths_and_the_binary_of_its_host():
         "suffix": "-before-restore-1",
         "src": str(SNAPSHOT),
         "last_index": 14,
-        "committed": 20,
+        "state": "applied",
+        "sha256": SHA256,
         "program": "/opt2/etcd",
-        "dest": step.result["file"],
+        "only_keys": False,
+        "keep_staged": True,
     }

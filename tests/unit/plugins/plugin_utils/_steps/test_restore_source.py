@@ -14,12 +14,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup imp
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _plaintext
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import controller
 
+from tests.support.module_results import refused
 from tests.support.next_steps import arguments_in, step_of
 from tests.unit.plugins.module_utils._core.role.runs import Run
 from tests.unit.plugins.plugin_utils._steps.checked import play
-from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT
+from tests.unit.plugins.plugin_utils._steps.host_backups import serving
+from tests.unit.plugins.plugin_utils._steps.states import ON_HOST, SNAPSHOT, with_password
 
-ON_HOST = "/var/backups/etcd/on-a-host.db"
 RECORD = Path(f"{SNAPSHOT}.json").read_text()
 
 
@@ -28,12 +29,14 @@ def listed(path=ON_HOST, **fields):
     return {"is_encrypted": False, "replay": None, **backup, **fields}
 
 
-def holding(record=RECORD, replayed=(), **modified):
-    """The answers of hosts that have the sample snapshot, with these times."""
+def holding(record=RECORD, replayed=(), is_plain=True, **modified):
+    """The answers of hosts that have the sample snapshot, with these times. They describe only a plain file."""
 
     def answer(call):
-        if call.args["state"] == "fetched":
-            shutil.copy(SNAPSHOT, call.args["dest"])
+        if call.args["state"] == "described" and not is_plain:
+            return {"snapshot": None}
+        if call.args["state"] != "listed":
+            return serving()(call)
         time = modified.get(call.host)
         return {"file": time and {"size": 1, "modified": time, "record": record, "is_replayed": call.host in replayed}}
 
@@ -59,13 +62,12 @@ def test_a_file_on_the_controller_wins_and_is_compared_with_its_record(tmp_path)
 
 
 @pytest.mark.parametrize(("times", "host", "warnings"), [({"h2": 5}, "h2", 0), ({"h1": 5, "h3": 9}, "h3", 1)])
-def test_the_newest_file_on_a_host_is_fetched_with_its_record(times, host, warnings):
-    step = verify(ON_HOST, holding(**times))
-    assert (step.all("member_backups fetched")[0].host, step.result["host"], len(step.warnings)) == (
-        host,
-        host,
-        warnings,
-    )
+@pytest.mark.parametrize("is_plain", [True, False])
+def test_the_newest_file_on_a_host_is_verified_with_its_record(times, host, warnings, is_plain):
+    step = verify(ON_HOST, holding(is_plain=is_plain, **times))
+    assert (step.result["host"], len(step.warnings), step.result["key_count"]) == (host, warnings, 3)
+    assert [call.host for call in step.all("member_backups fetched")] == ([] if is_plain else [host])
+    assert step.result["on_host"] == ({"host": host, "path": ON_HOST, "is_temporary": False} if is_plain else None)
     assert (step.result["snapshot"]["path"], bool(step.result["snapshot"]["cluster_id"])) == (ON_HOST, True)
 
 
@@ -88,16 +90,16 @@ def test_the_list_has_the_directory_of_each_host():
 
 
 def test_a_fetched_file_without_a_record_keeps_its_time():
-    assert verify(ON_HOST, holding("", h1=86400)).result["time"].startswith("1970-01-02")
+    assert verify(ON_HOST, holding("", is_plain=False, h1=86400)).result["time"].startswith("1970-01-02")
 
 
 def test_a_controller_without_a_temporary_directory_is_refused(monkeypatch):
     monkeypatch.setattr(_plaintext, "new_directory", lambda: os.mkdir("/proc/none"))
-    assert verify(ON_HOST, holding(h1=1)).outcome == "path_unusable"
+    assert verify(ON_HOST, holding(is_plain=False, h1=1)).outcome == "path_unusable"
 
 
 @pytest.mark.parametrize(("path", "code"), [("", "invalid_variable"), ("/mistyped.db", "snapshot_missing")])
-def test_without_a_file_the_backups_are_listed_and_the_newest_is_offered(path, code):
+def test_without_a_file_the_backups_are_listed_and_none_is_recommended(path, code):
     many = [listed(f"/old/{number}.db", taken_at="2001") for number in range(40)]
     backups = {
         "h1": many,
@@ -105,7 +107,7 @@ def test_without_a_file_the_backups_are_listed_and_the_newest_is_offered(path, c
         "h3": [listed("/replayed.db", taken_at="2100", replay={"until": "9"})],
     }
     step = verify(path, lambda call: {"backups": backups[call.host]}, backup_dir=str(SNAPSHOT.parent))
-    assert (step.outcome, arguments_in(step_of(step.result))) == (code, ["-e", f"etcd_cluster_restore_from={ON_HOST}"])
+    assert (step.outcome, arguments_in(step_of(step.result))) == (code, ["-e", "etcd_cluster_restore_from=FILE"])
     row = next(line.split() for line in step.result["msg"].splitlines() if str(SNAPSHOT) in line)
     assert (row[2:5], step.result["msg"].count("/old/")) == (["4", "3", "controller"], 27)
 
@@ -149,6 +151,9 @@ def test_the_temporary_directory_is_deleted(monkeypatch):
         ("upgrade", {"backup_before_change": False}, False),
         ("backup", {"rehearse_from": "/old.db"}, False),
         ("status", {}, False),
+        ("restore_keys", {}, False),
+        ("restore_keys", {"accept": ["keys_differ"]}, True),
+        ("restore_keys", {"accept": ["keys_differ"], "backup_before_change": False}, False),
     ],
 )
 def test_a_run_that_will_encrypt_tries_the_recipients_first(entry_point, options, is_checked, monkeypatch):
@@ -156,3 +161,58 @@ def test_a_run_that_will_encrypt_tries_the_recipients_first(entry_point, options
     monkeypatch.setattr(controller, "check_recipients", checked.append)
     play("controller.check", Run(entry_point, backup_recipients=["age1"], **options).context())
     assert (["age1"] in checked) == is_checked
+
+
+def test_a_damaged_file_on_a_host_is_refused_and_not_fetched():
+    answers = {"member_backups": holding(h2=1), "member_backups described": refused("snapshot_damaged")}
+    step = play("restore_source.verify", Run("restore", restore_from=ON_HOST).context(), **answers)
+    assert (step.outcome, step.all("member_backups fetched")) == ("snapshot_damaged", [])
+
+
+def test_the_hash_of_the_root_password_is_neither_logged_nor_returned():
+    root_hash = b"$2a$04$hash".hex()
+
+    def described(call):
+        found = serving()(call)
+        return {**found, "contents": {**found["contents"], "root_hash": root_hash}}
+
+    answers = {"member_backups": holding(h2=1), "member_backups described": described}
+    step = play("restore_source.verify", with_password(Run("restore", restore_from=ON_HOST)).context(), **answers)
+    assert (step.calls[-1].args, step.calls[-1].is_secret) == ({"state": "described", "path": ON_HOST}, True)
+    assert root_hash not in str(step.result)
+    assert step.result["root_login"] != "unused"
+
+
+@pytest.mark.parametrize(("times", "outcome"), [({"h3": 1}, "ok"), ({}, "snapshot_missing")])
+def test_a_key_restore_searches_only_the_reachable_hosts(times, outcome):
+    run = Run("restore_keys", restore_from=ON_HOST)
+    run.of["h1"]["observed"] = {"unreachable": True}
+    step = play("restore_source.verify", run.context(), member_backups=holding(**times))
+    assert (step.outcome, {call.host for call in step.calls}) == (outcome, {"h2", "h3"})
+
+
+@pytest.mark.parametrize("host", ["h1", "h3"])
+@pytest.mark.parametrize(
+    ("entry_point", "options", "outcome"),
+    [
+        ("restore_keys", {"restore_keys": ["/a/*"]}, "ok"),
+        ("restore_keys", {"restore_keys": ["/b/*"]}, "invalid_variable"),
+        ("restore", {}, "invalid_variable"),
+    ],
+)
+def test_all_hosts_must_select_the_same_keys(host, entry_point, options, outcome):
+    run = Run("restore_keys", restore_keys=["/a/*"])
+    run.of[host] = Run(entry_point, **options).of[host]
+    assert play("controller.check", run.context()).outcome == outcome
+
+
+def test_other_playbooks_ignore_a_selection():
+    run = Run("status")
+    run.of["h2"]["options"]["restore_keys"] = ["/a/*"]
+    assert play("controller.check", run.context()).outcome == "ok"
+
+
+def test_a_whole_restore_is_refused_if_the_host_of_the_task_is_unreachable():
+    run = Run("restore", restore_from=str(SNAPSHOT))
+    run.of["h1"] = {"options": {"connection_error": "no route"}}
+    assert play("controller.check", run.context()).outcome == "host_unreachable"

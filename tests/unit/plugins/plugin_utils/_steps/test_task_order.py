@@ -38,9 +38,11 @@ def assert_in_order(steps, expected):
         ("upgrade.yml", ["install.download", "install.stage_version", "backup.take", MOVES, "plan.verify_version"]),
         ("downgrade.yml", ["install.stage_version", "backup.take", MOVES, "plan.verify_version"]),
         (
-            "restore.yml",
+            "restore/cluster.yml",
             ["restore_source.verify", "replay.apply", "plan.cluster", "backup.take", "change.stage", MOVES],
         ),
+        ("restore/cluster.yml", ["plan.cluster", "snapshot_files.fetch", "change.stage"]),
+        ("restore/keys.yml", ["lease.take", "restore_keys.plan", "backup.take", "restore_keys.write", "lease.release"]),
         ("recover.yml", ["restore.plan_recovery", "restore.save_survivor", MOVES, "restore.end_recovery"]),
         ("phases/rebuild.yml", ["restore.save_survivor", "plan.cluster", "change.stage", MOVES]),
         (

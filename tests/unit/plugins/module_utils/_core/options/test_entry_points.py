@@ -116,3 +116,21 @@ def test_each_required_variable_of_the_argument_specs_is_asked_for():
         for value in ("n1", ["invalid"]):
             given = parser.parse(required, lambda _name, _values, value=value: value)
             assert not entry_points.missing_variable(entry_point, given)
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "variable", "operation"),
+    [
+        ("restore", "restore_keys", "restore_keys"),
+        ("restore", "restore_from", "restore"),
+        ("recover", "restore_keys", "recover"),
+        ("main", "restore_keys", "main"),
+    ],
+)
+def test_a_selection_of_keys_changes_only_what_restore_does(entry_point, variable, operation):
+    assert entry_points.selected(entry_point, {parser.PREFIX + variable: None}) == operation
+
+
+def test_a_key_restore_checks_its_selection_on_any_cluster_and_needs_not_all_hosts():
+    for scope in (entry_points.scope_of("restore_keys", {}), entry_points.foreign_scope("restore_keys", ())):
+        assert ("etcd_cluster_restore_keys" in scope.checked, scope.needs_all_hosts) == (True, False)

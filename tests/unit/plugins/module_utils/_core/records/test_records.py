@@ -20,6 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.records import (
     desired,
     discovery,
     hosts,
+    keys,
     options,
     snapshots,
     steps,
@@ -67,6 +68,7 @@ DOCUMENTED = [
     (hosts.ServiceData, "etcd_host_info.service"),
     (hosts.Timer, "etcd_host_info.backups"),
     (hosts.BackupSettings, "etcd_host_info.backups.settings"),
+    (keys.WrittenKeys, "member_keys"),
     (snapshots.BackupData, "etcd_backup"),
     (snapshots.BackupData, "etcd_snapshot"),
     (snapshots.DataDirInfo, "etcd_data_dir_info"),
@@ -93,6 +95,7 @@ UNDOCUMENTED = [
     (discovery.SupervisorData, [DISCOVERY]),
     (discovery.System, ["module_utils/_operations/host/system_facts.py"]),
     (hosts.Trust, ["module_utils/_module/etcd_host_info.py"]),
+    (keys.KeyPlan, ["plugin_utils/_steps/restore_keys.py"]),
     (snapshots.EarlierRestores, ["module_utils/_module/member_backups.py"]),
     (snapshots.Logs, ["plugin_utils/_steps/replay.py"]),
     (snapshots.ReplayData, ["plugin_utils/_steps/replay.py"]),
@@ -102,8 +105,8 @@ UNDOCUMENTED = [
 # The rules build these, so mypy checks them.
 BUILT = {
     snapshots.ContentsData,
-    snapshots.DeletionData,
     snapshots.FoundFile,
+    snapshots.HostFile,
     snapshots.ListedBackup,
     snapshots.ListedMember,
     snapshots.LogData,
@@ -113,9 +116,14 @@ BUILT = {
     hosts.EvidenceData,
     hosts.Inputs,
     hosts.Invocation,
+    keys.DeletionData,
+    keys.KeyCount,
+    keys.SearchData,
+    keys.WriteData,
     clients.TargetData,
     clients.Update,
     options.Addressing,
+    options.CommandLine,
     options.HostFacts,
     options.Interfaces,
 }
@@ -178,7 +186,7 @@ def test_steps_write_the_keys_of_their_results():
 
 
 def test_every_record_is_checked():
-    files = (certificates, clients, cluster, discovery, hosts, options, snapshots)
+    files = (certificates, clients, cluster, discovery, hosts, keys, options, snapshots)
     records = {one for file in files for one in vars(file).values() if t.is_typeddict(one)}
     checked = {record for record, _source in (*DOCUMENTED, *UNDOCUMENTED)} | {options.Options, options.Variables}
     assert {one for one in records if one.__module__ not in (desired.__name__, steps.__name__)} == checked | BUILT

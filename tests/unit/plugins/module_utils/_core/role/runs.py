@@ -197,6 +197,7 @@ def _host(number, entry_point, check_mode, overrides):
         "backup_recipients": [],
         "requests_plaintext": False,
         "sources": Sources({}, {}, [], ["hosts.yml"], [])._asdict(),
+        "command_line": {"arguments": ["-i", "hosts.yml", "quorum.etcd.restore"], "omitted": []},
         "is_deployed": True,
         "other_data": [],
         "addressing": describe_addressing({}, entry_point, HostNetwork(None), "", ""),

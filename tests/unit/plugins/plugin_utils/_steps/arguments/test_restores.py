@@ -62,6 +62,19 @@ def test_snapshot_is_copied_to_the_data_disk_for_root_only():
     }
 
 
+@pytest.mark.parametrize("is_temporary", [False, True])
+def test_host_of_the_snapshot_copies_its_own_file(is_temporary):
+    run = with_snapshot(cluster("restore"))
+    run.shared["snapshot"]["on_host"] = {"host": "h2", "path": "/own.db", "is_temporary": is_temporary}
+    assert arguments(record("restore.stage", run.context("h2"), df=ROOM), "member_backups", "h2") == {
+        "state": "placed",
+        "path": "/own.db",
+        "is_temporary": is_temporary,
+        "sha256": run.shared["snapshot"]["snapshot"]["sha256"],
+        "target": COPY,
+    }
+
+
 @pytest.mark.parametrize("skips_hash_check", [False, True])
 def test_data_is_staged_for_the_member_of_the_host(skips_hash_check):
     step = stage(cluster("restore", restore_skip_hash_check=skips_hash_check))

@@ -7,7 +7,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.sequenc
 
 from tests.support.module_results import default, output
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, move
-from tests.unit.plugins.plugin_utils._steps.states import renewing, restoring
+from tests.unit.plugins.plugin_utils._steps.states import renewing, restoring, with_backup, with_logs
 from tests.unit.plugins.plugin_utils._steps.variables.receiver import Receiver, file, module, result
 
 
@@ -35,6 +35,10 @@ def _snapshot(run):
     planned = restoring()
     run.plan.update(planned.plan)
     run.shared["snapshot"] = planned.shared["snapshot"]
+
+
+def _backup_on_h1(run):
+    with_logs(with_backup(run, "h1"))
 
 
 def _data_read(run):
@@ -135,6 +139,9 @@ CLIENT_USER = Receiver("main", "clients.create_accounts", module("etcd_user"), i
 BACKUP = Receiver("backup", "backup.take", module("etcd_backup"))
 BACKUP_SEARCH = Receiver("restore", "restore_source.verify", module("member_backups"))
 WAL_SEARCH = Receiver("restore", "replay.read_logs", module("member_replay"))
+_SELECTION = {"restore_from": "/a.db", "restore_keys": "*"}
+KEY_SEARCH = Receiver("restore_keys", "restore_keys.plan", module("member_replay"), _backup_on_h1, _SELECTION)
+KEY_PLAN = Receiver("restore_keys", "restore_keys.plan", module("member_keys"), _backup_on_h1, _SELECTION)
 RESTORE_PLAN = Receiver("restore", "plan.cluster", module("etcd_cluster_plan"), _snapshot)
 RESTORE = Receiver(
     "restore", "restore.stage", module("etcd_snapshot_restore"), _snapshot, answers={"df": output("Avail\n999999999")}

@@ -295,7 +295,8 @@ ROWS = {
     "rehearse_from": ("/a.db", to.BACKUP.gets("src", "/a.db"), to.BACKUP.gets("rehearse_with", "/usr/bin/etcd")),
     # Restores and recoveries
     "restore_from": ("/missing/a.db", to.BACKUP_SEARCH.gets("path", "/missing/a.db")),
-    "restore_until": ("40", to.WAL_SEARCH.gets("with_earlier", True)),
+    "restore_until": ("14", to.WAL_SEARCH.gets("with_earlier", True), to.KEY_SEARCH.gets("last_index", 14)),
+    "restore_keys": ("/a, b*", to.KEY_SEARCH.gets("patterns", ["/a, b*"]), to.KEY_PLAN.gets("patterns", ["/a, b*"])),
     "restore_again": (
         "second",
         to.RESTORE_PLAN.gets("restore_token", "etcdsecond"),

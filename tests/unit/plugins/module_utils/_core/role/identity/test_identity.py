@@ -49,18 +49,18 @@ def stopped_predecessor(run):
     return place(successor(run), "h1 h2", "c1", running=False)
 
 
-WITHOUT_CAS = "backup maintain remove uninstall restart reboot upgrade downgrade"
+WITHOUT_CAS = "backup maintain restore_keys remove uninstall restart reboot upgrade downgrade"
 # How it arises, its code, and the operations that continue beside the reports. All confirmations are given.
 SITUATIONS = {
     "another name": (lambda run: place(run, ALL, "c1", "prod"), NAME, ""),
     "another name, stopped": (lambda run: place(run, ALL, "c1", "prod", running=False), NAME, ""),
     "another name, disks not mounted": (lambda run: lose_data(place(run, ALL, "c1", "prod"), ALL), NAME, ""),
-    "no name in the inventory": (unnamed, NAME, "backup maintain restart reboot"),
+    "no name in the inventory": (unnamed, NAME, "backup maintain restore_keys restart reboot"),
     "mixed clusters": (lambda run: place(run, "h3", "c2", "prod"), MIXED, ""),
     "mixed clusters of one name": (lambda run: place(run, "h1", "c2"), MIXED, ""),
     "a running predecessor": (successor, MIXED, ""),
     "a stopped successor": (lambda run: successor(run, running=False), MIXED, ""),
-    "a stopped predecessor": (stopped_predecessor, MIXED, f"{WIPING} backup maintain remove restore"),
+    "a stopped predecessor": (stopped_predecessor, MIXED, f"{WIPING} backup maintain restore_keys remove restore"),
     "another cluster responds": (lambda run: run.shared["status"].update(cluster_id="c2"), MIXED, "restore recover"),
     "a member runs twice": (lambda run: run.host("h2")["data_dir"].update(member_id="a1"), "split_brain", ""),
     "a rejected login": (rejected("auth_failed"), "auth_failed", ""),

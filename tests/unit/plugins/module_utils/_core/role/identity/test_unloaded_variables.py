@@ -21,7 +21,7 @@ from ..runs import HOSTS, Run
 from ..situations import lose_data, read, record, refusal, without_records
 
 CODE = "variables_not_loaded"
-WARN = {"status", "check", "monitor", "backup", "maintain", "remove", "uninstall"}
+WARN = {"status", "check", "monitor", "backup", "maintain", "remove", "restore_keys", "uninstall"}
 
 
 def after(earlier, entry_point="main", sources=None, **options):
@@ -45,7 +45,13 @@ def test_every_operation_that_writes_settings_needs_the_variables_or_consent(ent
 
 @pytest.mark.parametrize(
     ("entry_point", "name"),
-    [("backup", "backup_keep"), ("uninstall", "backup_keep_days"), ("remove", "clients"), ("maintain", "compact")],
+    [
+        ("backup", "backup_keep"),
+        ("uninstall", "backup_keep_days"),
+        ("remove", "clients"),
+        ("maintain", "compact"),
+        ("restore_keys", "backup_recipients"),
+    ],
 )
 def test_the_others_need_only_the_variables_without_which_they_do_harm(entry_point, name):
     assert refusal(after(called("site.yml", {f"etcd_cluster_{name}": 1}), entry_point)) == CODE

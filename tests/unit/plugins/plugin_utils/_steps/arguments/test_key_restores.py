@@ -1,0 +1,106 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The arguments of a search in the WAL and of a key restore."""
+
+from unittest.mock import ANY
+
+import pytest
+
+from tests.support.module_results import PLANNED_WRITES, REPLAYED
+from tests.unit.plugins.module_utils._core.role.data.test_key_restore import outcomes
+from tests.unit.plugins.module_utils._core.role.instances import POD
+from tests.unit.plugins.plugin_utils._steps.arguments.cluster import (
+    WAITING,
+    arguments,
+    cluster,
+    connection,
+    data_of,
+    foreign,
+    record,
+    set_options,
+)
+from tests.unit.plugins.plugin_utils._steps.states import ON_HOST, SHA256, SNAPSHOT, with_backup, with_logs
+
+PATTERNS = ["/sample/a", "*c"]
+SELECTION = {"restore_from": ON_HOST, "restore_keys": PATTERNS}
+
+
+def plan(run, holder):
+    return record("restore_keys.plan", with_logs(with_backup(run, holder), suffix="-kept").context("h2"))
+
+
+@pytest.mark.parametrize(("holder", "host", "source"), [("", "h1", {"src": ANY}), ("h3", "h3", {"path": ON_HOST})])
+def test_search_gets_the_selection_and_the_end_of_the_wal(holder, host, source):
+    step = plan(cluster("restore_keys", check_mode=True, restore_until="14", **SELECTION), holder)
+    assert arguments(step, "member_replay searched", host) == {
+        **data_of(host),
+        **source,
+        "state": "searched",
+        "suffix": "-kept",
+        "last_index": 14,
+        "committed": 20,
+        "patterns": PATTERNS,
+    }
+
+
+@pytest.mark.parametrize(
+    ("holder", "host", "source"), [("", "h1", {"src": str(SNAPSHOT)}), ("h3", "h3", {"path": ON_HOST})]
+)
+def test_replay_is_pinned_to_the_verified_backup_and_stays_on_its_host(holder, host, source):
+    step = plan(cluster("restore_keys", restore_until="14", **SELECTION), holder)
+    assert arguments(step, "member_replay", host) == {
+        **data_of(host),
+        **source,
+        "state": "applied",
+        "suffix": "-kept",
+        "last_index": 14,
+        "sha256": SHA256,
+        "program": f"/{host}/bin/etcd",
+        "only_keys": True,
+        "keep_staged": True,
+    }
+
+
+def test_static_pod_replays_with_its_image():
+    run = foreign("restore_keys", {"restore_until": "14", **SELECTION}, supervisor=POD, image="registry/etcd:3.6")
+    run.observed("h3")["version"] = None
+    args = arguments(plan(run, "h3"), "member_replay", "h3")
+    assert (args["image"], "program" in args) == ("registry/etcd:3.6", False)
+
+
+@pytest.mark.parametrize(
+    ("holder", "until", "host", "source"),
+    [
+        ("", "", "h1", {"src": ANY}),
+        ("", "14", "h1", {"path": REPLAYED, "patterns": PATTERNS}),
+        ("h3", "", "h3", {"path": ON_HOST, "patterns": PATTERNS, "sha256": SHA256}),
+        ("h3", "14", "h3", {"path": REPLAYED, "patterns": PATTERNS}),
+    ],
+)
+def test_keys_are_planned_with_the_credentials_and_the_quota_of_the_writing_host(holder, until, host, source):
+    run = cluster("restore_keys", restore_until=until, **SELECTION)
+    set_options(run, host, {"settings": {"quota-backend-bytes": 123456789}})
+    assert arguments(plan(run, holder), "member_keys", host) == {
+        **connection(host),
+        **WAITING,
+        **source,
+        "state": "planned",
+        "source": {"cluster_id": "c1", "member_ids": ["a1"], "revision": 4, "has_other_history": False},
+        "quota": 123456789,
+        "keep_staged": True,
+    }
+
+
+@pytest.mark.parametrize(("takes_backup", "limit"), [(True, {"backup_revision": 77}), (False, {})])
+def test_writes_are_limited_to_the_values_in_the_backup_of_this_run(takes_backup, limit):
+    file = {"host": "h3", "path": PLANNED_WRITES, "is_temporary": True}
+    planned = {"outcomes": outcomes(overwrite=1), "file": file, "takes_backup": takes_backup}
+    state = cluster("restore_keys").context("h2", key_plan=planned, backup_run={"snapshot": {"revision": 77}})
+    assert arguments(record("restore_keys.write", state), "member_keys", "h3") == {
+        **connection("h3"),
+        **limit,
+        "state": "written",
+        "path": PLANNED_WRITES,
+        "wait_timeout": 91,
+    }
