@@ -12,7 +12,7 @@ import typing as t
 from ..records.keys import Outcomes
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import advise, in_order
+from ..refusals.advice import Text, advise, in_order
 from ..refusals.alarms import FREE_SPACE
 from ..refusals.refusal import Refusal
 from ..state.model import CORRUPT, NOSPACE, Cluster, Status, hex_id
@@ -159,12 +159,20 @@ def check_quota(cluster: Cluster, size: int, configured_quota: int) -> Refusal |
                 f"the keys need up to {size_text(needed)}, and the database of {member.label if member else 'a member'}"
                 f" already has {size_text(status.db_size)} of its quota of {size_text(quota)}. A NOSPACE alarm would "
                 "stop the writes of all clients",
-                in_order(
-                    "Select fewer keys, or raise quota-backend-bytes.",
-                    advise("If much of the database is unused, defragment it ({}).", terms.playbook("maintain")),
-                ),
+                _quota_step(cluster, needed, quota),
             )
     return None
+
+
+def _quota_step(cluster: Cluster, needed: int, quota: int) -> Text:
+    """Deleted values take up space until a compaction."""
+    sufficient = max(_size_after(status, needed) for status in cluster.statuses) * 5 // 4
+    step = f"Set quota-backend-bytes to {sufficient} or more on all members, or restore fewer keys in each run."
+    if needed >= quota:
+        return step
+    revision = min(status.revision for status in cluster.statuses)
+    template = "If no client needs the history, you can free its space: run etcdctl compaction --physical {}, then {}."
+    return in_order(step, advise(template, str(revision), terms.playbook("maintain")))
 
 
 def _size_after(status: Status, needed: int) -> int:

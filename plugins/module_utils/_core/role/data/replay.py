@@ -60,8 +60,9 @@ def _sentences(run: Run, choice: Choice, used: Candidate, is_applied: bool) -> t
     start, until, last = run.snapshot_contents["raft_index"], run.options["restore_until"], choice.last_index
     if not until:
         if last > start:
+            end = f"at least {last}" if used.log["in_use"] else last
             yield (
-                f"The WAL on {used.host} has the later entries {start + 1} to {last}. To keep their writes, set "
+                f"The WAL on {used.host} has the later entries {start + 1} to {end}. To keep their writes, set "
                 f"etcd_cluster_restore_until to the last entry to apply, or to {END}."
             )
         return

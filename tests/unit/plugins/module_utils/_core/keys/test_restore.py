@@ -68,6 +68,7 @@ def test_no_consent_overrides_an_alarm(kind, code):
     [
         (50, 50, 100, 0, 20, True),
         (70, 70, 100, 0, 20, False),
+        (1, 1, 100, 0, 60, False),
         (90, 50, 100, 0, 20, True),
         (99, 10, 100, 0, 20, False),
         (70, 0, 100, 0, 20, False),
