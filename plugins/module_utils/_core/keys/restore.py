@@ -172,7 +172,8 @@ def _quota_step(cluster: Cluster, needed: int, quota: int) -> Text:
         return step
     revision = min(status.revision for status in cluster.statuses)
     template = "If no client needs the history, you can free its space: run etcdctl compaction --physical {}, then {}."
-    return in_order(step, advise(template, str(revision), terms.playbook("maintain")))
+    defragment = terms.playbook("maintain", defrag_threshold="0", defrag_min_size="0")
+    return in_order(step, advise(template, str(revision), defragment))
 
 
 def _size_after(status: Status, needed: int) -> int:
