@@ -16,7 +16,7 @@ from pathlib import Path
 from etcd_testbed import ReleaseMissing, releases
 from tests.support.ansible_playbook import STOCK, PlaybookBroken
 
-from . import availability, imports, snapshot, suite, tasks, testbed
+from . import availability, backup_rows, imports, snapshot, suite, tasks, testbed
 from .figures import Target
 from .role_rows import ROWS
 
@@ -35,7 +35,7 @@ BENCHMARKS = (
     "suite",
 )
 RELEASES = releases.TESTED_MINORS[-1:]
-ROW_NAMES = tuple(row.name for row in ROWS)
+ROW_NAMES = {"role": tuple(row.name for row in ROWS), "backups": backup_rows.NAMES}
 
 
 def main() -> int:
@@ -104,7 +104,7 @@ def _restore(rounds: int, arguments: argparse.Namespace) -> list[Target]:
 def _backups(rounds: int, arguments: argparse.Namespace) -> list[Target]:
     from . import backups
 
-    return backups.measure(rounds, arguments.size or snapshot.SIZES)
+    return backups.measure(rounds, arguments.size or (), arguments.only, arguments.profile)
 
 
 def _clients(rounds: int) -> list[Target]:
@@ -117,14 +117,6 @@ def _size(text: str) -> int:
     if not text.isdecimal() or not int(text):
         raise argparse.ArgumentTypeError(f"{text!r} is not a positive number of MiB")
     return int(text)
-
-
-def _row_names(text: str) -> list[str]:
-    names = text.split(",")
-    for name in names:
-        if name not in ROW_NAMES:
-            raise argparse.ArgumentTypeError(f"{name!r} is not one of {', '.join(ROW_NAMES)}")
-    return names
 
 
 def _arguments() -> argparse.Namespace:
@@ -148,24 +140,32 @@ def _arguments() -> argparse.Namespace:
     )
     parser.add_argument(
         "--only",
-        type=_row_names,
+        type=lambda text: text.split(","),
         default=[],
         metavar="ROW,...",
-        help=f"role: measure only these rows ({', '.join(ROW_NAMES)})",
+        help="measure only these rows; " + "; ".join(f"{name}: {', '.join(rows)}" for name, rows in ROW_NAMES.items()),
     )
     parser.add_argument(
-        "--profile", action="store_true", help="role, restore: print the time of each task even if the targets are met"
+        "--profile",
+        action="store_true",
+        help="role, restore, backups: print the time of each task even if the targets are met",
     )
     parser.add_argument(
         "--size",
         type=_size,
         action="append",
         metavar="MIB",
-        help=f"snapshot, restore, backups: database size in MiB, repeatable {snapshot.SIZES}; checks uses the largest",
+        help=f"snapshot, restore, backups: database size in MiB, repeatable {snapshot.SIZES}; checks uses the largest, "
+        "and the undo rows have their own default",
     )
     parser.add_argument("--baseline", metavar="COMMIT", help="role, checks: compare with the role of this commit")
     parser.add_argument("--plot", type=Path, default=PLOT, help="availability: output file for the plot")
-    return parser.parse_args()
+    arguments = parser.parse_args()
+    rows = [row for name in arguments.benchmark or BENCHMARKS for row in ROW_NAMES.get(name, ())]
+    for name in arguments.only:
+        if name not in rows:
+            parser.error(f"--only: {name!r} is not a row of these benchmarks, which have {', '.join(rows) or 'none'}")
+    return arguments
 
 
 if __name__ == "__main__":

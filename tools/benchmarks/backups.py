@@ -5,17 +5,11 @@
 
 from __future__ import annotations
 
-import contextlib
-import json
-import os
 import shutil
 import statistics
 import tempfile
-import uuid
 from collections import defaultdict
-from collections.abc import Sequence
-from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
+from collections.abc import Collection, Sequence
 
 from etcd_testbed import Cluster, releases
 from etcd_testbed.gateway import Gateway
@@ -23,14 +17,14 @@ from etcd_testbed.session import current
 from tests.support.age_keys import new_key
 from tests.support.peak_memory import ROOT, run_measured
 
-from . import restore, role
+from . import backup_rows, restore, role, snapshot, undo
+from .backup_site import Site, put_later_keys
 from .figures import Target, print_targets
-from .timing import Timing
 
 MAX_ENCRYPTION_RATIO, MAX_GROWTH = 1.25, 12
 # Both should be 1. The rest allows for noise.
 MAX_OUTAGE_RATIO = MAX_MEMORY_RATIO = 1.2
-ENTRIES, WRITERS, VALUE = 10_000, 8, "x" * 1024
+ENTRIES = 10_000
 MODULES = ROOT / "plugins" / "modules"
 METHOD = f"""
 Host:   one systemd container; stock Ansible with pipelining; etcd with fsync,
@@ -41,22 +35,22 @@ Outage: as in the benchmark restore.
 WAL:    the module alone on loopback, with puts of 1 KiB to new keys."""
 
 
-def measure(rounds: int, sizes: Sequence[int]) -> list[Target]:
-    """`sizes` are in MiB."""
-    print(METHOD, flush=True)
-    targets = [*_growth(rounds), *(target for size in sorted(set(sizes)) for target in _compare(rounds, size))]
+def measure(rounds: int, sizes: Sequence[int], only: Collection[str], profile: bool) -> list[Target]:
+    """`sizes` are in MiB; without any, each part uses its own. `only` selects parts by name."""
+    names = only or backup_rows.NAMES
+    undo_rows = [name for name in backup_rows.UNDO_ROWS if name in names or backup_rows.UNDO in names]
+    targets = []
+    if backup_rows.WAL_GROWTH in names:
+        targets += _growth(rounds)
+    if backup_rows.ONE_HOST in names:
+        print(METHOD, flush=True)
+        for size in sorted(set(sizes or snapshot.SIZES)):
+            targets += _compare(rounds, size)
+    if undo_rows:
+        for size in sorted(set(sizes or [undo.SIZE])):
+            targets += undo.measure(rounds, size, undo_rows, profile)
     print_targets(targets)
     return targets
-
-
-def _put(url: str, numbers: range) -> None:
-    def write(part: range) -> None:
-        with contextlib.closing(Gateway(url, keeps_alive=True)) as gateway:
-            for number in part:
-                gateway.put(f"/later/{number}", VALUE, restore.TIMEOUT)
-
-    with ThreadPoolExecutor(WRITERS) as pool:
-        list(pool.map(write, (numbers[first::WRITERS] for first in range(WRITERS))))
 
 
 def _growth(rounds: int) -> list[Target]:
@@ -68,7 +62,7 @@ def _growth(rounds: int) -> list[Target]:
         arguments = {"data_dir": str(member.data_dir), "src": backup, "staging": staging, "dest": staging}
         arguments["program"] = str(releases.find(restore.VERSION).etcd)
         for numbers in (range(ENTRIES), range(ENTRIES, 10 * ENTRIES)):
-            _put(member.client_url, numbers)
+            put_later_keys(member.client_url, numbers)
             last = int(member.gateway.call("/maintenance/status")["raftAppliedIndex"])
             runs = []
             for _round in range(rounds):
@@ -91,16 +85,18 @@ def _compare(rounds: int, size: int) -> list[Target]:
     samples, wrong = defaultdict(list), 0
     with role.new_hosts(1, "plaintext") as hosts:
         url = f"http://{hosts.addresses()[0]}:2379"
-        site = _Site(hosts, folder / "backups", size)
+        site = Site(hosts, folder / "backups", size)
         site.play("deploy")
         site.restore(folder / "snapshot.db")
+        (folder / "snapshot.db").unlink()
         for _round in range(rounds):
             for name, recipients, until in (("plain", [], "end"), ("encrypted", [key.recipient], "")):
                 samples[f"{name} backup"].append(site.play("backup", backup_recipients=recipients).seconds)
-                (file,) = (one for one in site.backups.glob("*.db*") if one.suffix != ".json")
-                _put(url, range(ENTRIES // 10 if until else 0))
+                file = site.only_backup()
+                put_later_keys(url, range(ENTRIES // 10 if until else 0))
                 options = {"restore_until": until, "backup_identity": str(key.identity)}
                 timing, outage, _pause = restore.under_writes([url], lambda: site.restore(file, **options))  # noqa: B023
+                file.unlink()
                 samples[f"restore {'with' if until else 'without'} replay"].append(timing.seconds)
                 samples[f"outage {'with' if until else 'without'} replay"].append(outage)
                 wrong += not (restore.is_restored(Gateway(url), keys) and Gateway(url).range("/later/0")[1])
@@ -116,27 +112,3 @@ def _compare(rounds: int, size: int) -> list[Target]:
         Target(f"{size} MiB: outage with a replay", MAX_OUTAGE_RATIO, replay, "× without"),
         Target(f"{size} MiB: wrong keys after a restore", 0, wrong, "times"),
     ]
-
-
-class _Site:
-    def __init__(self, hosts: role.Hosts, backups: Path, size: int) -> None:
-        self._hosts, self.backups = hosts, backups
-        self._variables = {
-            **role.archive_variables(restore.VERSION),
-            "etcd_cluster_backup_dir": str(backups),
-            "etcd_cluster_backup_before_change": False,
-            "etcd_cluster_settings": {"quota-backend-bytes": restore.quota(size)},
-        }
-
-    def play(self, playbook: str, **options: object) -> Timing:
-        # Otherwise the kernel would write the previous run's data during this one.
-        os.sync()
-        variables = self._variables | {f"etcd_cluster_{name}": value for name, value in options.items()}
-        return self._hosts.run(f"quorum.etcd.{playbook}", f"--extra-vars={json.dumps(variables)}")
-
-    def restore(self, file: Path, **options: str) -> Timing:
-        """Deletes the file and the replaced data afterwards."""
-        timing = self.play("restore", restore_from=str(file), forget="etcd", restore_again=uuid.uuid4().hex, **options)
-        self._hosts.run_tasks([{"ansible.builtin.raw": "rm -rf /var/backups/etcd /var/lib/etcd/*/*-before-restore-*"}])
-        file.unlink()
-        return timing

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 import time
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -26,16 +26,17 @@ class Timing:
     """The time until the first task header."""
     tasks: Sequence[tuple[str, float]]
     """Each header's name, and the time until the next header or the exit."""
+    output: str
 
     @classmethod
-    def from_output(cls, lines: Iterable[tuple[float, str]], start: float, end: float) -> Timing:
+    def from_output(cls, lines: Sequence[tuple[float, str]], start: float, end: float) -> Timing:
         """`lines` pairs each line of the default callback with the time at which it was printed."""
         headers = [(at, match[1]) for at, line in lines if (match := TASK_HEADER.match(line))]
         if not headers:
             raise RuntimeError("ansible-playbook ran no task")
         ends = [*(at for at, _name in headers[1:]), end]
         tasks = [(name, until - at) for (at, name), until in zip(headers, ends, strict=True)]
-        return cls(end - start, headers[0][0] - start, tasks)
+        return cls(end - start, headers[0][0] - start, tasks, "\n".join(line for _at, line in lines))
 
 
 def timed(arguments: Sequence[str], directory: Path) -> Timing:
@@ -43,4 +44,4 @@ def timed(arguments: Sequence[str], directory: Path) -> Timing:
     run = PlaybookRun(arguments, directory, SETTINGS)
     start = time.monotonic()
     list(run)
-    return Timing.from_output(zip(run.text_times, run.text, strict=True), start, time.monotonic())
+    return Timing.from_output(list(zip(run.text_times, run.text, strict=True)), start, time.monotonic())

@@ -1,0 +1,45 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The benchmark `backups` selects its rows, and judges what it has measured."""
+
+from __future__ import annotations
+
+from unittest import mock
+
+import pytest
+
+from tools.benchmarks import backup_rows, backups, undo
+from tools.benchmarks.timing import Timing
+
+ROW = undo.Row("row", "the row", undo.Accident.restore_keys, 1.5)
+TASK = "A task of the profile"
+
+
+def outcomes(*times: float, is_correct: bool = True) -> list[undo.Outcome]:
+    return [undo.Outcome(Timing(seconds, 0, [(TASK, seconds)], ""), is_correct) for seconds in times]
+
+
+@pytest.mark.parametrize(("median", "profile", "profiles"), [(15, False, 0), (16, False, 1), (15, True, 2)])
+def test_a_missed_ratio_has_a_profile(
+    median: int, profile: bool, profiles: int, capsys: pytest.CaptureFixture[str]
+) -> None:
+    measured = {ROW.label: outcomes(1, 99, median), undo.PLAIN: outcomes(10, 9, 50)}
+    ratio, wrong = undo.report(1, [ROW], measured, profile)
+    assert (ratio.measured, wrong.measured) == (median / 10, 0)
+    assert capsys.readouterr().out.count(TASK) == profiles
+
+
+def test_a_wrong_result_misses_a_limit_of_zero() -> None:
+    measured = {ROW.label: outcomes(1, is_correct=False), undo.PLAIN: outcomes(10)}
+    assert [target.limit for target in undo.report(1, [ROW], measured, False) if not target.is_met] == [0]
+
+
+@pytest.mark.parametrize(
+    ("only", "rows"),
+    [(backup_rows.UNDO, [row.name for row in undo.ROWS]), (backup_rows.UNDO_KEYS, [backup_rows.UNDO_KEYS])],
+)
+def test_the_undo_rows_run_alone(only: str, rows: list[str]) -> None:
+    with mock.patch.object(undo, "measure", return_value=[]) as measure:
+        assert backups.measure(1, (), [only], False) == []
+    measure.assert_called_once_with(1, undo.SIZE, rows, False)
