@@ -30,6 +30,10 @@ SEQUENCES = (
         "lose_recipients how=missing; backup; repair; toggle_encryption; deploy; backup"
     ),
     "fill_and_shrink mib=24; set_quota mib=16; undo backup=0",
+    (
+        "restore_keys backup=new differing=overwrite kill=1; restore backup=0; restore_old_keys backup=1; "
+        "backup; lose_host host=n1; restore_keys backup=-1"
+    ),
 )
 
 

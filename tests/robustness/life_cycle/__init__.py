@@ -8,6 +8,7 @@ faults     what can happen to a host
 probe      reads the state of one host; runs there
 state      the state of all hosts, and whether the cluster works
 ledger     the acknowledged writes that must survive
+contested  the keys that are restored beside a writer
 copies     the backups that must be encrypted
 oracle     the properties
 life       runs commands and steps, and applies the oracle

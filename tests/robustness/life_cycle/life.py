@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import itertools
+import json
 import shutil
 import subprocess
 import textwrap
@@ -42,6 +43,10 @@ class Backup:
     password: str
     version: str
     cluster_id: int | None
+
+    @property
+    def revision(self) -> int:
+        return json.loads(Path(f"{self.path}.json").read_text())["revision"]
 
 
 class Life:
@@ -85,6 +90,15 @@ class Life:
     @property
     def is_calm(self) -> bool:
         return not (self.problems or self.is_edited or self.interrupted or self._doubts)
+
+    @property
+    def lacks_at_most_a_minority(self) -> bool:
+        """Whether the cluster is calm, apart from lost hosts."""
+        if self.is_edited or self.interrupted or not self.state.cluster(self.ledger.cluster_id):
+            return False
+        if self.site.lost.isdisjoint(self.site.group):
+            return self.is_calm
+        return all(problem.split()[0] in self.site.lost for problem in self.problems)
 
     @property
     def _doubts(self) -> list[str]:
@@ -177,6 +191,7 @@ class Life:
         self.report(oracle.nothing_changes(effect))
         self.report(oracle.members_are_planned(effect, self.site))
         self.report(itertools.islice(oracle.files_are_planned(effect, plan), 1) if plan else ())
+        self.report(oracle.key_restore_leaves_members(effect))
         self.report(oracle.right_copy_remains(effect))
         self.report(oracle.restored_cluster_is_writable(effect, self.site.group, self._write))
         self.report(oracle.neighbor_is_untouched(effect))
@@ -195,7 +210,7 @@ class Life:
 
     def _kept_by(self, command: Command) -> set[str] | None:
         """The keys that must survive a command with which the operator consents to a loss."""
-        if command.check:
+        if command.check or "restore_keys" in command.variables:
             return None
         until = command.variables.get("restore_until")
         if until in self.kept_until:

@@ -19,6 +19,7 @@ PROPERTIES = {
     "backup": "A backup has every write that was acknowledged before it began",
     "encryption": "No plain copy leaves a cluster that encrypts, until the recipients are set to []",
     "writable": "A restored or recovered cluster accepts a write",
+    "keys": "A key restore returns the selected keys, keeps a writer's puts, and stops no member",
     "unchanged": "Check mode, a refusal before the plan, and a run that reports no change, change nothing",
     "plan": "A run changes only what its plan lists",
     "neighbor": "The second cluster is untouched",
@@ -110,6 +111,13 @@ def members_are_planned(effect: Effect, site: LifeSite) -> Violations:
         is_allowed = host in planned and command.limit in ("", host)
         if not is_allowed and (effect.has_new_process(host) or effect.has_new_data(host)):
             yield "plan", f"{command.playbook} has started, stopped or wiped {host}, which its plan does not list"
+
+
+def key_restore_leaves_members(effect: Effect) -> Violations:
+    if "restore_keys" in effect.outcome.command.variables:
+        for host in effect.after.hosts:
+            if effect.has_new_process(host) or effect.has_new_data(host):
+                yield "keys", f"a key restore has started, stopped or wiped {host}"
 
 
 def files_are_planned(effect: Effect, plan: str) -> Violations:

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
@@ -14,12 +15,14 @@ from . import (
     faults,
     oracle,
 )
+from .contested import ContestedKeys, lost_puts, wrong_keys
 from .kinds import FAULT, INVENTORY, KINDS, OTHER, PLAYBOOK, Kind, only_if, reachable, serving, step
 from .life import Life
 from .operator import Operator, restore_variables
 from .site import CLIENT, FIRST_MEMBERS, NEIGHBORS, SCHEDULE, VERSIONS, Command, Outcome
 from .state import JOBS
 
+NO_WAL = "wal_incomplete", "wal_mismatch"
 NEEDS_THREE = "would_lose_quorum", "would_stop_writes"
 
 
@@ -189,10 +192,12 @@ def restore(life: Life, backup: str, **mode: str) -> None:
 
 
 def replayable(life: Life) -> list[int]:
-    return [one for one in restorable(life) if life.is_calm and life.backups[one].cluster_id == life.ledger.cluster_id]
+    return [one for one in restorable(life) if life.backups[one].cluster_id == life.ledger.cluster_id]
 
 
-@step(PLAYBOOK, 2, lambda life: {"backup": replayable(life), "may_refuse": ["true"]}, changes=25)
+@step(
+    PLAYBOOK, 2, lambda life: {"backup": replayable(life), "may_refuse": ["true"], **only_if(life.is_calm)}, changes=25
+)
 def undo(life: Life, backup: str, may_refuse: str = "", **mode: str) -> None:
     """The client deletes keys by mistake, and the operator restores the state before that.
 
@@ -204,7 +209,7 @@ def undo(life: Life, backup: str, may_refuse: str = "", **mode: str) -> None:
     life.observe()
     required = life.ledger.required
     life.site.shell(CLIENT, f"client del --prefix {prefix}")
-    excused = ["wal_incomplete", "wal_mismatch"] if may_refuse else []
+    excused = NO_WAL if may_refuse else ()
     preview = play(life, "restore", {"check": "true"}, excused, restore_until="end", **variables)
     found = re.search(rf"prefix {prefix} +-e etcd_cluster_restore_until=(\d+)", preview.plan)
     if preview.succeeded and not found:
@@ -212,6 +217,87 @@ def undo(life: Life, backup: str, may_refuse: str = "", **mode: str) -> None:
     if found:
         life.kept_until[found[1]] = required | {f"{prefix}key"}
         play(life, "restore", mode, restore_until=found[1], **variables)
+
+
+def key_restore_choices(life: Life) -> dict[str, list]:
+    can_back_up = life.is_calm and not life.site.has_lost_recipients
+    return {
+        "backup": [*replayable(life), *["new"] * can_back_up],
+        "differing": ["keep", "keep", *["overwrite"] * can_back_up],
+        "may_refuse": ["true"],
+        **only_if(life.lacks_at_most_a_minority),
+    }
+
+
+@step(PLAYBOOK, 3, key_restore_choices, changes=2, modes=("check",))
+def restore_keys(life: Life, backup: str, differing: str = "keep", may_refuse: str = "", **mode: str) -> None:
+    """The client deletes and changes keys by mistake, and writes some of them while the operator restores them.
+
+    A killed run is resumed at once, beside the same writer.
+    """
+    keys = ContestedKeys(life.site, f"/orders/contested{next(life.labels)}/")
+    keys.create()
+    variables = {**source_of_present_keys(life, backup), "restore_keys": f"{keys.prefix}*"}
+    restored = {**keys.original, **keys.damaged}
+    if differing == "overwrite":
+        variables["accept"] = "keys_differ"
+        restored.update(keys.original)
+    keys.damage()
+    earlier_backups = len(life.backups)
+    command = Command("restore", variables, "check" in mode, kill=int(mode["kill"]) if "kill" in mode else None)
+    with keys.being_written():
+        outcome = life.run(command)
+        if outcome.was_killed:
+            life.interrupted = None
+            outcome = life.run(command.but(kill=None))
+    if outcome.failure and not (may_refuse and outcome.reason.get("code") in NO_WAL):
+        life.report([("success", f"a key restore fails: {str(outcome.failure.get('msg'))[:300]}")])
+    if any(value in outcome.printed for value in keys.original.values()):
+        life.report([("output", "a key restore has printed a value")])
+    # The backup follows the plan, so the consent to overwrite covers no later put.
+    consented = [taken.revision for taken in life.backups[earlier_backups:] if differing == "overwrite"]
+    judge_keys(life, keys, restored if outcome.succeeded and not command.check else keys.damaged, max([0, *consented]))
+
+
+def source_of_present_keys(life: Life, backup: str) -> dict[str, str]:
+    """Returns the variables for a new backup, or for an earlier one with a replay up to now."""
+    if backup == "new":
+        play(life, "backup", {})
+        return {"restore_from": str(life.backups[-1].path)}
+    (endpoint,) = json.loads(
+        faults.as_root(life.site, serving(life)[0], life.password, "{etcdctl} endpoint status --write-out json")
+    )
+    return {"restore_from": str(life.backups[int(backup)].path), "restore_until": str(endpoint["Status"]["raftIndex"])}
+
+
+def judge_keys(life: Life, keys: ContestedKeys, expected: Mapping[str, str], consented_revision: int) -> None:
+    puts = keys.puts()
+    values = keys.values()
+    protected = sum(put.revision > consented_revision for put in puts)
+    life.log(f"{protected} acknowledged puts must survive; {keys.prefix} has {len(values)} keys", 1)
+    if not protected:
+        life.report([("keys", "no put was acknowledged during a key restore")])
+    if lost := lost_puts(puts, values, consented_revision):
+        life.report([("keys", f"a key restore has lost the puts of {len(lost)} keys, such as {lost[0]}")])
+    if wrong := wrong_keys(puts, values, expected):
+        life.report([("keys", f"after a key restore, {len(wrong)} keys are wrong, such as {wrong[0]}")])
+
+
+def of_predecessors(life: Life) -> list[int]:
+    return [number for number in restorable(life) if number not in replayable(life) and life.backups[number].keys]
+
+
+@step(PLAYBOOK, 1, lambda life: {"backup": of_predecessors(life), **only_if(life.is_calm)})
+def restore_old_keys(life: Life, backup: str) -> None:
+    """The backup precedes a restore or a recovery, so its keys return only with consent."""
+    source = life.backups[int(backup)]
+    variables = {"restore_from": str(source.path), "restore_keys": "/orders/*"}
+    if play(life, "restore", {}, ["other_cluster_backup"], **variables).succeeded:
+        life.report([("keys", "a key restore has used another cluster's backup without consent")])
+    play(life, "restore", {}, accept="other_cluster_backup", **variables)
+    for host, member in life.state.serving(life.ledger.cluster_id).items():
+        if missing := source.keys - set(member["keys"]):
+            life.report([("keys", f"after a key restore, {host} lacks {len(missing)} keys of the backup")])
 
 
 @step(PLAYBOOK, 0.7, lambda life: {"survivor": reachable(life)}, changes=25, modes=("check",))

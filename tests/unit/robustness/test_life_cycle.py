@@ -12,6 +12,7 @@ from unittest import mock
 import pytest
 
 from tests.robustness.life_cycle import oracle, probe, steps
+from tests.robustness.life_cycle.contested import WRITTEN, Put, lost_puts, wrong_keys
 from tests.robustness.life_cycle.copies import Encryption
 from tests.robustness.life_cycle.generator import Coverage
 from tests.robustness.life_cycle.ledger import Ledger
@@ -158,15 +159,59 @@ def test_a_restored_cluster_must_accept_a_write(result, playbook, error, violati
     assert len(list(oracle.restored_cluster_is_writable(restored, ["n1"], lambda: error))) == violations
 
 
+@pytest.mark.parametrize(
+    ("puts", "values", "lost"),
+    [
+        ([Put("a", 6)], {"a": WRITTEN}, []),
+        ([Put("a", 6)], {"a": "original"}, ["a"]),
+        ([Put("a", 6)], {}, ["a"]),
+        ([Put("a")], {"a": "original"}, []),
+        ([Put("a", 5)], {"a": "original"}, []),
+        ([Put("a", 5), Put("a", 8, "original")], {"a": WRITTEN}, []),
+        ([Put("a", 6), Put("a", 8, "original")], {"a": WRITTEN}, ["a"]),
+        ([Put("a", 6), Put("a"), Put("a", 8, WRITTEN)], {"a": WRITTEN}, []),
+    ],
+)
+def test_a_key_restore_must_keep_each_acknowledged_put_after_its_consent(puts, values, lost):
+    assert lost_puts(puts, values, after_revision=5) == lost
+
+
+@pytest.mark.parametrize(
+    ("puts", "values", "wrong"),
+    [
+        ([], {"a": "original"}, []),
+        ([], {}, ["a"]),
+        ([], {"a": WRITTEN}, ["a"]),
+        ([], {"a": "original", "b": "original"}, ["b"]),
+        ([Put("a")], {"a": WRITTEN}, []),
+        ([Put("a")], {}, ["a"]),
+    ],
+)
+def test_a_key_has_the_expected_value_unless_the_writer_has_put_it(puts, values, wrong):
+    assert wrong_keys(puts, values, {"a": "original"}) == wrong
+
+
+def test_the_log_of_the_writer_has_attempts_and_responses():
+    lines = ["a", 'a {"header": {"revision": 6}}', 'a {"header": {"revision": 7}, "prev_kv": {"value": "b2xk"}}']
+    assert [Put.parse(line) for line in lines] == [Put("a"), Put("a", 6), Put("a", 7, "old")]
+
+
+@pytest.mark.parametrize(("change", "violations"), [("file", 0), ("invocation", 1), ("data", 1)])
+def test_a_key_restore_may_not_touch_a_member(change, violations):
+    run = effect(Command("restore", {"restore_keys": "/a/*"}), {}, change)
+    assert len(list(oracle.key_restore_leaves_members(run))) == violations
+
+
 def test_every_playbook_has_a_step():
     life = mock.MagicMock(is_calm=False)
     life.run.return_value.plan = ""
     options = defaultdict(lambda: "0", by="itself")
-    for kind in (kind for kind in steps.KINDS.values() if kind.category == steps.PLAYBOOK):
+    playbooks = {path.stem for path in (ROOT / "playbooks").glob("*.yml")}
+    for kind in (steps.KINDS[playbook] for playbook in playbooks):
         names = kind.act.__code__.co_varnames[1 : kind.act.__code__.co_argcount]
         kind.act(life, **{name: options[name] for name in names})
     played = {call.args[0].playbook for call in life.run.call_args_list}
-    assert played == {path.stem for path in (ROOT / "playbooks").glob("*.yml")}
+    assert played == playbooks
 
 
 def test_a_printed_step_can_be_replayed():
