@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 WAL_GROWTH = "wal-growth"
+KEY_GROWTH = "key-growth"
 ONE_HOST = "one-host"
 UNDO_CHECK = "undo-check"
 UNDO_KEYS = "undo-keys"
@@ -13,4 +14,4 @@ UNDO_WHOLE = "undo-whole"
 UNDO = "undo"
 """Selects all of UNDO_ROWS."""
 UNDO_ROWS = (UNDO_CHECK, UNDO_KEYS, UNDO_WHOLE)
-NAMES = (WAL_GROWTH, ONE_HOST, UNDO, *UNDO_ROWS)
+NAMES = (WAL_GROWTH, KEY_GROWTH, ONE_HOST, UNDO, *UNDO_ROWS)

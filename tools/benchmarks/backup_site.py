@@ -12,7 +12,7 @@ import uuid
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from etcd_testbed.gateway import Gateway
+from etcd_testbed.gateway import Gateway, encoded
 
 from . import restore, role
 from .timing import Timing
@@ -32,6 +32,11 @@ def put_later_keys(url: str, numbers: range) -> None:
 
     with ThreadPoolExecutor(WRITERS) as pool:
         list(pool.map(write, (numbers[first::WRITERS] for first in range(WRITERS))))
+
+
+def delete_prefix(gateway: Gateway, prefix: str) -> None:
+    end = prefix[:-1] + chr(ord(prefix[-1]) + 1)
+    gateway.call("/kv/deleterange", {"key": encoded(prefix), "range_end": encoded(end)}, restore.TIMEOUT)
 
 
 class Site:

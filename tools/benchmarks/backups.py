@@ -1,38 +1,33 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Measures what encryption adds to a backup, what a replay adds to a restore, and how a replay grows with the WAL."""
+"""Measures what encryption adds to a backup and a replay to a restore. Also runs growth.py and undo.py."""
 
 from __future__ import annotations
 
 import shutil
 import statistics
-import tempfile
 from collections import defaultdict
 from collections.abc import Collection, Sequence
 
-from etcd_testbed import Cluster, releases
 from etcd_testbed.gateway import Gateway
 from etcd_testbed.session import current
 from tests.support.age_keys import new_key
-from tests.support.peak_memory import ROOT, run_measured
 
-from . import backup_rows, restore, role, snapshot, undo
+from . import backup_rows, growth, restore, role, snapshot, undo
 from .backup_site import Site, put_later_keys
 from .figures import Target, print_targets
 
-MAX_ENCRYPTION_RATIO, MAX_GROWTH = 1.25, 12
-# Both should be 1. The rest allows for noise.
-MAX_OUTAGE_RATIO = MAX_MEMORY_RATIO = 1.2
-ENTRIES = 10_000
-MODULES = ROOT / "plugins" / "modules"
+MAX_ENCRYPTION_RATIO = 1.25
+# It should be 1. The rest allows for noise.
+MAX_OUTAGE_RATIO = 1.2
+LATER_PUTS = 1000
 METHOD = f"""
 Host:   one systemd container; stock Ansible with pipelining; etcd with fsync,
         without TLS or authentication. The values have 1 to 4 KiB.
-Round:  a plain backup, and its restore with a replay of {ENTRIES // 10} puts; an
+Round:  a plain backup, and its restore with a replay of {LATER_PUTS} puts; an
         encrypted backup, and its restore. No restore takes a backup first.
-Outage: as in the benchmark restore.
-WAL:    the module alone on loopback, with puts of 1 KiB to new keys."""
+Outage: as in the benchmark restore."""
 
 
 def measure(rounds: int, sizes: Sequence[int], only: Collection[str], profile: bool) -> list[Target]:
@@ -41,7 +36,9 @@ def measure(rounds: int, sizes: Sequence[int], only: Collection[str], profile: b
     undo_rows = [name for name in backup_rows.UNDO_ROWS if name in names or backup_rows.UNDO in names]
     targets = []
     if backup_rows.WAL_GROWTH in names:
-        targets += _growth(rounds)
+        targets += growth.of_the_wal(rounds)
+    if backup_rows.KEY_GROWTH in names:
+        targets += growth.of_the_keys(rounds)
     if backup_rows.ONE_HOST in names:
         print(METHOD, flush=True)
         for size in sorted(set(sizes or snapshot.SIZES)):
@@ -51,32 +48,6 @@ def measure(rounds: int, sizes: Sequence[int], only: Collection[str], profile: b
             targets += undo.measure(rounds, size, undo_rows, profile)
     print_targets(targets)
     return targets
-
-
-def _growth(rounds: int) -> list[Target]:
-    medians = []
-    flags = {"unsafe_no_fsync": True, "log_level": "error"}
-    with Cluster(1, version=restore.VERSION, flags=flags) as cluster, tempfile.TemporaryDirectory() as directory:
-        (member,), backup, staging = cluster.members, f"{directory}/backup.db", f"{directory}/staging.db"
-        run_measured(MODULES / "etcd_snapshot.py", {**cluster.connection, "dest": backup})
-        arguments = {"data_dir": str(member.data_dir), "src": backup, "staging": staging, "dest": staging}
-        arguments["program"] = str(releases.find(restore.VERSION).etcd)
-        for numbers in (range(ENTRIES), range(ENTRIES, 10 * ENTRIES)):
-            put_later_keys(member.client_url, numbers)
-            last = int(member.gateway.call("/maintenance/status")["raftAppliedIndex"])
-            runs = []
-            for _round in range(rounds):
-                shutil.copy(backup, staging)
-                runs.append(
-                    run_measured(MODULES / "member_replay.py", {**arguments, "last_index": last, "committed": last})
-                )
-            medians.append((statistics.median(one.seconds for one in runs), max(one.mebibytes for one in runs)))
-            print(f"replay of {numbers.stop} puts: {medians[-1][0]:.1f} s, {medians[-1][1]:.0f} MiB", flush=True)
-    (seconds, memory), (more_seconds, more_memory) = medians
-    return [
-        Target("ten times the WAL: time", MAX_GROWTH, more_seconds / seconds, "times"),
-        Target("ten times the WAL: module memory", MAX_MEMORY_RATIO, more_memory / memory, "times"),
-    ]
 
 
 def _compare(rounds: int, size: int) -> list[Target]:
@@ -93,7 +64,7 @@ def _compare(rounds: int, size: int) -> list[Target]:
             for name, recipients, until in (("plain", [], "end"), ("encrypted", [key.recipient], "")):
                 samples[f"{name} backup"].append(site.play("backup", backup_recipients=recipients).seconds)
                 file = site.only_backup()
-                put_later_keys(url, range(ENTRIES // 10 if until else 0))
+                put_later_keys(url, range(LATER_PUTS if until else 0))
                 options = {"restore_until": until, "backup_identity": str(key.identity)}
                 timing, outage, _pause = restore.under_writes([url], lambda: site.restore(file, **options))  # noqa: B023
                 file.unlink()

@@ -16,11 +16,11 @@ from pathlib import Path
 from typing import NamedTuple
 
 from etcd_testbed import releases
-from etcd_testbed.gateway import Gateway, encoded
+from etcd_testbed.gateway import Gateway
 from etcd_testbed.session import current
 
 from . import backup_rows, plain_restore, restore, role
-from .backup_site import LATER, VALUE, Site, put_later_keys
+from .backup_site import LATER, VALUE, Site, delete_prefix, put_later_keys
 from .figures import Target
 from .timing import Timing
 
@@ -69,8 +69,7 @@ class Accident:
         status = gateway.status(restore.TIMEOUT)
         self._until = str(status["index"])
         self._cluster_id = status["cluster_id"]
-        prefix = {"key": encoded(DELETED), "range_end": encoded(f"{DELETED[:-1]}0")}
-        gateway.call("/kv/deleterange", prefix, restore.TIMEOUT)
+        delete_prefix(gateway, DELETED)
         gateway.put(AFTERWARDS, VALUE, restore.TIMEOUT)
 
     def list_deletions(self) -> Outcome:

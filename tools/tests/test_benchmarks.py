@@ -9,7 +9,7 @@ from unittest import mock
 
 import pytest
 
-from tools.benchmarks import backup_rows, backups, undo
+from tools.benchmarks import backup_rows, backups, growth, undo
 from tools.benchmarks.timing import Timing
 
 ROW = undo.Row("row", "the row", undo.Accident.restore_keys, 1.5)
@@ -28,6 +28,12 @@ def test_a_missed_ratio_has_a_profile(
     ratio, wrong = undo.report(1, [ROW], measured, profile)
     assert (ratio.measured, wrong.measured) == (median / 10, 0)
     assert capsys.readouterr().out.count(TASK) == profiles
+
+
+def test_growth_compares_the_median_time_and_the_highest_memory() -> None:
+    large = [growth.Sample(26, 30, True), growth.Sample(1, 60, False), growth.Sample(99, 30, True)]
+    targets = growth.report("name", "keys", [growth.Sample(2, 30, True)], large)
+    assert [(target.measured, target.is_met) for target in targets] == [(13, False), (2, False), (1, False)]
 
 
 def test_a_wrong_result_misses_a_limit_of_zero() -> None:
