@@ -211,7 +211,7 @@ def undo(life: Life, backup: str, may_refuse: str = "", **mode: str) -> None:
     life.site.shell(CLIENT, f"client del --prefix {prefix}")
     excused = NO_WAL if may_refuse else ()
     preview = play(life, "restore", {"check": "true"}, excused, restore_until="end", **variables)
-    found = re.search(rf"prefix {prefix} +-e etcd_cluster_restore_until=(\d+)", preview.plan)
+    found = re.search(rf"restore_until=(\d+) .*restore_keys\W+{prefix}\*", preview.plan)
     if preview.succeeded and not found:
         life.report([("success", "the plan of a replay does not list the last deletion")])
     if found:
@@ -229,7 +229,7 @@ def key_restore_choices(life: Life) -> dict[str, list]:
     }
 
 
-@step(PLAYBOOK, 3, key_restore_choices, changes=2, modes=("check",))
+@step(PLAYBOOK, 3, key_restore_choices, changes=3, modes=("check",))
 def restore_keys(life: Life, backup: str, differing: str = "keep", may_refuse: str = "", **mode: str) -> None:
     """The client deletes and changes keys by mistake, and writes some of them while the operator restores them.
 
