@@ -1,0 +1,42 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Playbook runs as an operator sees them: a command in a shell, with Ansible's default output."""
+
+from __future__ import annotations
+
+import os
+import re
+import shlex
+from typing import Any
+
+from tests.support.ansible_playbook import PlaybookRun
+from tests.support.site import Site
+
+
+class _ShellRun(PlaybookRun):
+    def __init__(self, site: Site, command: str) -> None:
+        super().__init__([], site.folder, {**site.environment, "ANSIBLE_STDOUT_CALLBACK": "default"})
+        self._environment["PATH"] = os.pathsep.join([os.path.dirname(self._command[0]), os.environ["PATH"]])
+        self._command = ["sh", "-c", command]
+
+
+def run_in_shell(site: Site, command: str) -> str:
+    """Returns the output of a command that must succeed, and appends both to `terminal.log` in the site's folder."""
+    run = _ShellRun(site, command)
+    list(run)
+    output = "".join(run.text)
+    with (site.folder / "terminal.log").open("a") as log:
+        log.write(f"$ {command}\n{output}\n")
+    return output
+
+
+def play_in_shell(site: Site, playbook: str, *options: str, **variables: Any) -> str:
+    return run_in_shell(site, shlex.join(["ansible-playbook", *site.arguments(playbook, *options, **variables)]))
+
+
+def undo_commands(output: str) -> list[str]:
+    """The commands that a list of deletions offers, in their order."""
+    commands = re.findall(r"^ +(ansible-playbook .*etcd_cluster_restore_keys.*)$", output, re.MULTILINE)
+    assert commands, output
+    return commands
