@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A client for ConfigMaps in one kube-apiserver."""
+"""A client for one kube-apiserver."""
 
 from __future__ import annotations
 
@@ -68,11 +68,13 @@ class ApiServer:
         """A value that changes whenever the server starts; empty while it is stopped."""
         return self.host.process_start("kube-apiserver")
 
-    def request(self, path, body=None):
-        """A GET, or a POST of `body`."""
+    def request(self, path, body=None, method=None):
+        """By default a GET, or a POST of `body`."""
+        method = method or ("POST" if body else "GET")
+        content = json.dumps(body) if body else None
+        content_type = "application/merge-patch+json" if method == "PATCH" else "application/json"
         with self._connect() as connection:
-            method, content = ("POST", json.dumps(body)) if body else ("GET", None)
-            connection.request(method, path, content, {"Content-Type": "application/json"})
+            connection.request(method, path, content, {"Content-Type": content_type})
             response = connection.getresponse()
             text = response.read().decode()
         if response.status >= 300:

@@ -16,7 +16,7 @@ from etcd_testbed.docker.preflight import engine_for_labs
 from etcd_testbed.images import build, recipe
 
 VERSION = "1.34.3"
-PROGRAMS = ("kubeadm", "kubelet", "kube-apiserver")
+PROGRAMS = ("kubeadm", "kubelet", "kube-apiserver", "kube-controller-manager")
 NODE_IMAGE = Path(__file__).with_name("node_image")
 SECONDS = 600
 
@@ -25,7 +25,7 @@ def programs():
     """The directory with `PROGRAMS`, from conda-forge's `kubernetes-server`."""
     directory = cache.folder() / "kubernetes" / VERSION
     with cache.locked("kubernetes", SECONDS):
-        if not directory.exists():
+        if not all((directory / program).exists() for program in PROGRAMS):
             download(directory)
     return directory
 
@@ -33,16 +33,15 @@ def programs():
 def download(directory):
     if not shutil.which("micromamba"):
         raise BackendAbsent(f"install micromamba, or put {', '.join(PROGRAMS)} {VERSION} into {directory}")
-    directory.parent.mkdir(parents=True, exist_ok=True)
+    directory.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=directory.parent) as temporary:
         work = Path(temporary)
         command = ["micromamba", "create", "--yes", "--prefix", str(work / "environment"), "--override-channels"]
         command += ["--channel", "conda-forge", f"kubernetes-server={VERSION}"]
         release_cache.run("micromamba create", command, SECONDS)
-        (work / "programs").mkdir()
         for program in PROGRAMS:
-            shutil.copy(work / "environment" / "bin" / program, work / "programs")
-        (work / "programs").rename(directory)
+            shutil.copy(work / "environment" / "bin" / program, work)
+            (work / program).replace(directory / program)
 
 
 def node_image():

@@ -102,7 +102,7 @@ class ConfigMapLoad:
         for turn in itertools.count():
             with suppress(*ERRORS):
                 for event in self._pick(turn).watch_config_maps(version):
-                    if event["type"] == "ADDED":
+                    if event["type"] == "ADDED" and "counter" in event["object"]["data"]:
                         self._seen.add(int(event["object"]["data"]["counter"]))
                         version = event["object"]["metadata"]["resourceVersion"]
             if self._stop.wait(0.1):
@@ -111,7 +111,7 @@ class ConfigMapLoad:
 
 def _stored(server: ApiServer, cached: bool) -> set[int]:
     listed = waiting.for_answer("the ConfigMaps", lambda: server.config_maps(cached))
-    return {int(data["counter"]) for data in listed.values()}
+    return {int(data["counter"]) for data in listed.values() if "counter" in data}
 
 
 def _is_restart(error: Exception) -> bool:

@@ -31,7 +31,7 @@ def install(host: Host, ca: trustme.CA) -> ApiServer:
     host.file(f"/etc/systemd/system/{UNIT}", Path(__file__).with_name(UNIT).read_text())
     host.queue("systemctl daemon-reload")
     host.apply()
-    return ApiServer(host, _kubeconfig(ca))
+    return ApiServer(host, kubeconfig(ca))
 
 
 def etcd_servers(host: Host) -> set[str]:
@@ -40,7 +40,9 @@ def etcd_servers(host: Host) -> set[str]:
     return set(re.findall(r"--etcd-servers=(\S+)", arguments)[0].split(","))
 
 
-def _kubeconfig(ca: trustme.CA) -> str:
+def kubeconfig(ca: trustme.CA) -> str:
+    """An administrator's configuration for the API server on the same host."""
+
     def encoded(blob: trustme.Blob) -> str:
         return base64.b64encode(blob.bytes()).decode()
 
@@ -49,5 +51,11 @@ def _kubeconfig(ca: trustme.CA) -> str:
         "client-certificate-data": encoded(admin.cert_chain_pems[0]),
         "client-key-data": encoded(admin.private_key_pem),
     }
-    cluster = {"certificate-authority-data": encoded(ca.cert_pem)}
-    return json.dumps({"clusters": [{"cluster": cluster}], "users": [{"user": user}]})
+    cluster = {"server": "https://localhost:6443", "certificate-authority-data": encoded(ca.cert_pem)}
+    config = {
+        "clusters": [{"name": "local", "cluster": cluster}],
+        "users": [{"name": "admin", "user": user}],
+        "contexts": [{"name": "local", "context": {"cluster": "local", "user": "admin"}}],
+        "current-context": "local",
+    }
+    return json.dumps(config)
