@@ -93,6 +93,9 @@ class Cluster(Site):
     def put(self, key, value):
         return self._ask("a write", lambda member: member.put(key, value))
 
+    def delete_prefix(self, prefix):
+        self._ask("a deletion", lambda member: member.delete_prefix(prefix))
+
     def get(self, key):
         """The value, or `None`."""
         _revision, found = self._ask("a read", lambda member: member.range(key))

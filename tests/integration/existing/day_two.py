@@ -10,6 +10,7 @@ import re
 from contextlib import contextmanager
 
 from tests.support import reboots
+from tests.support.printed_commands import play_in_shell, run_in_shell, undo_commands
 from tests.support.site import codes, failed
 
 BACK_UP = "Back up the cluster to the controller"
@@ -141,6 +142,23 @@ def restore(cluster, **variables):
     starts = cluster.starts()
     assert changes(succeeds(cluster, "restore", restore_from=snapshot, forget="etcd")) == []
     assert cluster.starts() == starts
+
+
+def restore_keys(cluster):
+    """The printed command brings a deleted prefix back, including a key that only the WAL has."""
+    keys = ("/plain/saved", "/plain/replayed", "/plain/later")
+    cluster.put("/plain/saved", "first")
+    snapshot = back_up(cluster)
+    cluster.put("/plain/replayed", "second")
+    cluster.delete_prefix("/plain/")
+    cluster.put("/plain/later", "third")
+    with undisturbed(cluster):
+        listing = play_in_shell(cluster, "restore", "--check", restore_from=snapshot, restore_keys="*")
+        (command,) = {command for command in undo_commands(listing) if "/plain/" in command}
+        assert "/plain/replayed" in run_in_shell(cluster, f"{command} --check")
+        assert [cluster.get(key) for key in keys] == [None, None, "third"]
+        run_in_shell(cluster, command)
+    assert [cluster.get(key) for key in keys] == ["first", "second", "third"]
 
 
 def recover(cluster, stop, files=None):

@@ -63,6 +63,10 @@ def text(values):
     return b"".join(values).decode(errors="replace")
 
 
+def prefix_end(prefix):
+    return prefix[:-1] + chr(ord(prefix[-1]) + 1)
+
+
 def header(response):
     fields = decode(response[1][0])
     return {"cluster_id": sum(fields[1]), "member_id": sum(fields[2]), "revision": sum(fields[3])}
@@ -108,8 +112,11 @@ class GrpcMember:
     def put(self, key, value, timeout=5.0):
         return header(self.call("KV/Put", {1: key, 2: value}, timeout))["revision"]
 
+    def delete_prefix(self, prefix, timeout=5.0):
+        return header(self.call("KV/DeleteRange", {1: prefix, 2: prefix_end(prefix)}, timeout))["revision"]
+
     def range(self, key, prefix=False, serializable=False, timeout=5.0):
-        end = key[:-1] + chr(ord(key[-1]) + 1) if prefix else ""
+        end = prefix_end(key) if prefix else ""
         response = self.call("KV/Range", {1: key, 2: end, 7: serializable}, timeout)
         found = {text(item[1]): (text(item[5]), sum(item[3])) for item in map(decode, response[2])}
         return header(response)["revision"], found

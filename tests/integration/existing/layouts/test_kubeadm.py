@@ -94,6 +94,17 @@ def test_an_api_server_pod_follows_its_client_files(cluster):
     assert f"--etcd-servers={','.join(urls)}" in cluster.shell("node1", "pgrep -a kube-apiserver").split()
 
 
+def test_a_deleted_prefix_returns_while_the_pods_run(cluster):
+    (server,) = cluster.layout.api_servers
+    server.wait_ready()
+    started = server.last_start()
+    copies = "find /tmp /var/tmp /var/lib/quorum-etcd /root/.ansible -type f -size +100k 2> /dev/null | sort"
+    before = cluster.on_all(copies)
+    day_two.restore_keys(cluster)
+    assert server.last_start() == started
+    assert cluster.on_all(copies) == before
+
+
 def test_a_killed_restore_resumes_and_the_api_server_serves_the_restored_data(cluster):
     (server,) = cluster.layout.api_servers
     server.wait_ready()
