@@ -1,0 +1,272 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Selected keys return to a running cluster, with TLS, authentication and encrypted backups.
+
+The tests share the cluster and its first backups. Each has its own prefix, and also runs alone.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import subprocess
+
+import pytest
+
+from etcd_testbed import releases
+from etcd_testbed.gateway import encoded
+from tests.integration.playbooks.deployment import prepared
+from tests.support.age_keys import new_key
+from tests.support.leaks import PEM_LABEL, leaks
+from tests.support.next_steps import arguments_in, step_of
+from tests.support.printed_commands import play_in_shell, run_in_shell, undo_commands
+from tests.support.site import CLOSED_PORT, codes
+
+pytestmark = [pytest.mark.slow, pytest.mark.expensive, pytest.mark.timeout(1200)]
+
+VALUE = "a-secret-value"
+PASSWORD = "the-root-secret"
+SECRETS = {VALUE: "a value", PASSWORD: "the root password", PEM_LABEL: "a private key"}
+QUOTA = 16 * 1024 * 1024
+ODD_PREFIX = "/odd\x1b[31m\a\n*'\"\\ {{ 6 * 7 }}$HOME/"
+BACKED_UP = ("/app/", "/host/", "/config/", "/selected/", "/minority/")
+TEMPORARY_FILES = "find /tmp /var/tmp /root -xdev -type f; find /tmp /var/tmp /run -name 'quorum-etcd-scratch-*'"
+FILES_WITH_VALUES = f"grep -rls {VALUE} /etc/etcd /run /var/backups /var/lib/*etcd /var/log --exclude-dir=member; true"
+
+
+@pytest.fixture(scope="module")
+def key(tmp_path_factory):
+    return new_key(tmp_path_factory.mktemp("age") / "identity.txt")
+
+
+@pytest.fixture(scope="module")
+def deployment(tmp_path_factory, key):
+    variables = {
+        "certificates": "private_ca",
+        "root_password": PASSWORD,
+        "settings": {"unsafe-no-fsync": True, "bcrypt-cost": 4, "quota-backend-bytes": QUOTA},
+        "backup_recipients": [key.recipient],
+        "backup_before_change": True,
+        "backup_schedule": "2099-01-01",
+    }
+    with prepared(tmp_path_factory.mktemp("keys"), tls=True, **variables) as site:
+        site.play("deploy")
+        site.fetch_client_files()
+        for prefix in BACKED_UP:
+            write(site, numbered(prefix))
+        site.play("backup")
+        site.shell("n2", "systemctl start etcd-backup")
+        yield site
+
+
+@pytest.fixture(scope="module")
+def source(deployment, key):
+    """The options that select the first backup. A printed command must repeat the file to find the identity."""
+    file = deployment.folder / "private variables.json"
+    file.write_text(json.dumps({"etcd_cluster_backup_identity": str(key.identity)}))
+    return ["-e", f"@{file}", "-e", f"etcd_cluster_restore_from={min(backups(deployment))}"]
+
+
+@pytest.fixture
+def site(deployment):
+    """No test may restart a member, or leave a temporary file."""
+    pids = deployment.pids
+    files = files_on_hosts(deployment)
+    yield deployment
+    assert deployment.pids == pids
+    assert files_on_hosts(deployment) == files
+    assert list(deployment.folder.glob("ansible/tmp/*")) == []
+    assert [path for path in deployment.folder.rglob("*") if has_a_value(path)] == []
+
+
+def files_on_hosts(site):
+    return site.on_all(f"({TEMPORARY_FILES}; {FILES_WITH_VALUES}) | sort")
+
+
+def has_a_value(path):
+    return path.is_file() and VALUE.encode() in path.read_bytes()
+
+
+def backups(site):
+    return set(site.folder.glob("etcd-backups/etcd/*.db.age"))
+
+
+def numbered(prefix, count=5, value=VALUE):
+    return {f"{prefix}key{number}": f"{value}-{number}" for number in range(count)}
+
+
+def write(site, keys):
+    site.ask(lambda gateway: [gateway.put(name, value) for name, value in keys.items()])
+
+
+def delete(site, prefix):
+    """The prefix ends with a slash."""
+    request = {"key": encoded(prefix), "range_end": encoded(prefix[:-1] + "0")}
+    site.ask(lambda gateway: gateway.call("/kv/deleterange", request))
+
+
+def values(site, prefix):
+    _revision, found = site.ask(lambda gateway: gateway.range(prefix, prefix=True))
+    return {name: value for name, (value, _modified) in found.items()}
+
+
+def revision(site):
+    return site.ask(lambda gateway: gateway.range("/"))[0]
+
+
+def compact(site):
+    request = {"revision": revision(site), "physical": True}
+    site.ask(lambda gateway: gateway.call("/kv/compaction", request))
+
+
+def reports_a_change(output):
+    return bool(re.search(r" changed=[1-9]", output.partition("PLAY RECAP")[2]))
+
+
+def test_the_printed_command_restores_a_prefix_and_keeps_later_writes(site, source, key):
+    write(site, numbered("/app/new/", 150))
+    write(site, {"/app/key0": f"{VALUE}-changed", "/jobs/finished": VALUE})
+    before = values(site, "/app/")
+    delete(site, "/app/")
+    later = {"/app/key1": f"{VALUE}-rewritten", "/app/late": f"{VALUE}-late"}
+    write(site, later)
+    delete(site, "/jobs/")
+    compact(site)
+    start = revision(site)
+    saved = backups(site)
+
+    refused = site.failures("restore", "--check", "-vvv", *source)
+    assert codes(refused) == {"would_replace_data"}
+    command = undo_commands(site.output)[0]
+    checked = run_in_shell(site, f"{command} --check -vvv")
+    assert reports_a_change(checked)
+    assert revision(site) == start
+
+    with site.survives(restart=False):
+        restored = run_in_shell(site, f"ANSIBLE_VERBOSITY=3 {command}")
+    assert reports_a_change(restored)
+    assert values(site, "/app/") == {**before, **later}
+    assert values(site, "/jobs/") == {}
+    assert leaks(site.output + checked + restored, {**SECRETS, key.secret: "the identity"}) == {}
+
+    end = revision(site)
+    assert not reports_a_change(run_in_shell(site, command))
+    assert revision(site) == end
+    assert backups(site) == saved
+
+
+def test_special_characters_in_a_name_reach_neither_the_terminal_nor_a_template(site, source):
+    neighbor = ODD_PREFIX.replace("*", "matched by a wildcard")
+    write(site, numbered(ODD_PREFIX, 20))
+    write(site, numbered(neighbor, 1))
+    delete(site, ODD_PREFIX)
+    listing = play_in_shell(site, "restore", "--check", *source, restore_keys="*")
+    delete(site, neighbor)
+    (command,) = {command for command in undo_commands(listing) if "/odd" in command}
+    output = run_in_shell(site, command)
+    assert values(site, "/odd") == numbered(ODD_PREFIX, 20)
+    assert (listing + output).replace("\n", "").isprintable()
+
+
+def test_the_backup_of_a_host_is_a_source(site):
+    path = site.shell("n2", "ls /var/backups/etcd/*.db | tail -n 1")
+    write(site, {"/host/late": VALUE})
+    expected = values(site, "/host/")
+    delete(site, "/host/")
+    listing = play_in_shell(site, "restore", "--check", restore_from=path, forget="etcd")
+    (command,) = {command for command in undo_commands(listing) if "/host/" in command}
+    run_in_shell(site, command)
+    assert values(site, "/host/") == expected
+
+
+@pytest.mark.follows("keys_differ")
+def test_a_changed_key_is_overwritten_only_with_consent_and_after_a_backup(site, source, key):
+    mistake = f"{VALUE}-by-mistake"
+    write(site, {"/config/key0": mistake, "/config/late": VALUE})
+    start = revision(site)
+    saved = backups(site)
+    report = play_in_shell(site, "restore", *source, restore_keys="/config/*")
+    assert "/config/key0" in report
+    consent = re.search(r"-e etcd_cluster_accept=\w+", report)[0].split()
+    play_in_shell(site, "restore", "--check", *source, *consent, restore_keys="/config/*")
+    assert revision(site) == start
+    assert backups(site) == saved
+
+    output = play_in_shell(site, "restore", "-vvv", "--diff", *source, *consent, restore_keys="/config/*")
+    assert values(site, "/config/") == {**numbered("/config/"), "/config/late": VALUE}
+    assert leaks(output, SECRETS) == {}
+
+    (backup,) = backups(site) - saved
+    undo = {"restore_from": str(backup), "backup_identity": str(key.identity), "restore_keys": "/config/key0"}
+    site.play("restore", *consent, **undo)
+    assert values(site, "/config/key0") == {"/config/key0": mistake}
+
+
+@pytest.mark.parametrize("selection", ["", " ", None, [], [""], "{{ misspelled }}"], ids=repr)
+def test_an_empty_selection_is_never_a_whole_restore(site, source, selection):
+    start = revision(site)
+    assert codes(site.failures("restore", *source, restore_keys=selection, forget="etcd")) == {"invalid_variable"}
+    assert revision(site) == start
+
+
+@pytest.mark.follows("no_keys_selected")
+def test_a_prefix_needs_a_wildcard(site, source):
+    delete(site, "/selected/")
+    start = revision(site)
+    refused = site.failure("restore", *source, restore_keys="/selected/", forget="etcd")
+    assert refused["refusal"]["code"] == "no_keys_selected"
+    assert revision(site) == start
+    assert "*" in step_of(refused)
+    site.play("restore", *source, restore_keys="/selected/*", forget="etcd")
+    assert values(site, "/selected/") == numbered("/selected/")
+
+
+@pytest.mark.follows("other_cluster_backup")
+@pytest.mark.etcd(size=1)
+def test_the_backup_of_another_cluster_needs_consent(site, etcd_cluster, tmp_path):
+    for name in ("/imported/first", "/imported/second", "/imported/third"):
+        etcd_cluster.put(name, VALUE)
+    backup = tmp_path / "other.db"
+    endpoint = etcd_cluster.live[0].client_url
+    subprocess.run([releases.find(None).etcdctl, "--endpoints", endpoint, "snapshot", "save", backup], check=True)
+    variables = {"restore_from": str(backup), "restore_keys": ["/imported/first", "*/second"]}
+    refused = site.failure("restore", **variables)
+    assert refused["refusal"]["code"] == "other_cluster_backup"
+    assert values(site, "/imported/") == {}
+    site.play("restore", *arguments_in(step_of(refused)), **variables)
+    assert values(site, "/imported/") == {"/imported/first": VALUE, "/imported/second": VALUE}
+
+
+def test_the_first_host_may_be_unreachable(site, source, monkeypatch):
+    write(site, {"/minority/late": VALUE})
+    expected = values(site, "/minority/")
+    delete(site, "/minority/")
+    monkeypatch.setitem(site.hostvars, "n1", {**site.hostvars["n1"], **CLOSED_PORT})
+    listing = play_in_shell(site, "restore", "--check", *source, restore_keys="*")
+    (command,) = {command for command in undo_commands(listing) if "/minority/" in command}
+    run_in_shell(site, command)
+    assert values(site, "/minority/") == expected
+
+
+@pytest.mark.follows("quota_exceeded")
+def test_too_little_quota_is_refused_before_the_first_write(site, key):
+    """The keys fit once, but not beside their history."""
+    large = numbered("/large/", 270, "x" * (QUOTA // 512))
+    write(site, large)
+    site.play("backup")
+    delete(site, "/large/")
+    start = revision(site)
+    variables = {
+        "restore_from": str(max(backups(site))),
+        "backup_identity": str(key.identity),
+        "restore_keys": "/large/*",
+    }
+    refused = site.failure("restore", **variables)
+    assert refused["refusal"]["code"] == "quota_exceeded"
+    assert revision(site) == start
+
+    site.play("maintain", *arguments_in(step_of(refused), "maintain"))
+    site.play("restore", **variables)
+    assert values(site, "/large/") == large
+    assert "alarms" not in site.ask(lambda gateway: gateway.call("/maintenance/alarm"))
