@@ -161,6 +161,20 @@ def restore_keys(cluster):
     assert [cluster.get(key) for key in keys] == ["first", "second", "third"]
 
 
+def overwrite_keys(cluster):
+    """Without a replay, a deleted key and an overwritten one get the values of the backup."""
+    keys = ("/settings/deleted", "/settings/changed")
+    for key in keys:
+        cluster.put(key, "saved")
+    snapshot = back_up(cluster)
+    cluster.delete_prefix("/settings/deleted")
+    cluster.put("/settings/changed", "wrong")
+    with undisturbed(cluster):
+        tasks = succeeds(cluster, "restore", restore_from=snapshot, restore_keys="/settings/*", accept="keys_differ")
+    assert result_of(tasks, BACK_UP)["changed"]
+    assert [cluster.get(key) for key in keys] == ["saved", "saved"]
+
+
 def recover(cluster, stop, files=None):
     """`stop` is the command that stops a member for good. All but the first lose their data.
 

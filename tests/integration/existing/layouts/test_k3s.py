@@ -34,6 +34,10 @@ def test_timers(cluster):
     day_two.schedule_maintenance(cluster)
 
 
+def test_keys_are_restored_over_grpc(cluster):
+    day_two.overwrite_keys(cluster)
+
+
 def test_a_restore_is_left_to_k3s(cluster):
     with day_two.undisturbed(cluster):
         assert day_two.refusals(cluster, "restore", restore_from="/any.db") == {"managed_elsewhere"}

@@ -49,6 +49,10 @@ def test_reboot(cluster):
     day_two.reboot(cluster)
 
 
+def test_a_deleted_prefix_returns_while_the_containers_run(cluster):
+    day_two.restore_keys(cluster)
+
+
 def test_recover_takes_the_binary_of_a_stopped_member_from_its_image(cluster):
     day_two.recover(cluster, "systemctl stop etcd")
     assert cluster.shell("node2", "docker ps --all --format '{{.Names}}'") == "etcd2"
