@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Selected keys return to a running cluster, with TLS, authentication and encrypted backups.
 
-The tests share the cluster and its first backups. Each has its own prefix, and also runs alone.
+The tests share the cluster and its first backups. They run in order, or alone.
 """
 
 from __future__ import annotations
@@ -70,7 +70,7 @@ def source(deployment, key):
 
 @pytest.fixture
 def site(deployment):
-    """No test may restart a member, or leave a temporary file."""
+    """Fails a test that restarts a member, or leaves a temporary file."""
     pids = deployment.pids
     files = files_on_hosts(deployment)
     yield deployment
@@ -243,30 +243,55 @@ def test_the_first_host_may_be_unreachable(site, source, monkeypatch):
     expected = values(site, "/minority/")
     delete(site, "/minority/")
     monkeypatch.setitem(site.hostvars, "n1", {**site.hostvars["n1"], **CLOSED_PORT})
-    listing = play_in_shell(site, "restore", "--check", *source, restore_keys="*")
-    (command,) = {command for command in undo_commands(listing) if "/minority/" in command}
+    listing = play_in_shell(site, "restore", "--check", *source, restore_keys="/minority/*")
+    (command,) = undo_commands(listing)
     run_in_shell(site, command)
     assert values(site, "/minority/") == expected
 
 
-@pytest.mark.follows("quota_exceeded")
-def test_too_little_quota_is_refused_before_the_first_write(site, key):
-    """The keys fit once, but not beside their history."""
-    large = numbered("/large/", 270, "x" * (QUOTA // 512))
-    write(site, large)
+def lose_large_keys(site, key, count):
+    """Returns the deleted keys, and the variables that restore them. Their values remain in the history."""
+    large = numbered("/large/", count, "x" * (QUOTA // 512))
+    present = values(site, "/large/")
+    write(site, {name: value for name, value in large.items() if name not in present})
     site.play("backup")
     delete(site, "/large/")
+    backup = max(backups(site))
+    return large, {"restore_from": str(backup), "backup_identity": str(key.identity), "restore_keys": "/large/*"}
+
+
+def quota_step(site, variables):
+    """The next step of the refusal, which must precede the first write."""
     start = revision(site)
-    variables = {
-        "restore_from": str(max(backups(site))),
-        "backup_identity": str(key.identity),
-        "restore_keys": "/large/*",
-    }
     refused = site.failure("restore", **variables)
     assert refused["refusal"]["code"] == "quota_exceeded"
     assert revision(site) == start
+    return step_of(refused)
 
-    site.play("maintain", *arguments_in(step_of(refused), "maintain"))
+
+def alarms(site):
+    return site.ask(lambda gateway: gateway.call("/maintenance/alarm")).get("alarms", [])
+
+
+@pytest.mark.follows("quota_exceeded")
+def test_a_compaction_makes_room_for_the_keys(site, key):
+    large, variables = lose_large_keys(site, key, 170)
+    step = quota_step(site, variables)
+    arguments = re.search(r"etcdctl (compaction [^,]+)", step)[1]
+    site.shell("n1", f"etcdctl.sh --password {PASSWORD} {arguments}")
+    site.play("maintain", *arguments_in(step, "maintain"))
     site.play("restore", **variables)
     assert values(site, "/large/") == large
-    assert "alarms" not in site.ask(lambda gateway: gateway.call("/maintenance/alarm"))
+    assert alarms(site) == []
+
+
+@pytest.mark.follows("quota_exceeded")
+def test_the_suggested_quota_has_room_for_the_keys(deployment, key):
+    """It comes last, because it restarts the members with another quota."""
+    large, variables = lose_large_keys(deployment, key, 270)
+    step = quota_step(deployment, variables)
+    deployment.variables["settings"]["quota-backend-bytes"] = int(re.search(r"\d{8}", step)[0])
+    deployment.play("deploy", backup_before_change=False)
+    deployment.play("restore", **variables)
+    assert values(deployment, "/large/") == large
+    assert alarms(deployment) == []
