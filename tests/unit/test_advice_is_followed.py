@@ -41,7 +41,7 @@ NOT_TESTED_ON_FOREIGN = """
     permission_denied not_etcd server_error needs_all_hosts v2_keys disk_full disk_read_only
     invalid_variable inventory_differs binary_unavailable strategy_unsupported verification_failed job_failed
     encryption_failed identity_unusable wal_incomplete wal_mismatch entry_not_committed
-    already_restored quota_exceeded
+    already_restored quota_exceeded keys_differ no_keys_selected other_cluster_backup
 """
 
 
