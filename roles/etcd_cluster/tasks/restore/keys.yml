@@ -8,8 +8,10 @@
       # Ansible would end the play after an unreachable host, although that is ignored.
       any_errors_fatal: false
 
-    - name: Take the lease
-      ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/lease.yml"
+    # No host is changed, and any other run needs this host's lease too.
+    - name: Take the lease on the first host
+      quorum.etcd.role_step: {name: lease.take}
+      run_once: true
 
     - name: Find and verify the snapshot
       quorum.etcd.role_step: {name: restore_source.verify}
