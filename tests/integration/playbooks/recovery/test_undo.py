@@ -91,13 +91,15 @@ def test_a_deletion_is_undone_from_the_backup_of_a_timer(release, tmp_path):
         site.shell("c1", "client app del --prefix /app/ && client app put /app/key-late write")
         as_root(site, "user delete person")
 
-        source = arguments_in(step_of(site.failure("restore")))
-        assert site.shell("n2", f"ls {BACKUPS}/*.db | tail -n 1") == source[1].partition("=")[2]
+        backup = site.shell("n2", f"ls {BACKUPS}/*.db | tail -n 1")
+        listed = site.failure("restore")
+        assert (backup in listed["refusal"]["message"], backup in step_of(listed)) == (True, False)
+        source = ["-e", f"etcd_cluster_restore_from={backup}"]
         site.play("status")
-        assert (source[1].partition("=")[2] in site.output, "on n1, n2, n3" in site.output) == (True, True)
+        assert (backup in site.output, "on n1, n2, n3" in site.output) == (True, True)
         pids = site.pids
         site.play("restore", "--check", *source, forget="etcd")
-        (until,) = set(re.findall(r" 1[34] +app +prefix /app/ +-e etcd_cluster_restore_until=(\d+)", site.output))
+        (until,) = set(re.findall(r" 1[34] +app +(\d+) +\d+ +/app/\*", site.output))
         assert (VALUE in site.output, site.pids, plaintext_on_controller(site)) == (False, pids, [])
 
         variables = {"restore_until": until, "forget": "etcd"}
