@@ -755,6 +755,7 @@ argument_specs:
         O(etcd_cluster_forget) must name the cluster.
       - Nothing changes if the cluster was already restored from this snapshot. Run it again to finish an interrupted
         restore. Check mode only prints the plan.
+      - With O(etcd_cluster_restore_keys), it instead copies the selected keys into the running cluster.
     author:
       - The quorum.etcd founders
     version_added: 0.1.0
