@@ -64,7 +64,8 @@ def find_interpreter():
     # make puts the environment first in PATH, where it would hide the interpreter that replaces it.
     search_path = os.pathsep.join(entry for entry in os.get_exec_path() if entry != str(VENV / "bin"))
     seen = []
-    for name in [chosen] if chosen else CANDIDATES:
+    names = [chosen] if chosen else CANDIDATES
+    for name in names:
         path = shutil.which(name, path=search_path)
         version = version_of(path) if path else None
         if version and version >= OLDEST:

@@ -201,8 +201,9 @@ def main(run: str = "test", *parts: str) -> int:
     for outcome in outcomes:
         print(verdict(outcome))
         # Repeat the failures, because CI may keep only the end of the log.
-        for failure in outcome.failures if outcome.exit_code else ():
-            print(f"         {failure}")
+        if outcome.exit_code:
+            for failure in outcome.failures:
+                print(f"         {failure}")
     if not parts and any(step.deferred for step in TIERS[run]):
         print(f"CI also runs the slower tests: make {run} PART={REST}")
     total = sum((outcome.tally for outcome in outcomes), Tally())

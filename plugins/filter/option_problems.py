@@ -75,8 +75,9 @@ def option_problems(
     if not isinstance(options, t.Mapping):
         raise AnsibleFilterError(f"option_problems needs a dictionary of variables, not {options!r}")
     given = options.get(settings.SETTINGS)
-    for deprecation in settings.deprecations(given, str(release or "")) if isinstance(given, t.Mapping) else ():
-        Display().warning(deprecation)
+    if isinstance(given, t.Mapping):
+        for deprecation in settings.deprecations(given, str(release or "")):
+            Display().warning(deprecation)
     for message in deprecated_names.deprecations(options):
         Display().deprecated(message, version="10.0.0", collection_name="quorum.etcd")
     return [*validation.problems(options, str(release or "")), *validation.secret_problems(secrets or {}, options)]

@@ -94,7 +94,8 @@ def _compare(rounds: int, size: int, profile: bool) -> list[Target]:
         ping = site.ping_mebibytes()
         sides = [("role", site.restore), ("plain", site.restore_plainly)]
         for number in range(rounds):
-            for side, restore in sides[::-1] if number % 2 else sides:
+            order = sides[::-1] if number % 2 else sides
+            for side, restore in order:
                 sample, timing = site.sample(restore)
                 samples[side].append(sample)
                 wrong_members += sum(not is_restored(Gateway(url), keys) for url in site.urls)

@@ -98,8 +98,9 @@ def measure(rounds: int, only: Collection[str] = (), growth: bool = False, profi
             print_profile(row.name, figure.role)
     _print_table(SIZE, rounds, figures)
     growing = [row for row in rows if row.setup == "plaintext" and row.plain]
-    for size in GROWTH if growth and growing else ():
-        _print_table(size, rounds, _figures(size, growing, rounds))
+    if growth and growing:
+        for size in GROWTH:
+            _print_table(size, rounds, _figures(size, growing, rounds))
     targets = [target for row, figure in figures.items() for target in figure.targets(row)]
     print_targets(targets)
     return targets
@@ -112,7 +113,8 @@ def compare(commit: str, rounds: int, only: Collection[str] = ()) -> list[Target
     old, new = ({row: Figure() for row in rows} for _ in range(2))
     sides = [(baseline, old), (COLLECTIONS, new)]
     for number in range(rounds):
-        for path, figures in sides[::-1] if number % 2 else sides:
+        order = sides[::-1] if number % 2 else sides
+        for path, figures in order:
             with mock.patch.dict(os.environ, {INSTALLED: str(path)}):
                 _add_rounds(SIZE, figures, 1)
     _print_table(SIZE, rounds, new)
@@ -238,7 +240,9 @@ class Hosts:
         sides = [("role", figure.role, [f"quorum.etcd.{row.playbook}", *self._prepare(row)])]
         if row.plain:
             sides.append(("plain", figure.plain, [str(self._plain[row.plain])]))
-        for side, runs, arguments in sides[::-1] if len(figure.role) % 2 else sides:
+        if len(figure.role) % 2:
+            sides.reverse()
+        for side, runs, arguments in sides:
             runs.append(self.run(*arguments))
             print(f"{row.name}, round {len(runs)}, {side}: {runs[-1].seconds:.1f} s", flush=True)
 

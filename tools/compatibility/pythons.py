@@ -108,8 +108,10 @@ def host_pythons() -> dict[str, Path]:
 
 def run_all(chosen: Iterable[Pair] | None = None) -> bool:
     """Tests every pair and records the results. Returns whether all passed."""
+    if chosen is None:
+        chosen = pairs()
     data: dict[str, Outcomes] = {}
-    for pair in pairs() if chosen is None else chosen:
+    for pair in chosen:
         data[pair.name] = outcomes_for(pair, host_pythons())
         print(
             f"{pair.name:10} {', '.join(f'{python} {status}' for python, status in data[pair.name].items())}",

@@ -159,7 +159,8 @@ def _watch_the_operator(screen: Screen, case: Case, watch: HealthCheck) -> None:
     screen.paragraph("Press Enter for a hint, Ctrl-C to end the drill.", DIM)
     while not _wait_for_repair(screen, watch):
         hint = next(hints, "")
-        for line in [hint] if hint else case.fixes:
+        lines = [hint] if hint else case.fixes
+        for line in lines:
             screen.paragraph(line, YELLOW, first="  Hint: ", rest="        ")
 
 

@@ -82,7 +82,8 @@ def codes(root: Path) -> Entries:
         for table in re.findall(rf"^({'|'.join(CODE_TABLES)})\b", path.read_text(), re.MULTILINE):
             constants = _constants(path)
             value = constants[table]
-            for node in value.keys if isinstance(value, ast.Dict) else ast.walk(value):
+            nodes = value.keys if isinstance(value, ast.Dict) else ast.walk(value)
+            for node in nodes:
                 code = constants.get(node.id) if isinstance(node, ast.Name) else node
                 if isinstance(code, ast.Constant):
                     yield f"{CODE_TABLES[table]} {code.value!s}", {}

@@ -38,8 +38,9 @@ def main() -> None:
 
 def _delete_payload(directory: str | None) -> None:
     """Without pipelining, Ansible uploads the options in a file, which a killed controller would leave behind."""
-    for path in Path(directory).glob("AnsiballZ_*") if directory else ():
-        path.unlink()
+    if directory:
+        for path in Path(directory).glob("AnsiballZ_*"):
+            path.unlink()
 
 
 def reset(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:

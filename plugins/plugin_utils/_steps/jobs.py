@@ -58,9 +58,10 @@ def install(step: Step) -> Result:
     unchecked = checks(run) if run.desired["is_foreign"] else []
     moved = [job for job in due if jobs.written_textfile(run, job) not in ("", textfile(run))]
     step.calls(*unchecked, *(removal_call(run, job) for job in moved), *(_files(run, job) for job in due))
-    for job in due if not run.check_mode else ():
-        _enable(step, job)
-        step.command("systemctl", "stop" if jobs.is_dormant(run, job) else "restart", f"{job['unit']}.timer")
+    if not run.check_mode:
+        for job in due:
+            _enable(step, job)
+            step.command("systemctl", "stop" if jobs.is_dormant(run, job) else "restart", f"{job['unit']}.timer")
     return {"jobs": [job["name"] for job in due], "time": run.observed["time"]}
 
 

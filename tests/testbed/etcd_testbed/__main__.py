@@ -83,7 +83,8 @@ def _show(record: registry.Record, as_json: bool, is_held_here: bool) -> None:
 
 
 def _down(args: argparse.Namespace) -> None:
-    for record in registry.all_records() if args.all else [registry.find(args.name)]:
+    records = registry.all_records() if args.all else [registry.find(args.name)]
+    for record in records:
         registry.take_down(record)
         print(f"{record.name} is gone")
 

@@ -56,8 +56,9 @@ def members(record: Record, wanted: Sequence[str]) -> list[MemberRecord]:
     Raises :class:`~.cluster.NoSuchMember`.
     """
     found = {member.name: member for member in record.members}
-    for member in record.members if set(wanted) - found.keys() else ():
-        found.setdefault(_role(member, _status(record, member)), member)
+    if set(wanted) - found.keys():
+        for member in record.members:
+            found.setdefault(_role(member, _status(record, member)), member)
     for name in wanted:
         if name not in found:
             raise no_such_member(name, [member.name for member in record.members])
@@ -113,7 +114,9 @@ def _seconds(member: MemberRecord) -> float:
 
 def _token(record: Record) -> str | None:
     options = record.connection
-    for member in record.members if "username" in options else ():
+    if "username" not in options:
+        return None
+    for member in record.members:
         try:
             return _gateway(record, member).authenticate(options["username"], options["password"], _seconds(member))
         except (OSError, GatewayError):

@@ -117,7 +117,8 @@ def socket_of(name: str) -> Path:
 @contextmanager
 def claimed(name: str | None) -> Iterator[str]:
     """Reserves the given name, or a free one, until the context exits. Raises :class:`NameTaken`."""
-    for candidate in [name] if name else (f"cluster-{number}" for number in itertools.count(1)):
+    candidates = [name] if name else (f"cluster-{number}" for number in itertools.count(1))
+    for candidate in candidates:
         with socket.socket(socket.AF_UNIX) as claim:
             try:
                 # An abstract socket leaves no file behind if the process is killed.

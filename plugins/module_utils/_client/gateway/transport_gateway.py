@@ -47,7 +47,8 @@ class GatewayTransport(Transport):
     def _post(self, rpc: Rpc, request: Fields, headers: dict[str, str], deadline: float) -> Response:
         """Sends a call with the path prefix that this server supports, and reads the response headers."""
         body = _encode(request)
-        for prefix in (self._prefix,) if self._prefix else _PREFIXES:
+        prefixes = (self._prefix,) if self._prefix else _PREFIXES
+        for prefix in prefixes:
             response = self._exchange(rpc, "POST", prefix + rpc.path, body, headers, deadline)
             if response.status != 404:
                 self._prefix = prefix

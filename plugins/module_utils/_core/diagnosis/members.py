@@ -196,7 +196,8 @@ def _exit(host: MemberHost) -> t.Iterator[Finding]:
         yield _cannot_run(host, exits.DAMAGED, line, *evidence["damage"])
     if known in exits.OF_DATA and not stored_data.is_about_these_files(host, known):
         message = f"{host.name} is stopped. Its last failure was with other data than it has now."
-        yield from () if host.is_running else [Finding(STOPPED, message, evidence=(line, *_state(host)))]
+        if not host.is_running:
+            yield Finding(STOPPED, message, evidence=(line, *_state(host)))
         return
     if known is not exits.UNKNOWN:
         yield _cannot_run(host, known, line)

@@ -132,7 +132,8 @@ def _is_private(name: str, value: str, origin: str, files: Files) -> bool:
 
 
 def _command_losses(instance: Instance, unit: Unit) -> t.Iterator[Loss]:
-    for program in dict.fromkeys(instance.start.helpers if instance.start else [unit.program]):
+    programs = instance.start.helpers if instance.start else [unit.program]
+    for program in dict.fromkeys(programs):
         yield Loss(
             f"what {program} does in ExecStart",
             "Start etcd directly, with directives such as ExecStartPre, Nice or CPUAffinity for the rest.",

@@ -180,7 +180,9 @@ def login_problems(values: t.Mapping[str, t.Any]) -> t.Iterator[str]:
 def compaction_problems(values: t.Mapping[str, t.Any], settings: t.Mapping[str, t.Any]) -> t.Iterator[str]:
     """From 3.4.42, 3.5.28 and 3.6.9, Compact needs the role root (server/etcdserver/api/v3rpc/key.go)."""
     compacts = re.search("[1-9]", str(settings.get("auto-compaction-retention", "")))
-    for client in values.get(CLIENTS, ()) if not compacts else ():
+    if compacts:
+        return
+    for client in values.get(CLIENTS, ()):
         if client["type"] == KUBE_APISERVER and client["prefixes"]:
             yield (
                 f"With authentication, the client {client['name']} may not compact the history, so the database would "

@@ -93,8 +93,10 @@ class Database:
     def items(self, bucket: bytes) -> t.Iterator[tuple[bytes, bytes]]:
         """Yields the keys and values of a bucket in key order; nothing if the bucket does not exist."""
         root = self._root_of(bucket)
+        if not root:
+            return
         previous = None
-        for leaf in self._leaves(root) if root else ():
+        for leaf in self._leaves(root):
             for _flags, key, value in leaf.elements():
                 if previous is not None and key <= previous:
                     raise DamagedPage(f"the keys of page {leaf.number} are out of order")

@@ -90,9 +90,12 @@ def _stable(read_at: ReadAt, read: t.Callable[[_Keys], T]) -> T:
 class _Keys(Database):
     def part(self, after: bytes) -> list[Record]:
         """The first records after this position. Empty at the end."""
-        root, size = self._root_of(b"key"), 0
+        root = self._root_of(b"key")
+        if not root:
+            return []
+        size = 0
         records: list[Record] = []
-        for leaf in self._leaves_from(root, after, 0) if root else ():
+        for leaf in self._leaves_from(root, after, 0):
             for _flags, position, record in leaf.elements():
                 if records and position <= records[-1][0]:
                     raise DamagedPage(f"the keys of page {leaf.number} are out of order")

@@ -153,8 +153,9 @@ def applied(members: Members, changes: t.Iterable[MemberChange]) -> Members:
         before = present.get(member_id)
         if member_id in removed or not _is_valid_change(change, before, owners):
             continue
-        for url in before.peer_urls if before else ():
-            owners.pop(url, None)
+        if before:
+            for url in before.peer_urls:
+                owners.pop(url, None)
         if change.kind == REMOVE:
             del present[member_id]
             removed.add(member_id)

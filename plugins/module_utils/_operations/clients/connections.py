@@ -97,9 +97,11 @@ def _sockets(tables: t.Iterable[str], peers: t.Mapping[str, str]) -> set[Socket]
 
 def _owners(sockets: t.AbstractSet[Socket]) -> dict[Socket, list[int]]:
     """A socket that no readable process has is attributed to the unreadable processes of its user."""
+    if not sockets:
+        return {}
     readable: dict[int, set[str]] = {}
     unreadable: dict[int, int] = {}
-    for pid in pids() if sockets else ():
+    for pid in pids():
         with contextlib.suppress(FileNotFoundError):
             try:
                 readable[pid] = open_files(pid)

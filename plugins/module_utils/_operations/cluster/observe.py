@@ -301,11 +301,12 @@ def _advertised_statuses(pool: EndpointPool, query: StatusQuery, listed: MemberL
     A copy of a single member cannot change the original's list, and its default URL, localhost, may be any etcd.
     """
     extra = StatusQuery(pool)
-    for member in listed.members if len(listed.members) > 1 else ():
-        urls = list(_client_urls(member))
-        if not any(query.was_queried(url) or pool.has_timed_out(url) for url in urls):
-            for url in urls:
-                extra.send(url, SHORT_TIMEOUT_SECONDS)
+    if len(listed.members) > 1:
+        for member in listed.members:
+            urls = list(_client_urls(member))
+            if not any(query.was_queried(url) or pool.has_timed_out(url) for url in urls):
+                for url in urls:
+                    extra.send(url, SHORT_TIMEOUT_SECONDS)
     while extra.next_response():
         pass
     return extra.statuses

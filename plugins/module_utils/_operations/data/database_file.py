@@ -72,7 +72,8 @@ def stable_content(read_at: ReadAt, in_use: bool) -> DatabaseContent:
 
     A transaction's pages are not reused before the next one commits (bbolt 1.5.0 tx.go Commit).
     """
-    for _attempt in range(_ATTEMPTS if in_use else 1):
+    attempts = _ATTEMPTS if in_use else 1
+    for _attempt in range(attempts):
         content = read_content(read_at)
         if not in_use or newest_meta(read_at).transaction == content.transaction:
             return content

@@ -65,11 +65,12 @@ def keep_data(data_dir: str, wal_dir: str, suffix: str, check: bool = False) -> 
     Unlike renames, hard links never leave a member with half of its data, or without a WAL and able to bootstrap.
     """
     due = [path for path in _directories(data_dir, wal_dir) if not os.path.lexists(path + suffix)]
-    for path in () if check else due:
-        partial = f"{path}.partial"
-        shutil.rmtree(partial, ignore_errors=True)
-        _link_tree(path, partial, real_directories(data_dir, wal_dir)[1])
-        rename(partial, path + suffix)
+    if not check:
+        for path in due:
+            partial = f"{path}.partial"
+            shutil.rmtree(partial, ignore_errors=True)
+            _link_tree(path, partial, real_directories(data_dir, wal_dir)[1])
+            rename(partial, path + suffix)
     return [path + suffix for path in due]
 
 

@@ -44,10 +44,11 @@ def describe(
     database = read_database(instance.data_dir)
     member_id = inspect_data_dir(instance.data_dir, instance.settings.get("wal-dir", "")).member_id
     stored = [one for one in (database.members if database else None) or () if one.member_id == member_id]
-    for member in stored if instance.problem else ():
-        recorded = {"name": member.name, "initial-advertise-peer-urls": ",".join(member.peer_urls)}
-        recorded["advertise-client-urls"] = ",".join(member.client_urls)
-        instance.settings.update({name: value for name, value in recorded.items() if value})
+    if instance.problem:
+        for member in stored:
+            recorded = {"name": member.name, "initial-advertise-peer-urls": ",".join(member.peer_urls)}
+            recorded["advertise-client-urls"] = ",".join(member.client_urls)
+            instance.settings.update({name: value for name, value in recorded.items() if value})
     settings, urls = instance.settings, urls_of(instance.settings)
     password_file = os.path.join(os.path.dirname(settings.get(CONFIG_FILE, "")), PASSWORD_FILE)
     # A wrapper script might start the member when it is asked for its version.

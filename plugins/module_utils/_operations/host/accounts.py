@@ -24,8 +24,9 @@ def ensure_account(run: Runner, user: str, group: str, home: str, check: bool) -
     if not has_user(user):
         details = [f"--gid={group}", f"--home-dir={home}", "--no-create-home", "--shell=/usr/sbin/nologin"]
         commands[f"user {user}"] = ["useradd", "--system", *details, "--", user]
-    for name, command in () if check else commands.items():
-        code, _output, errors = run(command)
-        if code:
-            raise HostFileProblem(f"cannot create the {name}: {errors.strip()}", "Create it, then retry")
+    if not check:
+        for name, command in commands.items():
+            code, _output, errors = run(command)
+            if code:
+                raise HostFileProblem(f"cannot create the {name}: {errors.strip()}", "Create it, then retry")
     return [Difference(name, "absent", "present") for name in commands]

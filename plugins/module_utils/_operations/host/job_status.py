@@ -98,8 +98,9 @@ def _parse(fields: Fields) -> dict[str, t.Any]:
         field(newest, "taken_at", str)
         field(newest, "size", int)
     optional = {name: field(fields, name, kind) for name, kind in _OPTIONAL.items() if fields.get(name) is not None}
-    for name in ("at", "path") if "rehearsed" in optional else ():
-        field(optional["rehearsed"], name, str)
+    if "rehearsed" in optional:
+        for name in ("at", "path"):
+            field(optional["rehearsed"], name, str)
     return {"error": field(fields, "error", str, nullable=True), "newest": newest, **optional}
 
 

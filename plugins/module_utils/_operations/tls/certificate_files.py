@@ -132,8 +132,10 @@ def _handshake_problems(uses: t.Sequence[CertificateUse], files: Files) -> t.Ite
     for client in (use for use in uses if CLIENT_AUTH in use.usages):
         # A server is also its own client, as etcd's JSON gateway and its peers are.
         server = next((use for use in (client, *servers) if use in servers and use.ca_cert == client.ca_cert), None)
-        for name in (server.names or ("localhost",)) if server else ():
-            problem = _try_handshake(t.cast(CertificateUse, server), client, name, files)
+        if not server:
+            continue
+        for name in server.names or ("localhost",):
+            problem = _try_handshake(server, client, name, files)
             if problem:
                 yield problem
                 break

@@ -130,7 +130,9 @@ def remove(client: docker.DockerClient, tell: t.Callable[[str], None]) -> None:
     """Removes the project's unused images from all checkouts, and the bytecode cache volume."""
     for found in client.images.list(filters={"label": LABEL}):
         ours = [tag for tag in found.tags if tag.split(":")[0] == REPOSITORY]
-        for name in ours or ([] if found.tags else [str(found.id)]):
+        if not found.tags:
+            ours = [str(found.id)]
+        for name in ours:
             try:
                 client.images.remove(name)
                 tell(f"{name}: removed")

@@ -120,8 +120,9 @@ def _needs_restart(run: Run, found: Found, first: str = "") -> t.Iterator[Refusa
 def connected_clients(run: Run) -> t.Iterator[Refusal]:
     """Verifies an update: before endpoints close, every process has one that remains. Afterwards, none is cut off."""
     if run.handover:
-        for label in unreachable_clients(run) if transition(run).affects_all else ():
-            yield from _lock_out(run, f"{label} became unreachable", "Run the playbook again when it is back.")
+        if transition(run).affects_all:
+            for label in unreachable_clients(run):
+                yield from _lock_out(run, f"{label} became unreachable", "Run the playbook again when it is back.")
         for target, state in (one for one in inspected(run) if one[1].get("tls_problem")):
             yield from _lock_out(
                 run,
@@ -171,8 +172,10 @@ def reachable_clients(run: Run) -> t.Iterator[Refusal]:
 
 def updated_clients(run: Run) -> Failure | None:
     """A host that was lost during its update may have a client that is down."""
+    if not run.client_results:
+        return None
     lines = []
-    for target, result in zip(client_updates(run), run.client_results["results"] if run.client_results else ()):
+    for target, result in zip(client_updates(run), run.client_results["results"]):
         if result.get("unreachable"):
             lines.append(f"{target['host']} became unreachable while {target['name']} was updated.")
         elif _has_failed(result):

@@ -40,8 +40,10 @@ def _usable(run: Run, process: ProcessData) -> set[str]:
     Patroni also connects to the members that etcd lists, but after a failure it has only its original hosts.
     """
     urls = set(process["endpoints"])
+    if process["type"] != GENERIC:
+        return urls
     schemes = {url.partition("://")[0] for url in urls}
-    for address in process["connected"] if process["type"] == GENERIC else ():
+    for address in process["connected"]:
         served = served_now(run, [f"{scheme}://{address}" for scheme in schemes or ("http", "https")])
         urls |= served if len(served) == 1 else {f"{scheme}://{address}" for scheme in schemes}
     return urls

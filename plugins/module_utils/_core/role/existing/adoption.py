@@ -42,9 +42,8 @@ def adoption_obstacles(options: Options, has_password: bool) -> t.Iterator[tuple
             f"it does not run {options['desired']['binary']}",
             "Install the same etcd version under the name etcd, and start the unit with that binary.",
         )
-    for key, value in unit_settings_of(instance).items() if "unit_settings" not in options["explicit"] else ():
-        if unit_problems({key: value}):
-            yield f"the role's unit cannot have {key}={value}", "Remove that from the unit, and restart it."
+    if "unit_settings" not in options["explicit"]:
+        yield from _unit_obstacles(options)
     if "wal-dir" in settings and (instance["shares_wal_parent"] or not settings["wal-dir"].endswith("/wal")):
         yield (
             f"the role cannot keep the WAL in {settings['wal-dir']}",
@@ -57,6 +56,12 @@ def adoption_obstacles(options: Options, has_password: bool) -> t.Iterator[tuple
         yield "authentication is enabled", "Set etcd_cluster_root_password, preferably in a vault."
     if options["tls"]:
         yield from _tls_obstacles(options)
+
+
+def _unit_obstacles(options: Options) -> t.Iterator[tuple[str, str]]:
+    for key, value in unit_settings_of(options["instance"]).items():
+        if unit_problems({key: value}):
+            yield f"the role's unit cannot have {key}={value}", "Remove that from the unit, and restart it."
 
 
 def _tls_obstacles(options: Options) -> t.Iterator[tuple[str, str]]:

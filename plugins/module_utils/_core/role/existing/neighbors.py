@@ -68,8 +68,9 @@ def _written_binary(run: Run) -> str:
 def neighbor_notes(run: Run) -> t.Iterator[str]:
     """The lines of the plan for a host whose member is started."""
     binary = _written_binary(run)
-    for user in users_of(run, binary) if binary else ():
-        yield f"~ {user} gets the new {binary} at its next start"
+    if binary:
+        for user in users_of(run, binary):
+            yield f"~ {user} gets the new {binary} at its next start"
     for one in _neighbors(run):
         if one["running"] and run.operation.reboots:
             returns = one["enabled"] or one["supervisor"]["kind"] == SYSTEMD
@@ -95,10 +96,14 @@ def check_neighbors(run: Run) -> t.Iterator[Refusal]:
     if _CODE in run.options["accept"]:
         return
     moved = {move["member"]["name"] for move in run.plan["plan"]}
-    for one in (one for one in run.everywhere if one.member_name in moved):
-        yield from _check_binary(one) if changes_version(one) else ()
-        yield from _check_starts(one)
-        yield from _check_quorum(one) if run.operation.reboots and one.member_name in run.plan["restart"] else ()
+    for host in run.everywhere:
+        if host.member_name not in moved:
+            continue
+        if changes_version(host):
+            yield from _check_binary(host)
+        yield from _check_starts(host)
+        if run.operation.reboots and host.member_name in run.plan["restart"]:
+            yield from _check_quorum(host)
 
 
 def _check_binary(run: Run) -> t.Iterator[Refusal]:

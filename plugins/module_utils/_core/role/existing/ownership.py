@@ -194,7 +194,8 @@ def _check_replaceable(options: Options) -> Refusal | None:
     if instance["image"]:
         step = "docs/guides/adopt.md lists the playbooks that work without adoption."
         return Refusal(code, f"{subject}: it runs etcd in a container", step)
-    for path in instance["overriding_drop_ins"] if replaces_unit(options) else ():
+    if replaces_unit(options) and instance["overriding_drop_ins"]:
+        path = instance["overriding_drop_ins"][0]
         step = "Merge it into the unit file (systemctl edit --full), and delete it."
         return Refusal(code, f"{subject}: {path} would override the role's unit", step)
     return None

@@ -210,16 +210,18 @@ def reclaim_unit(found: Discovery, options: Variables, entry_point: str) -> tupl
 
     Also returns warnings.
     """
-    for one in found.get("instances", ()) if OPERATIONS[entry_point].takes_over else ():
-        if _is_overwritten(one, options):
+    if not OPERATIONS[entry_point].takes_over:
+        return found, []
+    for instance in found.get("instances", ()):
+        if _is_overwritten(instance, options):
             own: InstanceData = {
-                **one,
+                **instance,
                 "managed": True,
-                "unit_binary": one["binary"],
+                "unit_binary": instance["binary"],
                 "config_dir": options["config_dir"],
             }
-            instances = [own if other is one else other for other in found["instances"]]
-            return {**found, "instances": instances}, [_overwritten_warning(one)]
+            instances = [own if other is instance else other for other in found["instances"]]
+            return {**found, "instances": instances}, [_overwritten_warning(instance)]
     return found, []
 
 

@@ -126,8 +126,10 @@ def _is_new(options: Options, observed: Observed) -> bool:
 
 def _members(run: Run) -> t.Iterator[tuple[Options, list[str]]]:
     """The options of each existing member, with the IP addresses or else the names at which it is reached."""
+    if run.options["network"]:
+        return
     kind = run.options["addressing"]["follows"]
-    for host, options in run.options_of.items() if not run.options["network"] else ():
+    for host, options in run.options_of.items():
         observed = run.reachable.get(host)
         if not observed or _is_new(options, observed):
             continue

@@ -107,12 +107,18 @@ def _obsolete_directory(run: Run) -> str:
 def file_changes(run: Run) -> t.Iterator[str]:
     """What staging would change apart from the certificates, as lines of the plan."""
     checksums, access, desired = run.observed["files"], run.observed["access"], run.desired
-    for one in desired["directories"]:
-        yield from _access_change(run, one, "0755") if access[one["path"]] else [f"+ create {one['path']}"]
+    for directory in desired["directories"]:
+        if access[directory["path"]]:
+            yield from _access_change(run, directory, "0755")
+        else:
+            yield f"+ create {directory['path']}"
     if run.observed["version"]:
-        for one in _configuration_files(run):
-            is_current = checksums[one["path"]] == hashlib.sha256(one["content"].encode()).hexdigest()
-            yield from _access_change(run, one, "0644") if is_current else [f"~ write {one['path']}"]
+        for file in _configuration_files(run):
+            is_current = checksums[file["path"]] == hashlib.sha256(file["content"].encode()).hexdigest()
+            if is_current:
+                yield from _access_change(run, file, "0644")
+            else:
+                yield f"~ write {file['path']}"
     else:
         # The settings depend on the version.
         yield from (f"~ write {path}" for path in (desired["settings_file"], desired["unit_file"]))

@@ -70,9 +70,10 @@ def history(run: Run) -> HistoryData:
     """The earlier history, and the moves and files that were just applied."""
     moves = () if run.certificates_only else run.plan["plan"]
     found = [[move["action"], label(move["member"])] for move in moves]
-    for host in run.certificate_plan["hosts"] if stages_certificates(run) else ():
-        due = {"renew": host["renews"], "trust": host["installs_ca"]}
-        found += [[action, host["name"]] for action in due if due[action]]
+    if stages_certificates(run):
+        for host in run.certificate_plan["hosts"]:
+            due = {"renew": host["renews"], "trust": host["installs_ca"]}
+            found += [[action, host["name"]] for action in due if due[action]]
     for one in run.everywhere:
         if one.change and one.change["changed_paths"] and is_new(run, one.change):
             found.append(["files", one.member_name])
@@ -108,7 +109,8 @@ def changes(run: Run) -> t.Iterator[str]:
         names.setdefault(_WORDS[action], []).append(name)
     for words in dict.fromkeys(_WORDS.values()):
         version = f" to etcd {run.desired['version']}" if words in ("Upgraded", "Downgraded") else ""
-        yield from [f"{words} {', '.join(sorted(set(names[words])))}{version}."] if words in names else ()
+        if words in names:
+            yield f"{words} {', '.join(sorted(set(names[words])))}{version}."
     yield from (text for text, read in _RESULTS.items() if any(is_new(run, read(one)) for one in run.everywhere))
     yield from dict.fromkeys(
         f"{verb} the {KINDS[name].title}."

@@ -85,7 +85,8 @@ def _plaintext(run: Run) -> t.Iterator[DifferenceData]:
         return
     if run.desired["is_foreign"]:
         urls = (url for some in urls_of(run.options["instance"]["settings"]).values() for url in some)
-        yield from () if any(url.startswith("https:") for url in urls) else [difference("+ serve HTTPS", TLS)]
+        if not any(url.startswith("https:") for url in urls):
+            yield difference("+ serve HTTPS", TLS)
     changes = {flag: (old or "", new or "") for flag, (old, new) in run.observed["host"]["changes"].items()}
     plain = [
         flag

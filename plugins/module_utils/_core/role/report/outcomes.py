@@ -202,9 +202,11 @@ def _remove(run: Run) -> Notes:
     if is_removed and not run.check_mode:
         yield _change(f"Removed {name}.")
         yield _new_endpoints(run)
-    yield from _removed_data(run, name) if name in run.host_of else ()
+    if name in run.host_of:
+        yield from _removed_data(run, name)
     if not run.check_mode:
-        yield from _secrets(run, [name] if is_removed else [])
+        removed = [name] if is_removed else []
+        yield from _secrets(run, removed)
     yield from (_leave_group(run, name, host) for host in former_hosts.hosts_in_group(run))
 
 

@@ -40,7 +40,8 @@ def _to_back_up(run: Run) -> t.Iterator[str]:
     options, desired = run.options, run.desired
     if desired["private_ca"] and not (run.maybe_checked and keyless(run)):
         host = f" on {desired['ca_host']}" if desired["ca_is_remote"] else ""
-        yield from [f"The CA keys: {options['ca_dir']}{host}"] if options.get("ca_dir") else ()
+        if options.get("ca_dir"):
+            yield f"The CA keys: {options['ca_dir']}{host}"
     if run.operation.takes_over and run.saved and run.saved["files"]:
         yield f"The variables: {', '.join(run.saved['files'])}"
     if run.operation.only_backs_up:

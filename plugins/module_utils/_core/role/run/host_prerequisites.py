@@ -60,9 +60,12 @@ def host_preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> t.
         return
     yield from check_trusted_cas(run)
     # A restore is not held up by a setting, and verifies those that it starts the members with.
-    yield from overridden_settings(run) if run.desired["manages_authentication"] else ()
-    yield from check_own_address(run) if run.desired["manages_host"] else ()
-    yield from check_source(run) if run.operation.installs else ()
+    if run.desired["manages_authentication"]:
+        yield from overridden_settings(run)
+    if run.desired["manages_host"]:
+        yield from check_own_address(run)
+    if run.operation.installs:
+        yield from check_source(run)
     # etcd silently ignores unknown settings. A version change has checked them against its target.
     if run.options["settings"] and observed["version"] and not run.desired["version"]:
         yield from invalid_variables(settings_problems())
