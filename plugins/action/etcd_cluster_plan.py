@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ..plugin_utils._action import Action, Result, show
-from ..plugin_utils._strategy import strategy_problems
+from ..plugin_utils._play import strategy_problems
 
 
 class ActionModule(Action):

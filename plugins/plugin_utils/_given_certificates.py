@@ -11,7 +11,20 @@ import typing as t
 
 from ansible.plugins.loader import lookup_loader
 
+from ..module_utils._core.records.options import Options
+from ..module_utils._core.role.install.addresses import is_tentative
+from ..module_utils._core.role.run.state import OPTIONS, PREFIX, Run
+from ..module_utils._core.role.tls.certificates import given_certificate_checks
 from ..module_utils._module.etcd_certificate_check import CERTIFICATE, check_files
+
+
+def check_given_options(options: Options, loader: t.Any, templar: t.Any, task_vars: dict[str, t.Any]) -> None:
+    """Verifies the certificates that a host's options name, if the run installs them and the address is final."""
+    desired = options["desired"]
+    if is_tentative(options["addressing"]) or not (desired["given_certificates"] and desired["manages_certificates"]):
+        return
+    variables = {**task_vars, OPTIONS: options, f"{PREFIX}plan": None}
+    check_given(given_certificate_checks(Run(variables, templar.template)), loader, templar, variables)
 
 
 def check_given(

@@ -20,6 +20,7 @@ from ..module_utils._core.options.command_line import repeated
 from ..module_utils._core.options.converters import is_literal_empty_list
 from ..module_utils._core.options.variables import PREFIX, RECIPIENTS
 from ..module_utils._core.records.options import CommandLine
+from ..module_utils._core.role.run.state import OPTIONS
 from ._compat import as_data, command_line, extra_variables, inventory_variables, parsed_command_line
 
 DEFAULT_ADDRESS = "etcd_cluster__default_address"
@@ -64,6 +65,10 @@ class RoleVariables:
             raise parser.EvaluationError(str(error)) from None
         finally:
             self._templar.available_variables = original
+
+    def derive(self, name: str, parsed: parser.Parsed, options: t.Mapping[str, t.Any]) -> t.Any:
+        """Evaluates an internal variable of the role, as tasks will see it once the options are registered."""
+        return self.evaluate(name, {**parsed.values, OPTIONS: options})
 
     def explicit(self, task: t.Any) -> list[str]:
         """The variables that the user has set, without their prefix.

@@ -41,6 +41,7 @@ AROUND = {
 """What a run knows besides the variables of the role."""
 ENTRY_POINTS = {"etcd_cluster_upgrade_to": "upgrade", "etcd_cluster_downgrade_to": "downgrade"}
 """The entry points that a variable selects."""
+RUN_MODULE = "ansible_collections.quorum.etcd.plugins.plugin_utils._target.Target.run"
 
 
 class Role:
@@ -78,7 +79,7 @@ class Role:
         task.get_search_path = lambda: [str(ROLE)]
         templar = Templar(loader=self._loader, variables=known)
         action = action_loader.get("quorum.etcd.role_options", task, mock.Mock(), None, self._loader, templar, None)
-        with mock.patch.object(action, "_run_module", return_value={"address": None}):
+        with mock.patch(RUN_MODULE, return_value={"address": None}):
             return action.run(task_vars=known)
 
 

@@ -30,9 +30,9 @@ from ...module_utils._core.state.peer_urls import normalise
 from ...module_utils._formats.raft.bootstrap_files import BUMP, restored_cluster
 from ...module_utils._operations.backup.past_revisions import past_revisions
 from .._action import Result
+from .._play import strategy_problems
 from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, End, Step
-from .._strategy import strategy_problems
 from . import clients, discard, drift, identity, protections, restore_plan, root_password
 from .change import handshakes_call
 

@@ -15,9 +15,9 @@ from ...module_utils._core.role.report.changes import has_changed_password
 from ...module_utils._core.role.run.conditions import has_unverified_login
 from ...module_utils._core.role.tls import certificates
 from .._action import Result
+from .._play import strategy_problems
 from .._scope import CA_HOST, EACH_HOST, QUERY_HOST, writes
 from .._step import Call, Step
-from .._strategy import strategy_problems
 from . import ca
 from .jobs import verify_login
 

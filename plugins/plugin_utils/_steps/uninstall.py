@@ -15,9 +15,9 @@ from ...module_utils._core.role.install.installation import family_of, with_pack
 from ...module_utils._core.role.run.pending import needs_resuming
 from ...module_utils._core.service.jobs import STATE_DIR
 from .._action import Result
+from .._play import strategy_problems
 from .._scope import EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, Step
-from .._strategy import strategy_problems
 from . import change, discard, identity, members, protections, reports
 from .jobs import removal_call
 

@@ -12,6 +12,7 @@ import typing as t
 from dataclasses import dataclass, field
 
 from ..backup.encryption import has_private_key
+from ..records.options import Variables
 from . import clients
 from . import converters as types
 from .variables import PREFIX, VARIABLES, Kind
@@ -34,6 +35,11 @@ class Parsed:
     values: dict[str, t.Any] = field(default_factory=dict)
     errors: dict[str, str] = field(default_factory=dict)
     warnings: dict[str, str] = field(default_factory=dict)
+
+    @property
+    def variables(self) -> Variables:
+        """The values by their names without the prefix."""
+        return t.cast(Variables, {name[len(PREFIX) :]: value for name, value in self.values.items()})
 
 
 def parse(defined: t.Container[str], read: t.Callable[[str, t.Mapping[str, t.Any]], t.Any]) -> Parsed:

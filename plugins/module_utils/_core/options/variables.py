@@ -229,3 +229,7 @@ def flag_settings(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """The values of `flags()` by flag. Variables that are unset or empty are omitted."""
     given = {flag: options[name] for name, flag in flags().items() if options.get(name, "") not in ("", [])}
     return {flag: ",".join(value) if isinstance(value, list) else value for flag, value in given.items()}
+
+
+def with_prefix(values: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    return {PREFIX + name: value for name, value in values.items()}

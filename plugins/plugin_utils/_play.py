@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Refuses a plan in a play whose strategy would let every host carry out a plan of its own."""
+"""Checks the keywords of the play that runs the role."""
 
 from __future__ import annotations
 
@@ -11,7 +11,9 @@ import typing as t
 
 from ansible.plugins.loader import strategy_loader
 
+from ..module_utils._core.options.controller import missing_group
 from ..module_utils._core.refusals.refusal import STRATEGY_UNSUPPORTED, Refusal
+from ._action import IN_PLAYBOOK
 
 
 def strategy_problems(task: t.Any) -> t.Iterator[Refusal]:
@@ -25,3 +27,15 @@ def strategy_problems(task: t.Any) -> t.Iterator[Refusal]:
             "the whole group",
             "Set strategy: linear for this play, or in ansible.cfg.",
         )
+
+
+def check_task(task: t.Any, task_vars: t.Mapping[str, t.Any], group: str) -> Refusal | None:
+    """Refuses the role's first task if it does not run on the hosts that the user means."""
+    host = task_vars["inventory_hostname"]
+    groups = task_vars["groups"]
+    members = groups.get(group, ())
+    # A playbook runs on localhost if its group has no hosts.
+    if IN_PLAYBOOK in task_vars and host == "localhost" and host not in members:
+        named = (task_vars["hostvars"][name].get("etcd_cluster_group") for name in groups["all"])
+        return missing_group(group, groups, named)
+    return None

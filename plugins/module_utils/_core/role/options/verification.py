@@ -1,0 +1,83 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Decides whether a run may continue with a host's variables, and with the etcd that was found there."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...options import entry_points
+from ...options.controller import Controller, absent_hosts
+from ...options.parser import Parsed
+from ...records.options import Options
+from ...refusals.refusal import Refusal, combined, invalid_variables
+from ..existing.ownership import check_ownership
+from ..existing.takeover import replaces_unit, takeover_notes
+from ..install.addresses import address_warnings
+from ..run.operations import operation_of
+from .discovered import Discovered
+
+
+class Inputs(t.NamedTuple):
+    options: Options
+    parsed: Parsed
+    secrets: t.Mapping[str, t.Any]
+    discovered: Discovered
+    controller: Controller
+
+
+class Verified(t.NamedTuple):
+    warnings: list[str]
+    # What changes when the role's unit replaces another tool's.
+    takeover: list[str]
+    # The mistakes in variables that `check` reports instead of failing.
+    problems: list[str]
+    # Whether all variables that the role's templates use are valid.
+    can_render: bool
+
+
+def verify_options(inputs: Inputs, render_unit: t.Callable[[], str]) -> Verified | Refusal:
+    """Validates the variables, and then the ownership of the host's etcd. `render_unit` needs parsed variables."""
+    options = inputs.options
+    scope = inputs.discovered.scope
+    invalid = _invalid_input(inputs)
+    # In an adoption, a refusal of the existing member explains why a discovered value is invalid.
+    is_parsed = inputs.parsed.errors.keys().isdisjoint(scope.read + scope.checked)
+    if invalid and not (is_parsed and options["adopted"]):
+        return combined(invalid)
+
+    unit = render_unit() if replaces_unit(options) else ""
+    has_password = bool(inputs.secrets["etcd_cluster_root_password"])
+    ownership = check_ownership(options, inputs.discovered.found, has_password, unit)
+    if isinstance(ownership, Refusal):
+        return ownership
+    if invalid:
+        return combined(invalid)
+
+    problems: list[str] = []
+    can_render = scope.needs_all_hosts
+    if operation_of(options).compares and inputs.discovered.found:
+        is_foreign = options["desired"]["is_foreign"]
+        problems = entry_points.comparison_problems(inputs.parsed, inputs.discovered.defaults, is_foreign)
+        can_render = not (is_foreign or problems)
+    return Verified(
+        warnings=[*entry_points.warnings(scope, inputs.parsed, inputs.secrets), *ownership, *address_warnings(options)],
+        takeover=takeover_notes(options, unit) if unit else [],
+        problems=problems,
+        can_render=can_render,
+    )
+
+
+def _invalid_input(inputs: Inputs) -> list[Refusal]:
+    scope = inputs.discovered.scope
+    refusals: list[Refusal] = []
+    settings = {}
+    if scope.needs_all_hosts:
+        refusals += absent_hosts(inputs.options.get("group", ""), inputs.controller)
+        if not inputs.parsed.errors:
+            settings = inputs.options["desired"]["settings"]
+    problems = entry_points.problems(scope, inputs.parsed, inputs.secrets, settings, inputs.controller)
+    return [*refusals, *invalid_variables(problems)]

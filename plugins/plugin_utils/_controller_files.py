@@ -1,0 +1,49 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Gives the validation of the role's variables access to the inventory and to the files on the controller."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import typing as t
+from pathlib import Path
+
+from ansible.errors import AnsibleError
+
+from ..module_utils._core.options.controller import Controller
+
+# Ansible's search for a file, which takes a directory name such as "files" and a path.
+Search = t.Callable[[str, str], str]
+
+
+def describe_controller(
+    task_vars: t.Mapping[str, t.Any], may_be_absent: list[str], search: Search, derive: t.Callable[[str], t.Any]
+) -> Controller:
+    """Returns the controller as a task sees it. `derive` evaluates an internal variable of the role."""
+    return Controller(
+        host=task_vars["inventory_hostname"],
+        groups=task_vars["groups"],
+        hosts_in_run=[*task_vars["ansible_play_batch"], *may_be_absent],
+        find_file=lambda path: _find_file(path, search),
+        absolute_path=_absolute_path,
+        inventory_dirs=lambda: derive("inventory_dirs"),
+        former_ca_dirs=lambda: [path for path in derive("former_ca_dirs") if os.path.exists(path)],
+    )
+
+
+def _find_file(path: str, search: Search) -> str:
+    """Searches where the copy module does, then in the working directory."""
+    if not path:
+        return ""
+    with contextlib.suppress(AnsibleError):
+        path = search("files", path)
+    path = _absolute_path(path)
+    return path if os.path.isfile(path) else ""
+
+
+def _absolute_path(path: str) -> str:
+    return str(Path(os.path.expanduser(path)).absolute())

@@ -1,0 +1,79 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which of a host's problems refuses the run, and what may be rendered from its variables."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options import entry_points, parser
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options.controller import Controller
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options.variables import with_prefix
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.options.discovered import Discovered
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.options.verification import Inputs, verify_options
+
+from tests.unit.plugins.module_utils._core.role.instances import POD, instance
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run
+
+UNIT = "[Service]\nEnvironment=QUORUM_ETCD_UNIT=\nExecStart=/usr/bin/etcd\n"
+
+
+def verified(entry_point, member=None, in_run=HOSTS, is_reachable=True, **variables):
+    """`member` is another tool's instance on the host."""
+    run = Run(entry_point)
+    if member and entry_point != "main":
+        run.discover(member)
+    options = run.of["h1"]["options"]
+    if entry_point == "adopt":
+        options["adopted"] = {"data_dir": {"value": "/var/lib/etcd", "is_default": False}}
+    raw = with_prefix(variables)
+    parsed = parser.parse(raw, lambda name, _values: raw[name])
+    found = {"instances": [member] if member else []} if is_reachable else {}
+    discovered = Discovered(found, options["instance"], {}, {}, {}, "", entry_points.scope_of(entry_point, {}))
+    controller = Controller("h1", {"all": HOSTS, "etcd": HOSTS}, in_run, str, str, list, list)
+    return verify_options(
+        Inputs(options, parsed, dict.fromkeys(parser.SECRETS, ""), discovered, controller), lambda: UNIT
+    )
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "situation", "code"),
+    [
+        ("main", {"peer_port": 0}, "invalid_variable"),
+        ("main", {"in_run": ["h1"]}, "needs_all_hosts"),
+        ("main", {"member": instance()}, "managed_elsewhere"),
+        ("main", {"member": instance(), "peer_port": 0}, "invalid_variable"),
+        ("adopt", {"member": instance(), "peer_port": 0}, "invalid_variable"),
+        # The invalid value may have been discovered, unless it has the wrong type.
+        ("adopt", {"member": instance(supervisor=POD), "peer_port": 0}, "not_adoptable"),
+        ("adopt", {"member": instance(supervisor=POD), "peer_port": "many"}, "invalid_variable"),
+    ],
+)
+def test_the_refusal_names_the_first_cause(entry_point, situation, code):
+    assert verified(entry_point, **situation).code == code
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "situation", "can_render", "problems"),
+    [
+        ("main", {}, True, 0),
+        ("status", {"preset": "fast", "in_run": ["h1"]}, False, 0),
+        ("check", {}, True, 0),
+        ("check", {"preset": "fast"}, False, 1),
+        ("check", {"preset": "fast", "member": instance()}, False, 0),
+        ("check", {"is_reachable": False}, False, 0),
+    ],
+)
+def test_templates_are_rendered_only_from_validated_variables(entry_point, situation, can_render, problems):
+    result = verified(entry_point, **situation)
+    assert (result.can_render, len(result.problems)) == (can_render, problems)
+
+
+def test_only_an_adoption_compares_the_units():
+    member = instance(directives=[["Service", "Restart", "no"]], unused=["/etc/default/etcd"])
+    assert verified("adopt", member).takeover
+    assert not verified("restart", member).takeover
+
+
+def test_a_warning_of_the_parser_is_passed_on():
+    assert ["etcd_cluster_name" in warning for warning in verified("main", name=7).warnings] == [True]
