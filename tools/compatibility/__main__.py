@@ -48,7 +48,11 @@ def command_for(part: str) -> list[str]:
 
 def run_part(part: str, environment: Mapping[str, str]) -> results.Result:
     done = subprocess.run([sys.executable, "-m", *command_for(part)], env=environment, check=False)
-    return {"date": datetime.date.today().isoformat(), "passed": done.returncode == 0}
+    return {
+        "collection": pythons.collection_version(),
+        "date": datetime.date.today().isoformat(),
+        "passed": done.returncode == 0,
+    }
 
 
 def main(arguments: Sequence[str]) -> int:

@@ -39,7 +39,7 @@ and removes a member, then takes and verifies a snapshot. `make compatibility` r
 "–" marks a combination that ansible-core does not support.
 
 The role and the playbooks are tested in CI on ansible-core 2.22 with Python 3.14. `make test-all` also runs every
-playbook, `--limit` and a refusal on 2.18. On the versions in between, CI runs the unit tests.
+playbook, `--limit` and a refusal on 2.18. On the versions in between, `make matrix` runs only the unit tests.
 
 ansible-core 2.18 and 2.19 no longer receive upstream fixes. They remain supported while these tests pass, because
 they are the last versions that manage hosts with Python 3.8, such as Ubuntu 20.04.
@@ -48,6 +48,12 @@ they are the last versions that manage hosts with Python 3.8, such as Ubuntu 20.
 
 Outcomes = Mapping[str, str]
 """The outcome by host Python version."""
+
+
+def collection_version() -> str:
+    """Returns the version in galaxy.yml, which is recorded with each result."""
+    galaxy = Path(__file__).resolve().parents[2] / "galaxy.yml"
+    return str(yaml.safe_load(galaxy.read_text())["version"])
 
 
 def numbers(python: str) -> tuple[int, ...]:
@@ -117,7 +123,7 @@ def run_all(chosen: Iterable[Pair] | None = None) -> bool:
             f"{pair.name:10} {', '.join(f'{python} {status}' for python, status in data[pair.name].items())}",
             flush=True,
         )
-    record = {"date": datetime.date.today().isoformat(), "pairs": data}
+    record = {"collection": collection_version(), "date": datetime.date.today().isoformat(), "pairs": data}
     RECORD.write_text(json.dumps(record, indent=1) + "\n")
     return not any(FAILED in statuses.values() for statuses in data.values())
 
@@ -131,4 +137,5 @@ def section() -> str:
         rows.append(
             [*name.split("-"), *(CELLS[statuses[version]] if version in statuses else "" for version in versions)]
         )
-    return TEXT + "".join(f"| {' | '.join(row)} |\n" for row in rows) + f"\nLast run: {record['date']}.\n"
+    last_run = f"\nLast run: {record['date']} (collection {record['collection']}). Later changes are not covered.\n"
+    return TEXT + "".join(f"| {' | '.join(row)} |\n" for row in rows) + last_run

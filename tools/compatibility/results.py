@@ -26,7 +26,8 @@ untested ones.
 ## Clusters of other tools
 
 [Existing clusters](../guides/adopt.md#supported-playbooks) lists the tested playbooks for each tool. kubeadm is tested
-with a real kubelet and containerd, and k3s with a stand-in.
+with a real kubelet and containerd, and k3s only with a stand-in: an etcd whose client port, like that of k3s, serves
+only gRPC.
 """
 HEAD = """# Compatibility
 
@@ -35,16 +36,20 @@ This generated page lists the tested versions of etcd, ansible-core and Python, 
 ## etcd
 
 `make compatibility RELEASE=3.6` runs the integration tests and scenarios on that etcd version, adds the result to
-`tools/compatibility/results.json`, and regenerates this page. A result covers the features that existed on its date.
+`tools/compatibility/results.json`, and regenerates this page.
 
-- The integration tests are those of the modules, the client and the inventory plugin. Those of the playbooks are not
-  included.
+Each result names the version of the collection that was in development when the tests ran. It covers the code of that
+day, and no later change, even within the same version. Other patch releases of etcd are not covered.
+
+- The integration tests are those of the modules, their etcd client and the inventory plugin. Those of the playbooks
+  are not included.
 - The scenarios test the modules and the role in containers.
 - Tests that need other versions, such as an upgrade from 3.4, do not run.
 """
 
 
 class Result(TypedDict):
+    collection: str
     date: str
     passed: bool
 
@@ -80,4 +85,5 @@ def _last_run(results: Results, series: str, part: str) -> str:
         return "never"
     release = max(tested, key=lambda one: (results[one][part]["date"], numbers(one)))
     result = results[release][part]
-    return f"{release} {'passed' if result['passed'] else '**failed**'} on {result['date']}"
+    outcome = "passed" if result["passed"] else "**failed**"
+    return f"{release} {outcome} on {result['date']} (collection {result['collection']})"

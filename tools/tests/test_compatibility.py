@@ -10,14 +10,14 @@ from tools.compatibility import results
 
 def test_each_part_shows_its_latest_run_within_the_minor_version():
     recorded = {
-        "3.10.0": {"molecule": {"date": "2026-01-01", "passed": True}},
-        "3.5.9": {"molecule": {"date": "2026-03-01", "passed": False}},
-        "3.5.30": {part: {"date": "2026-02-01", "passed": True} for part in results.PARTS},
+        "3.10.0": {"molecule": {"collection": "0.1.0", "date": "2026-01-01", "passed": True}},
+        "3.5.9": {"molecule": {"collection": "0.3.0", "date": "2026-03-01", "passed": False}},
+        "3.5.30": {part: {"collection": "0.2.0", "date": "2026-02-01", "passed": True} for part in results.PARTS},
     }
 
     assert results.rows(recorded) == [
-        ("3.5", "3.5.30 passed on 2026-02-01", "3.5.9 **failed** on 2026-03-01"),
-        ("3.10", "never", "3.10.0 passed on 2026-01-01"),
+        ("3.5", "3.5.30 passed on 2026-02-01 (collection 0.2.0)", "3.5.9 **failed** on 2026-03-01 (collection 0.3.0)"),
+        ("3.10", "never", "3.10.0 passed on 2026-01-01 (collection 0.1.0)"),
     ]
 
 
