@@ -5,9 +5,9 @@ breaking_changes:
     so remove it.'
   - '**Secrets are deleted on a host that leaves.** ``remove`` and ``replace`` delete the role''s keys,
     certificates and timers there. Give other programs their own keys.'
-  - '**Clusters with the same name get separate directories.** With a sibling inventory, new CAs and backups
-    get a suffix; update jobs that copy them. If two clusters share CAs, copy the directory and set ``etcd_cluster_ca_dir``
-    for each before a CA rotation.'
+  - '**Clusters with the same name get separate directories.** If a neighboring inventory has the same
+    cluster name, new CAs and backups get a suffix; update jobs that copy them. If two clusters share
+    CAs, copy the directory and set ``etcd_cluster_ca_dir`` for each before a CA rotation.'
   - '**Do not finish an interrupted restore with an earlier release.** ``restore`` kills the old members,
     and starts at a high Raft index and above the replaced revision, which can add several billion.'
   - '**Manual edits of a job''s units are overwritten.** Move them to drop-ins.'

@@ -21,9 +21,9 @@ breaking_changes:
   - 'In check mode, ``state: promoted`` predicts the promotion of a member that is not registered or has
     not started. ``state: present`` succeeds without quorum for the unstarted voter that would restore
     it.'
-  - A membership change no longer waits for ``wait_timeout`` if that cannot help. It fails at once with
-    the code that would remain, or after 15 s if a join that makes no progress has stopped or delays the
-    removal of a dead member.
+  - A membership change no longer waits for ``wait_timeout`` if that cannot help. It fails at once if
+    it would still be refused after the wait. It waits only 15 s for another member's join that makes
+    no progress, if that learner has stopped or the task removes a dead member.
   - A full disk or an unknown failure of age during a decryption is ``path_unusable`` instead of ``snapshot_damaged``.
   - Deleting ``etcd_cluster_backup_recipients`` no longer ends encryption, and a run that would store
     plaintext is refused with ``recipients_missing``. Set it to a literal empty list for one run.
@@ -34,6 +34,6 @@ breaking_changes:
   - New hosts that are restored from an encrypted backup count as an encrypting cluster. For a copy with
     plain backups, such as staging, set ``etcd_cluster_backup_recipients`` to ``[]``.
   - '``restore`` and ``recover`` refuse a snapshot that fills the quota. Raise the quota, or accept ``quota_exceeded``.'
-  - A replay result that 0.4.0 saved under the name of its backup no longer wins over that backup. To
-    restore the result itself, copy it to another name. If it was deleted, repeating its command is refused
-    instead of restoring again.
+  - A point-in-time restore with 0.4.0 saved its result under the name of the backup that it started from.
+    That name now selects the original backup; to restore the result itself, copy it to another name.
+    If the result was deleted, repeating that restore is refused with ``already_restored``.

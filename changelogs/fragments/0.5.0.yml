@@ -1,5 +1,7 @@
 ---
 release_summary: >-
-  Backups stay encrypted until you turn encryption off, and plans show every protection that a run removes. A
-  point-in-time restore can be finished and repeated from any host's backup, and a restored cluster has room for writes.
-  If you encrypt backups, read the security fixes and ``docs/reference/upgrade-notes.md``.
+  ``restore`` can copy deleted keys from a backup into the running cluster, without an outage. Backups stay encrypted
+  until you turn encryption off, and an interrupted point-in-time restore can be finished from any host's backup.
+  ``etcd_member`` can preview a join in check mode, and waits for slow snapshot transfers. ``status`` and ``check`` list
+  repairs in the order in which they work, and warn about etcd's security advisories. ``molecule test`` works in a fresh
+  clone. Before you upgrade, read ``docs/reference/upgrade-notes.md`` and, if you encrypt backups, the security fixes.

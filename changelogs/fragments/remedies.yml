@@ -10,3 +10,7 @@ bugfixes:
   - status, check - the step for a stopped member of another tool restarts no other member, and a printed
     ``systemctl start`` does not wait for a quorum that is missing.
   - deploy, replace - a repeated join no longer fails if the earlier learner starts between the inspection and the plan.
+  - status, check - no longer suggest a removal or a recovery for a member that still has its data, if the inventory has
+    changed its name, address and directory. Two hosts with the same member name no longer share their findings.
+  - status, check - a member that was added again while its host still has the old data no longer counts as outside the
+    inventory.

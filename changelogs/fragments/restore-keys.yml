@@ -13,3 +13,6 @@ bugfixes:
   - >-
     restore playbook - no listed entry restored a deleted Kubernetes namespace, and the list of backups recommended the
     newest one, which may already lack the data.
+  - >-
+    etcd_cluster role - playbooks that need every host refuse with ``host_unreachable`` if the first host of the group
+    is unreachable. They crashed before.

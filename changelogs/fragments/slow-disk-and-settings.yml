@@ -1,5 +1,6 @@
 ---
 minor_changes:
+  - client_files - return ``can_wait``.
   - etcd_certificate_plan - return ``ca_causes``.
   - etcd_host_info - return ``unreadable`` for a timer whose status file cannot be read.
 bugfixes:

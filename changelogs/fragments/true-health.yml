@@ -2,6 +2,7 @@
 minor_changes:
   - etcd_cluster_info - add ``receiving_snapshot`` to each member, and the findings ``receiving_snapshot``, ``vote_lost``
     and ``links_unverified``.
+  - etcd_host_info - return ``history.lost_votes``.
   - etcd_member - a removal warns about the alarms that stay active, and names the task that disarms them.
 bugfixes:
   - etcd_member - wait for a learner as long as it is receiving its snapshot, up to ``wait_timeout``. Before, a transfer
