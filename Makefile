@@ -168,7 +168,7 @@ format: environment ## Format the Python code and sort its imports
 
 .PHONY: changelog
 changelog: environment ## Generate CHANGELOG.md and CHANGELOG.rst
-	@.venv/bin/antsibull-changelog release --update-existing --refresh --reload-plugins
+	@.venv/bin/python -m tools.changelog
 
 .PHONY: release
 release: environment releases ## Run test-all, then build, test and tag a release [VERSION=1.2.3]

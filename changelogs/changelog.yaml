@@ -411,9 +411,6 @@ releases:
         role'
       name: role_options
       namespace: ''
-    - description: 'Internal: Run a step of the etcd\_cluster role'
-      name: role_step
-      namespace: ''
     - description: 'Internal: Show the summary of a run of the etcd\_cluster role'
       name: role_summary
       namespace: ''
@@ -439,10 +436,10 @@ releases:
   0.3.0:
     changes:
       breaking_changes:
-      - '**Clusters with the same name get separate directories.** With a sibling
-        inventory, new CAs and backups get a suffix; update jobs that copy them. If
-        two clusters share CAs, copy the directory and set ``etcd_cluster_ca_dir``
-        for each before a CA rotation.'
+      - '**Clusters with the same name get separate directories.** If a neighboring
+        inventory has the same cluster name, new CAs and backups get a suffix; update
+        jobs that copy them. If two clusters share CAs, copy the directory and set
+        ``etcd_cluster_ca_dir`` for each before a CA rotation.'
       - '**Do not finish an interrupted restore with an earlier release.** ``restore``
         kills the old members, and starts at a high Raft index and above the replaced
         revision, which can add several billion.'
@@ -682,24 +679,8 @@ releases:
     - side-effects.yml
     - step-scopes.yml
     modules:
-    - description: 'Internal: Create private CAs, or encrypt their keys'
-      name: ca_files
-      namespace: ''
     - description: List the alarms of an etcd cluster
       name: etcd_alarm_info
-      namespace: ''
-    - description: 'Internal: Sign another tool''s expired certificates again, or
-        install the results'
-      name: expired_certificates
-      namespace: ''
-    - description: 'Internal: Stop units and delete files'
-      name: host_cleanup
-      namespace: ''
-    - description: 'Internal: Describe a member''s data, or set it aside'
-      name: member_data
-      namespace: ''
-    - description: 'Internal: Reset the root password with a certificate'
-      name: root_password_reset
       namespace: ''
     release_date: '2026-12-29'
   0.4.0:
@@ -857,13 +838,6 @@ releases:
     - unloaded-variables.yml
     - usability.yml
     - verbose-output.yml
-    modules:
-    - description: 'Internal: List, fetch or add to the backups on a host'
-      name: member_backups
-      namespace: ''
-    - description: 'Internal: Apply a member''s WAL to a copy of a backup'
-      name: member_replay
-      namespace: ''
     release_date: '2026-12-31'
   0.5.0:
     changes:
@@ -887,13 +861,15 @@ releases:
         ``learner_not_live``. Its finding is the warning ``receiving_snapshot`` instead
         of ``member_unhealthy``.
       - A membership change no longer waits for ``wait_timeout`` if that cannot help.
-        It fails at once with the code that would remain, or after 15 s if a join
-        that makes no progress has stopped or delays the removal of a dead member.
+        It fails at once if it would still be refused after the wait. It waits only
+        15 s for another member's join that makes no progress, if that learner has
+        stopped or the task removes a dead member.
+      - A point-in-time restore with 0.4.0 saved its result under the name of the
+        backup that it started from. That name now selects the original backup; to
+        restore the result itself, copy it to another name. If the result was deleted,
+        repeating that restore is refused with ``already_restored``.
       - A removal by a ``member_id`` that was rounded to a floating-point number fails
         with ``ambiguous_identity`` instead of reporting ``ok``.
-      - A replay result that 0.4.0 saved under the name of its backup no longer wins
-        over that backup. To restore the result itself, copy it to another name. If
-        it was deleted, repeating its command is refused instead of restoring again.
       - Deleting ``etcd_cluster_backup_recipients`` no longer ends encryption, and
         a run that would store plaintext is refused with ``recipients_missing``. Set
         it to a literal empty list for one run.
@@ -933,6 +909,8 @@ releases:
       - etcd_cluster role - encrypted backups were ignored when the role selected
         the cluster's backup directory and CA directory, and retention and ``status``
         took the result of a replay for a backup.
+      - etcd_cluster role - playbooks that need every host refuse with ``host_unreachable``
+        if the first host of the group is unreachable. They crashed before.
       - etcd_cluster role - show the timers, encryption, recipients, off-site copies,
         rehearsals, retention and sandbox settings that a run removes before the change,
         also with ``--check`` alone.
@@ -985,6 +963,8 @@ releases:
         and no longer ``snapshot_damaged``.
       - status, check - a member that never started is ``member_unstarted`` instead
         of ``data_lost``.
+      - status, check - a member that was added again while its host still has the
+        old data no longer counts as outside the inventory.
       - status, check - a playbook that would refuse is dropped without the other
         remedies of its step. ``recover`` is not offered if no host has usable data.
       - status, check - a split cluster no longer also gets findings about its peer
@@ -992,6 +972,9 @@ releases:
       - status, check - give working steps for members outside the group, lost hosts
         whose member has another name, damaged learners, and repairs that an unfinished
         join blocks.
+      - status, check - no longer suggest a removal or a recovery for a member that
+        still has its data, if the inventory has changed its name, address and directory.
+        Two hosts with the same member name no longer share their findings.
       - status, check - the first finding has a step that can be taken now. Before,
         all findings could wait for each other, for example when a voting member that
         never started had cost the quorum.
@@ -1012,6 +995,7 @@ releases:
         file, with its comments.
       - check - fail with ``offsite_unencrypted`` while a timer of an encrypting cluster
         copies plaintext off-site.
+      - client_files - return ``can_wait``.
       - cluster_findings, status_table - include that warning.
       - etcd_certificate_plan - return ``ca_causes``.
       - etcd_cluster role - ``status`` and ``check`` warn about etcd's security advisories
@@ -1021,6 +1005,7 @@ releases:
       - etcd_cluster_info - add ``receiving_snapshot`` to each member, and the findings
         ``receiving_snapshot``, ``vote_lost`` and ``links_unverified``.
       - etcd_host_info - return ``backups.settings`` and ``service.hardening``.
+      - etcd_host_info - return ``history.lost_votes``.
       - etcd_host_info - return ``unreadable`` for a timer whose status file cannot
         be read.
       - etcd_member - ``state=present`` returns the ``environment`` of an unstarted
@@ -1048,10 +1033,14 @@ releases:
         is one group.
       - restore, etcd_backup - an identity file may have a BOM, indentation or UTF-16,
         and any mix of classic, post-quantum and SSH keys.
-      release_summary: Backups stay encrypted until you turn encryption off, and plans
-        show every protection that a run removes. A point-in-time restore can be finished
-        and repeated from any host's backup, and a restored cluster has room for writes.
-        If you encrypt backups, read the security fixes and ``docs/reference/upgrade-notes.md``.
+      release_summary: '``restore`` can copy deleted keys from a backup into the running
+        cluster, without an outage. Backups stay encrypted until you turn encryption
+        off, and an interrupted point-in-time restore can be finished from any host''s
+        backup. ``etcd_member`` can preview a join in check mode, and waits for slow
+        snapshot transfers. ``status`` and ``check`` list repairs in the order in
+        which they work, and warn about etcd''s security advisories. ``molecule test``
+        works in a fresh clone. Before you upgrade, read ``docs/reference/upgrade-notes.md``
+        and, if you encrypt backups, the security fixes.'
       security_fixes:
       - etcd_cluster role - refuse with ``recipients_missing`` to store a backup or
         write the backup timer of an encrypting cluster if ``etcd_cluster_backup_recipients``
@@ -1076,8 +1065,4 @@ releases:
     - restore-keys.yml
     - slow-disk-and-settings.yml
     - true-health.yml
-    modules:
-    - description: 'Internal: Copy selected keys from a backup into the running cluster'
-      name: member_keys
-      namespace: ''
     release_date: '2026-12-31'

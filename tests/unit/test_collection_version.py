@@ -11,6 +11,7 @@ import yaml
 
 from tests.support.documentation import ROOT
 from tools.docs import porting_fragments
+from tools.interface.extract import PRIVATE_PLUGINS
 
 RELEASES = yaml.safe_load((ROOT / "changelogs/changelog.yaml").read_text())["releases"]
 
@@ -27,9 +28,10 @@ def test_every_version_added_is_in_the_changelog():
     assert added <= RELEASES.keys()
 
 
-def test_the_changelog_lists_every_module():
+def test_the_changelog_lists_every_module_except_the_private_ones():
     listed = {module["name"] for release in RELEASES.values() for module in release.get("modules", ())}
-    assert {file.stem for file in ROOT.glob("plugins/modules/[!_]*.py")} <= listed
+    assert {file.stem for file in ROOT.glob("plugins/modules/[!_]*.py")} - PRIVATE_PLUGINS <= listed
+    assert not listed & PRIVATE_PLUGINS
 
 
 def test_the_breaking_changes_are_those_of_the_upgrade_notes():
