@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ..module_utils._core.output.report import refusal_result
 from ..plugin_utils._action import Action, Result, show
 from ..plugin_utils._play import strategy_problems
 
@@ -17,7 +18,7 @@ class ActionModule(Action):
 
     def execute(self, task_vars: dict[str, t.Any]) -> Result:
         for problem in strategy_problems(self._task):
-            return {"failed": True, "msg": problem}
+            return {"failed": True, **refusal_result(problem)}
         planned: Result = self._execute_module(task_vars=task_vars, wrap_async=self._task.async_val)
         # Ansible shows no diff for a refused plan.
         if planned.get("failed"):

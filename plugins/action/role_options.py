@@ -61,6 +61,7 @@ class ActionModule(Action):
         self._entry_point = entry_points.selected(self._arguments["entry_point"], task_vars)
         self._operation = OPERATIONS[self._entry_point]
         self._task_vars = task_vars
+        self._role_id = task_vars.get("role_uuid", "")
         self._known_options: t.Mapping[str, t.Any] = {}
         self._host = HostDiscovery(self.target(task_vars["inventory_hostname"]))
         raw = {
@@ -79,7 +80,7 @@ class ActionModule(Action):
             # The role's next task refuses once for all such hosts.
             if task_vars.get("ansible_role_name") != ROLE or CALLER_CONTEXT in task_vars:
                 raise
-            return {"changed": False, "connection_error": str(error)}
+            return {"changed": False, "connection_error": str(error), "role_id": self._role_id}
 
     def options(self, _task_vars: dict[str, t.Any]) -> t.Mapping[str, t.Any]:
         return self._known_options
@@ -126,6 +127,7 @@ class ActionModule(Action):
         facts = {
             **facts,
             **discovered.facts,
+            "role_id": self._role_id,
             "instance": discovered.instance,
             "requests_plaintext": self._variables.requests_plaintext(),
             "accept_is_extra": is_extra_variable(self._task, "etcd_cluster_accept"),

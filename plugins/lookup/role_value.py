@@ -46,5 +46,8 @@ class LookupModule(LookupBase):  # type: ignore[misc]
     def run(self, terms: list[str], variables: t.Any = None, **_options: t.Any) -> list[t.Any]:
         if OPTIONS not in variables or not set(terms) <= set(VALUES):
             raise AnsibleLookupError(f"No value for {terms}. This lookup works only in the role etcd_cluster.")
+        # Ansible evaluates a task's loop even on a host that skips the role.
+        if variables[OPTIONS].get("skipped"):
+            return [[] for _name in terms]
         run = Run(variables, self._templar.template)
         return [VALUES[name](run) for name in terms]

@@ -16,9 +16,11 @@ from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 from ..module_utils._core.output.failure_text import brief_result, failure_text
+from ..module_utils._core.output.report import refusal_result
 from ..module_utils._core.refusals import advice
 from ..module_utils._core.role.run.consents import with_earlier_consents
-from ..module_utils._core.role.run.state import EXCLUDED_HOST, OPTIONS, is_foreign
+from ..module_utils._core.role.run.play import task_skipped
+from ..module_utils._core.role.run.state import EXCLUDED_HOST, OPTIONS, MissingState, Run, is_foreign
 from ._compat import fail_with_text
 from ._excluded import as_excluded_host
 from ._progress import task_start
@@ -79,16 +81,21 @@ class Action(ActionBase):  # type: ignore[misc]
         return controller(self)
 
     def _execute(self, variables: dict[str, t.Any]) -> Result:
-        if EXCLUDED_HOST not in variables:
-            return self.execute(variables)
-        return as_excluded_host(self.execute, variables, self.target(variables[EXCLUDED_HOST]).variables, self._templar)
+        try:
+            if EXCLUDED_HOST not in variables:
+                return self.execute(variables)
+            of_host = self.target(variables[EXCLUDED_HOST]).variables
+            return as_excluded_host(self.execute, variables, of_host, self._templar)
+        except MissingState as missing:
+            return {"failed": True, **refusal_result(task_skipped(str(missing)))}
 
     def _advice_context(self, task_vars: dict[str, t.Any]) -> str:
         """A task that runs once has the variables of the play's first host, which may be unreachable or new."""
         if task_vars.get("ansible_role_name") != ROLE:
             return advice.MODULE
-        others = [task_vars["hostvars"][host] for host in task_vars["ansible_play_batch"] if self._task.run_once]
-        return advice.FOREIGN if any(is_foreign(one.get(OPTIONS)) for one in (task_vars, *others)) else advice.PLAYBOOK
+        run = Run(task_vars, self._templar.template)
+        hosts = run.batch if self._task.run_once else [run.host]
+        return advice.FOREIGN if any(is_foreign(run.of(host).maybe_options) for host in hosts) else advice.PLAYBOOK
 
     def _is_brief(self, task_vars: dict[str, t.Any]) -> bool:
         """The default callback would print the whole result as one line. Other callbacks, and -v, get all of it."""

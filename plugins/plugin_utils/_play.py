@@ -13,7 +13,9 @@ from ansible.plugins.loader import strategy_loader
 
 from ..module_utils._core.options.controller import missing_group
 from ..module_utils._core.refusals.refusal import STRATEGY_UNSUPPORTED, Refusal
-from ._action import IN_PLAYBOOK
+from ..module_utils._core.role.run.play import check_keywords
+from ..module_utils._core.role.run.state import EXCLUDED_HOST
+from ._action import IN_PLAYBOOK, ROLE
 
 
 def strategy_problems(task: t.Any) -> t.Iterator[Refusal]:
@@ -38,4 +40,7 @@ def check_task(task: t.Any, task_vars: t.Mapping[str, t.Any], group: str) -> Ref
     if IN_PLAYBOOK in task_vars and host == "localhost" and host not in members:
         named = (task_vars["hostvars"][name].get("etcd_cluster_group") for name in groups["all"])
         return missing_group(group, groups, named)
-    return None
+    # The role itself inspects the hosts outside --limit in a task that runs once.
+    if task_vars.get("ansible_role_name") != ROLE or EXCLUDED_HOST in task_vars:
+        return None
+    return check_keywords(host, len(members), task.run_once, task.delegate_to)

@@ -49,8 +49,8 @@ STATE = {PREFIX + one.name for one in vars(Run).values() if hasattr(one, "shared
 def included(task):
     name = task.get("ansible.builtin.import_tasks") or task.get("ansible.builtin.include_tasks", "")
     name = name.removeprefix("{{ role_path }}/tasks/")
-    if "ansible_limit" in name:
-        return [re.sub("{{.*}}", one, name) for one in re.findall(r"'(\w+)'", name)]
+    if " is defined else " in name:
+        return [re.sub("{{.*}}", choice, name) for choice in re.findall(r"'([\w/]+)'", name)]
     return MOVES if name.startswith("moves/{{") else [name] if name and "_reboot_tasks" not in name else []
 
 
@@ -86,7 +86,8 @@ def test_every_variable_that_is_read_is_assigned_and_the_reverse():
     lines = text_of("defaults", "vars", "tasks", "templates")
     reads = re.sub(r"(register|loop_var): \w+|^ *etcd_cluster_\w+:", "", lines, flags=re.MULTILINE)
     read = {*re.findall(r"\betcd_cluster__\w+", reads), *STATE, EXCLUDED_HOST}
-    assert read - assigned == set()
+    # The playbooks set the group.
+    assert read - assigned == {f"{PREFIX}play_group"}
     # The action role_options reads the mark. The backup and the diagnosis are for plays.
     assert assigned - read == {f"{PREFIX}backup", "etcd_cluster_diagnosis"}
     assert set(re.findall(r"(?<!\.)\betcd_cluster_[a-z]\w+", reads)) <= {*parser.TYPES, *parser.SECRETS}
@@ -176,6 +177,7 @@ def test_temporary_files_are_deleted_after_the_failure_of_any_task(name):
     assert (first[STEP]["name"], "when" in first) == ("snapshot_files.clean_up", False)
 
 
-def test_an_unreachable_host_does_not_end_a_key_restore():
-    inspection = FILES[RESTORES["restore_keys"]][0]
-    assert (included(inspection), inspection["any_errors_fatal"]) == (["phases/examine_reachable.yml"], False)
+@pytest.mark.parametrize("name", ["phases/examine_reachable.yml", "check.yml", "recover.yml"])
+def test_a_tolerated_unreachable_host_does_not_end_a_play_with_any_errors_fatal(name):
+    tolerant = [task for task in FILES[name] if task.get("ignore_unreachable") and not task.get("ignore_errors")]
+    assert {task.get("any_errors_fatal") for task in tolerant} == {False}

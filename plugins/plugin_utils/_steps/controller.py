@@ -9,11 +9,14 @@ from __future__ import annotations
 
 from ...module_utils._core.role.data.key_restore import check_same_selection
 from ...module_utils._core.role.data.restore_source import encrypts_backup
+from ...module_utils._core.role.run import play
 from ...module_utils._core.role.run.reachability import connected, connection_errors
+from ...module_utils._core.role.run.state import Run
 from ...module_utils._operations.backup.age import check_recipients
 from .. import _plaintext
 from .._action import Result
-from .._scope import CONTROLLER, reads
+from .._play import strategy_problems
+from .._scope import CONTROLLER, EACH_HOST, reads
 from .._step import Step
 from . import reachability, restore_source
 
@@ -22,7 +25,9 @@ from . import reachability, restore_source
 def check(step: Step) -> Result:
     _plaintext.remove_leftovers()
     # The task's own host may be unreachable.
-    run = next(connected(step.run), None)
+    run = step.run if step.run.maybe_options else next(connected(step.run), None)
+    if run:
+        _check_play(step, run)
     step.require(check_same_selection(step.run))
     if run and encrypts_backup(run):
         check_recipients(run.options["backup_recipients"])
@@ -31,3 +36,16 @@ def check(step: Step) -> Result:
         restore_source.locate(step, run)
     reachability.require(step)
     return {}
+
+
+def _check_play(step: Step, run: Run) -> None:
+    if play.needs_lockstep(run):
+        step.require(strategy_problems(step.task))
+    refusal = play.check_hosts(run)
+    if refusal:
+        step.refuse(refusal)
+
+
+@reads(EACH_HOST)
+def refuse_condition(step: Step) -> Result:
+    step.refuse(play.first_host_skipped(step.run))

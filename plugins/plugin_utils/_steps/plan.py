@@ -30,7 +30,6 @@ from ...module_utils._core.state.peer_urls import normalise
 from ...module_utils._formats.raft.bootstrap_files import BUMP, restored_cluster
 from ...module_utils._operations.backup.past_revisions import past_revisions
 from .._action import Result
-from .._play import strategy_problems
 from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, End, Step
 from . import clients, discard, drift, identity, protections, restore_plan, root_password
@@ -73,7 +72,6 @@ def _losses(step: Step, run: Run) -> Result:
 
 def _query(step: Step) -> Result:
     run, options = step.run, step.run.options
-    step.require(strategy_problems(step.task))
     args = {"restore_token": token(run), "accept": options["accept"], "wait_timeout": options["wait_timeout"]}
     try:
         plan = identity.query(step, step.etcd("etcd_cluster_plan", **plan_request(run), **args))

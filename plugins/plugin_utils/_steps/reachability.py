@@ -22,8 +22,8 @@ def require(step: Step) -> None:
 
 
 @reads(CONTROLLER)
-def require_any(step: Step) -> Result:
-    step.require(reachability.all_unreachable(step.run))
+def require_any(step: Step, responding: list[str]) -> Result:
+    step.require(reachability.all_unreachable(step.run, responding))
     return {}
 
 

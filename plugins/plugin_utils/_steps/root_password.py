@@ -15,7 +15,6 @@ from ...module_utils._core.role.report.changes import has_changed_password
 from ...module_utils._core.role.run.conditions import has_unverified_login
 from ...module_utils._core.role.tls import certificates
 from .._action import Result
-from .._play import strategy_problems
 from .._scope import CA_HOST, EACH_HOST, QUERY_HOST, writes
 from .._step import Call, Step
 from . import ca
@@ -31,7 +30,7 @@ def plan_reset(step: Step) -> bool:
     result = step.probe(step.etcd("etcd_authentication", **args)._replace(required=False))
     if result.get("error", {}).get("code") != AUTH_FAILED:
         return False
-    step.require([*strategy_problems(step.task), *root_password.check_reset(run)])
+    step.require(root_password.check_reset(run))
     step.add_plan(root_password.RESET_PLAN)
     return True
 

@@ -15,7 +15,6 @@ from ...module_utils._core.role.install.installation import family_of, with_pack
 from ...module_utils._core.role.run.pending import needs_resuming
 from ...module_utils._core.service.jobs import STATE_DIR
 from .._action import Result
-from .._play import strategy_problems
 from .._scope import EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, Step
 from . import change, discard, identity, members, protections, reports
@@ -27,7 +26,7 @@ _PACKAGED_BINARY = "/usr/bin/etcd"
 @reads(QUERY_HOST)
 def query(step: Step) -> Result:
     run = step.run
-    step.require([*strategy_problems(step.task), *uninstall.check_request(run)])
+    step.require(uninstall.check_request(run))
     step.when(any(host["running"] for host in run.hosts), "a member is running")
     return reports.query(step)
 

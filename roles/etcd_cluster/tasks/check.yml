@@ -21,6 +21,7 @@
   quorum.etcd.role_step: {name: drift.compare_host}
   register: etcd_cluster__compared
   ignore_unreachable: true
+  any_errors_fatal: false
 
 - name: Compare authentication and users with the inventory
   quorum.etcd.role_step: {name: drift.compare_access}

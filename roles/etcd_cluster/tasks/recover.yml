@@ -5,9 +5,15 @@
   register: etcd_cluster__ping
   become: false
   ignore_unreachable: true
+  any_errors_fatal: false
 
 - name: Check that a host is reachable
-  quorum.etcd.role_step: {name: reachability.require_any}
+  quorum.etcd.role_step:
+    name: reachability.require_any
+    options:
+      responding: >-
+        {{ ansible_play_batch | map('extract', hostvars) | selectattr('etcd_cluster__ping.ping', 'defined')
+           | map(attribute='inventory_hostname') | list }}
   run_once: true
   vars: &unreachable
     etcd_cluster__entry_point: recover

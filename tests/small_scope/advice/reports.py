@@ -102,7 +102,12 @@ def run_of(state, entry_point, **variables):
             own["options"] = {**own["options"], **variables}
             hostvars[f"h{number}"] = {run_state.PREFIX + name: value for name, value in own.items()}
     host = f"h{min(state.inspected)}" if state.inspected else min(hostvars)
-    play = {"groups": {"etcd": list(hostvars)}, "ansible_play_hosts_all": list(hostvars), "hostvars": hostvars}
+    play = {
+        "groups": {"etcd": list(hostvars)},
+        "ansible_play_hosts_all": list(hostvars),
+        "ansible_play_hosts": [],
+        "hostvars": hostvars,
+    }
     return run_state.Run({**shared, **hostvars[host], **play, "inventory_hostname": host}, lambda value: value)
 
 

@@ -89,7 +89,8 @@ def absent_hosts(group: str, controller: Controller) -> t.Iterator[Refusal]:
             NEEDS_ALL_HOSTS,
             f"hosts of the group {group} are unreachable or excluded from this run: {', '.join(absent)}. A safe plan "
             "requires the whole group",
-            "Run without --limit and serial, and remove permanently failed hosts from the group.",
+            "Run without --limit and serial, in a play that has the whole group. Correct any earlier failure on those "
+            "hosts, and remove permanently failed ones from the group.",
         )
 
 

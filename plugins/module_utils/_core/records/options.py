@@ -167,6 +167,8 @@ class CommandLine(t.TypedDict):
 
 class Options(Variables, HostFacts):
     desired: Desired
+    # Identifies one use of the role in a play.
+    role_id: str
     # Another tool's instance that the run operates or replaces.
     instance: InstanceData
     # Whether etcd_cluster_accept is an extra variable, and so was given for this run.

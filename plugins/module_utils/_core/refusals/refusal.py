@@ -116,6 +116,7 @@ INVALID_VARIABLE = "invalid_variable"
 INVENTORY_DIFFERS = "inventory_differs"
 BINARY_UNAVAILABLE = "binary_unavailable"
 STRATEGY_UNSUPPORTED = "strategy_unsupported"
+PLAY_UNSUPPORTED = "play_unsupported"
 VARIABLES_NOT_LOADED = "variables_not_loaded"
 
 # Wait policies: how long to retry after a refusal.
@@ -235,6 +236,7 @@ CODES: t.Mapping[str, CodeRule] = {
     INVENTORY_DIFFERS: CodeRule(acceptable=False),
     BINARY_UNAVAILABLE: CodeRule(acceptable=False),
     STRATEGY_UNSUPPORTED: CodeRule(acceptable=False),
+    PLAY_UNSUPPORTED: CodeRule(acceptable=False),
     VARIABLES_NOT_LOADED: CodeRule(acceptable=True),
 }
 

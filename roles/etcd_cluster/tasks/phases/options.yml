@@ -10,9 +10,14 @@
 
 - name: Check the options of the hosts outside the limit
   ansible.builtin.import_tasks: >-
-    {{ role_path }}/tasks/limit/{{ 'options' if ansible_limit is defined else 'none' }}.yml
+    {{ role_path }}/tasks/{{ 'limit/options' if ansible_limit is defined else 'phases/none' }}.yml
 
 - name: Check the controller and its connections
   quorum.etcd.role_step: {name: controller.check}
+  register: etcd_cluster__controller
   run_once: true
   any_errors_fatal: true
+
+- name: Check the condition of a user's play
+  ansible.builtin.import_tasks: >-
+    {{ role_path }}/tasks/{{ 'phases/none' if etcd_cluster__play_group is defined else 'phases/condition' }}.yml

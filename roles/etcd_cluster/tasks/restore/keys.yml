@@ -5,8 +5,6 @@
   block:
     - name: Inspect the reachable hosts
       ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/examine_reachable.yml"
-      # Ansible would end the play after an unreachable host, although that is ignored.
-      any_errors_fatal: false
 
     # No host is changed, and any other run needs this host's lease too.
     - name: Take the lease on the first host

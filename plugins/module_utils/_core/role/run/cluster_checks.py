@@ -26,6 +26,7 @@ from ..tls.signing import check_signing, keyless, lacks_keys, unusable_ca_dir
 from . import limit
 from .group import first_host, query_host
 from .host_prerequisites import client_certificate, host_preflight
+from .play import no_group_host
 from .state import Run, find_named, label
 
 _DEPLOY_PLAINTEXT = "Run quorum.etcd.deploy with -e etcd_cluster_tls=false -e etcd_cluster_allow_plaintext=true first."
@@ -73,12 +74,15 @@ def monitoring_targets(run: Run) -> t.Iterator[Refusal]:
             codes.NEEDS_ALL_HOSTS,
             f"this run excludes {', '.join(missing)} of the group {run.options['group']}, which Prometheus would "
             "no longer scrape",
-            "Run the playbook without --limit.",
+            "Run it on the whole group, without --limit, serial and run_once.",
         )
 
 
 def reachable_hosts(run: Run) -> t.Iterator[Refusal]:
-    if not run.hosts:
+    elsewhere = None if run.hosts else no_group_host(run)
+    if elsewhere:
+        yield elsewhere
+    elif not run.hosts:
         message = f"no host in the group {run.options['group']} is reachable"
         repair = Command("Check the network and Ansible's login, and run this again.", BRING_BACK, tuple(run.group))
         yield Refusal(

@@ -52,12 +52,11 @@ def host_unreachable(run: Run, members: t.Sequence[MemberData]) -> Refusal:
     )
 
 
-def all_unreachable(run: Run) -> t.Iterator[Refusal]:
+def all_unreachable(run: Run, responding: t.Sequence[str]) -> t.Iterator[Refusal]:
     """For `recover`, which has pinged the hosts and continues with any of them."""
-    if set(run.play_hosts) <= set(run.unreachable or ()):
-        step = (
-            f"Check the network and Ansible's login (ansible {','.join(run.play_hosts)} -m ping), and run this again."
-        )
+    if not responding:
+        hosts = ",".join(run.unreachable or ())
+        step = f"Check the network and Ansible's login (ansible {hosts} -m ping), and run this again."
         yield Refusal(
             codes.HOST_UNREACHABLE, "no host in the group is reachable", in_order(step, terms.IF_ALL_HOSTS_ARE_LOST)
         )

@@ -8,6 +8,7 @@
 from __future__ import annotations
 
 import typing as t
+from collections import ChainMap
 from functools import cached_property
 
 from ...records.certificates import Ca, HostCertificatesData, Issued
@@ -83,7 +84,7 @@ class _Required(_Value[T]):
     def __get__(self, run: Run, _owner: type) -> T:
         value = self.find(run)
         if value is None:
-            raise MissingState(f"{PREFIX}{self.name} is not available on {run.host}")
+            raise MissingState(f"the result of an earlier task of the role ({self.name}) is missing on {run.host}")
         return t.cast(T, vars(run).setdefault(self.attribute, value))
 
 
@@ -219,8 +220,17 @@ class Run:
         if host not in self._runs:
             other = self._runs[host] = Run(self._variables, self._evaluate)
             other.host, other._runs = host, self._runs
-            other._own = self.excluded.get(host) or self._variables["hostvars"][host]
+            other._own = self.excluded.get(host) or self._results_of(host)
         return self._runs[host]
+
+    def _results_of(self, host: str) -> t.Mapping[str, t.Any]:
+        """Returns a host's variables, unless its results remain from an earlier use of the role in this playbook."""
+        variables = self._variables["hostvars"][host]
+        options = variables.get(OPTIONS)
+        if _role_id(options) != _role_id(self.read("options", shared=True)):
+            return {}
+        # Ansible copies a host's variable each time that it is read.
+        return ChainMap({OPTIONS: options}, variables)
 
     @cached_property
     def excluded(self) -> dict[str, Data]:
@@ -271,9 +281,17 @@ class Run:
     def groups(self) -> t.Mapping[str, t.Sequence[str]]:
         return t.cast("dict[str, list[str]]", self._variables["groups"])
 
-    @property
+    @cached_property
     def play_hosts(self) -> list[str]:
-        return list(self._variables["ansible_play_hosts_all"])
+        """The hosts of the play, except those that skip the role. One that the play has lost counts as unreachable."""
+        active = self._variables["ansible_play_hosts"]
+        skipping = {host for host in active if self.of(host).read("options", shared=False) is None}
+        return [host for host in self._variables["ansible_play_hosts_all"] if host not in skipping]
+
+    @property
+    def batch(self) -> list[str]:
+        """The hosts on which Ansible runs the current task or skips it."""
+        return list(self._variables["ansible_play_batch"])
 
     @property
     def group(self) -> list[str]:
@@ -314,6 +332,10 @@ class Run:
     def host_of(self) -> dict[str, str]:
         """Inventory hostnames by member name."""
         return {result["host"]["name"]: host for host, result in self.reachable.items()}
+
+
+def _role_id(options: t.Mapping[str, t.Any] | None) -> str | None:
+    return options.get("role_id") if options else None
 
 
 def outside_limit(variables: t.Mapping[str, t.Any], operation: Operation, group: str) -> list[str]:

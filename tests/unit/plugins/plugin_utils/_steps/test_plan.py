@@ -46,11 +46,6 @@ def test_members_that_are_cut_off_are_not_planned_for():
     assert (step.result["is_cut_off"], step.calls) == (True, [])
 
 
-def test_a_strategy_that_would_apply_the_plan_on_every_host_is_refused():
-    step = Recorder(Run().context()._variables, strategy="free").run("plan.cluster")
-    assert (step.outcome, step.calls) == ("strategy_unsupported", [])
-
-
 def test_a_plan_that_exceeds_the_playbook_is_refused_without_a_change():
     step = play("plan.cluster", Run("restart").context(), etcd_cluster_plan=planning(move("remove", 3)))
     assert (step.outcome, step.result["changed"]) == ("inventory_differs", False)

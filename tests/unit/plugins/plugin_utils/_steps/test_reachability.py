@@ -19,6 +19,7 @@ def test_the_reachable_hosts_are_asked_for_the_members_until_one_knows(answers, 
     assert (step.outcome, [call.host for call in step.calls]) == ("host_unreachable", asked)
 
 
-@pytest.mark.parametrize(("unreachable", "outcome"), [(HOSTS[1:], "ok"), (HOSTS, "host_unreachable")])
-def test_a_recovery_needs_one_host(unreachable, outcome):
-    assert play("reachability.require_any", Run("recover").context(unreachable=unreachable)).outcome == outcome
+@pytest.mark.parametrize(("responding", "outcome"), [(["h1"], "ok"), ([], "host_unreachable")])
+def test_a_recovery_needs_one_host(responding, outcome):
+    state = Run("recover").context(unreachable=HOSTS[1:])
+    assert play("reachability.require_any", state, {"responding": responding}).outcome == outcome

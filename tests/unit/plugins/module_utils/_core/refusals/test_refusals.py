@@ -84,6 +84,7 @@ FROM_ELSEWHERE = {
     "inventory_differs",
     "binary_unavailable",
     "strategy_unsupported",
+    "play_unsupported",
     "variables_not_loaded",
     "needs_all_hosts",
     "uninstall_unconfirmed",

@@ -163,7 +163,10 @@ class Run:
             name: {state.PREFIX + key: value for key, value in {**self.shared, **own}.items()}
             for name, own in self.of.items()
         }
+        active = [name for name in self.variables["ansible_play_hosts_all"] if self.of.get(name, {}).get("options")]
         variables = {
+            "ansible_play_hosts": active,
+            "ansible_play_batch": active,
             **self.variables,
             **hostvars[host],
             **{state.PREFIX + key: value for key, value in private.items()},

@@ -64,6 +64,7 @@ def test_any_reachable_host_knows_those_outside_the_limit():
     assert outside_limit(without("1").limit("h1").context()) == []
 
 
-@pytest.mark.parametrize(("unreachable", "codes"), [(["h1", "h2"], []), (["h1", "h2", "h3"], ["host_unreachable"])])
-def test_a_recovery_needs_one_reachable_host(unreachable, codes):
-    assert [one.code for one in all_unreachable(Run("recover").context(unreachable=unreachable))] == codes
+@pytest.mark.parametrize(("responding", "codes"), [(["h3"], []), ([], ["host_unreachable"])])
+def test_a_recovery_needs_one_reachable_host(responding, codes):
+    run = Run("recover").context(unreachable=["h1", "h2"])
+    assert [refusal.code for refusal in all_unreachable(run, responding)] == codes

@@ -15,7 +15,7 @@ from tests.unit.plugins.module_utils._core.role.runs import Run, change
 def test_a_missing_result_is_an_error_unless_it_is_optional(plan):
     state = Run().context(plan=plan)
     assert state.maybe_plan is None
-    with pytest.raises(MissingState, match="etcd_cluster__plan is not available on h1"):
+    with pytest.raises(MissingState, match=r"\(plan\).* h1"):
         state.plan  # noqa: B018
 
 
