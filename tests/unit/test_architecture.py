@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The rooms of the house and the arrows between them: the core is pure, and every room knows only the rooms below
-it.
-"""
+"""The core is pure, each layer imports only the layers below it, and no imports form a cycle."""
 
 from __future__ import annotations
 
@@ -11,17 +9,20 @@ import ast
 import subprocess
 import sys
 import textwrap
+from importlib.util import resolve_name
 from pathlib import Path
 
+import graphlib
 import pytest
 
 ROOT = Path(__file__).resolve().parents[2]
 PLUGINS = ROOT / "plugins"
-ROOMS = PLUGINS / "module_utils"
-CORE = sorted((ROOMS / "_core").rglob("*.py"))
+COLLECTION_PREFIX = "ansible_collections.quorum.etcd."
+MODULE_UTILS = PLUGINS / "module_utils"
+CORE = sorted((MODULE_UTILS / "_core").rglob("*.py"))
 
-# What each room may import of ours besides itself. `_client` shares the core's values, not its decisions.
-ARROWS = {
+# What each layer may import of ours besides itself. `_client` shares the core's values, not its decisions.
+ALLOWED_IMPORTS = {
     "_core": set(),
     "_formats": set(),
     "_client": {"_formats", "_core.state.model", "_core.refusals"},
@@ -56,7 +57,7 @@ PURE = {
 PURE_PARTS = {"collections.abc", "urllib.parse"}
 IMPURE_BUILTINS = {"__import__", "breakpoint", "eval", "exec", "input", "open", "print"}
 
-IN_THE_DARK = textwrap.dedent(
+IMPORT_IN_ISOLATION = textwrap.dedent(
     """
     import importlib, os, sys
 
@@ -85,49 +86,68 @@ IN_THE_DARK = textwrap.dedent(
 )
 
 
-def module_name(path: Path) -> str:
-    """The name that Ansible gives a file of the collection."""
-    parts = path.relative_to(ROOT).with_suffix("").parts
+def module_name(path: Path, root: Path = ROOT) -> str:
+    """Returns the name that Ansible gives a file of the collection."""
+    parts = path.relative_to(root).with_suffix("").parts
     return ".".join(("ansible_collections", "quorum", "etcd", *(part for part in parts if part != "__init__")))
 
 
-def imports_of(path: Path) -> set[str]:
-    """Absolute names of everything that a file imports, at run time or for its annotations; relative imports
-    resolved.
-    """
-    package = module_name(path).split(".") if path.name == "__init__.py" else module_name(path).split(".")[:-1]
+def imports_of(path: Path, root: Path = ROOT) -> set[str]:
+    """Returns the absolute names of the modules that a file imports, also in functions and for annotations."""
+    package = module_name(path.with_name("__init__.py"), root)
     names = set()
     for node in ast.walk(ast.parse(path.read_text())):
         if isinstance(node, ast.Import):
             names |= {alias.name for alias in node.names}
         elif isinstance(node, ast.ImportFrom):
-            base = (
-                [*package[: len(package) - node.level + 1], *(node.module or "").split(".")]
-                if node.level
-                else (node.module or "").split(".")
-            )
-            target = ".".join(part for part in base if part)
-            # `from . import model` names a file, `from .model import Member` a value of one.
-            names |= {f"{target}.{alias.name}" for alias in node.names} if node.level and not node.module else {target}
+            source = resolve_name("." * node.level + (node.module or ""), package)
+            for alias in node.names:
+                # `from .state import model` imports a module, and `from .model import Member` a value of one.
+                name = f"{source}.{alias.name}"
+                names.add(name if is_own_module(name, root) else source)
     return names
+
+
+def is_own_module(name: str, root: Path) -> bool:
+    """Returns whether an absolute name is a file or a package of the collection."""
+    if not name.startswith(COLLECTION_PREFIX):
+        return False
+    path = root.joinpath(*name.removeprefix(COLLECTION_PREFIX).split("."))
+    return path.is_dir() or path.with_suffix(".py").is_file()
+
+
+def find_import_cycle(root: Path) -> list[str]:
+    """Returns the modules of one import cycle in `plugins`, each importing the next, or an empty list."""
+    graph = {module_name(path, root): imports_of(path, root) for path in sorted(root.glob("plugins/**/*.py"))}
+    try:
+        graphlib.TopologicalSorter(graph).prepare()
+    except graphlib.CycleError as error:
+        return [name.removeprefix(COLLECTION_PREFIX) for name in reversed(error.args[1])]
+    return []
 
 
 def own_imports(path: Path) -> set[str]:
     """What a file imports of ours, seen from `module_utils` (`_core.state.model`); other places keep their full
     name.
     """
-    prefix = "ansible_collections.quorum.etcd."
-    ours = {name[len(prefix) :] for name in imports_of(path) if name.startswith(prefix)}
+    ours = {name.removeprefix(COLLECTION_PREFIX) for name in imports_of(path) if name.startswith(COLLECTION_PREFIX)}
     return {name.removeprefix("plugins.module_utils.") for name in ours}
 
 
 def may_import(name: str, allowed: set[str]) -> bool:
-    return any(name == room or name.startswith(f"{room}.") for room in allowed)
+    return any(name == layer or name.startswith(f"{layer}.") for layer in allowed)
 
 
 def test_the_core_imports_without_ansible_network_clock_and_environment():
     done = subprocess.run(
-        [sys.executable, "-I", "-c", IN_THE_DARK, str(ROOT / ".cache" / "collections"), *map(module_name, CORE)],
+        [
+            sys.executable,
+            "-I",
+            "-c",
+            IMPORT_IN_ISOLATION,
+            str(ROOT / ".cache" / "collections"),
+            *map(module_name, CORE),
+        ],
         capture_output=True,
         text=True,
         check=False,
@@ -154,20 +174,50 @@ def test_the_core_neither_reads_nor_prints(path):
     assert not calls & IMPURE_BUILTINS
 
 
-@pytest.mark.parametrize("room", ARROWS)
-def test_a_room_knows_only_the_rooms_below_it(room):
-    files = sorted((ROOMS / room).rglob("*.py"))
+@pytest.mark.parametrize("layer", ALLOWED_IMPORTS)
+def test_a_layer_imports_only_the_layers_below_it(layer):
+    files = sorted((MODULE_UTILS / layer).rglob("*.py"))
     wrong = {
-        str(path.relative_to(ROOMS)): names
+        str(path.relative_to(MODULE_UTILS)): names
         for path in files
-        if (names := {n for n in own_imports(path) if not may_import(n, ARROWS[room] | {room})})
+        if (names := {n for n in own_imports(path) if not may_import(n, ALLOWED_IMPORTS[layer] | {layer})})
     }
     assert files
     assert not wrong
 
 
-def test_there_is_no_other_room():
-    assert {path.name for path in ROOMS.iterdir() if path.name not in ("__init__.py", "__pycache__")} == set(ARROWS)
+def test_there_is_no_other_layer():
+    assert {path.name for path in MODULE_UTILS.iterdir() if path.name not in ("__init__.py", "__pycache__")} == set(
+        ALLOWED_IMPORTS
+    )
+
+
+def test_plugins_have_no_import_cycle():
+    cycle = find_import_cycle(ROOT)
+    assert not cycle, " imports ".join(cycle)
+
+
+@pytest.mark.parametrize(
+    "closing_import",
+    [
+        "from .first import VALUE",
+        "from . import first",
+        "from ..package import first",
+        "import ansible_collections.quorum.etcd.plugins.package.first",
+        "def function():\n    from .first import VALUE",
+        "if TYPE_CHECKING:\n    from .first import VALUE",
+    ],
+)
+def test_import_cycle_is_detected(tmp_path, closing_import):
+    package = tmp_path / "plugins" / "package"
+    package.mkdir(parents=True)
+    (package / "first.py").write_text("from .second import VALUE")
+    (package / "second.py").write_text("from .third import VALUE")
+    (package / "third.py").write_text("VALUE = 1")
+    assert find_import_cycle(tmp_path) == []
+
+    (package / "third.py").write_text(closing_import)
+    assert set(find_import_cycle(tmp_path)) == {f"plugins.package.{name}" for name in ("first", "second", "third")}
 
 
 def modules() -> list[Path]:
@@ -194,7 +244,7 @@ def test_an_inventory_asks_no_etcd_itself(path):
 
 
 def test_rules_read_fields_of_the_operation_instead_of_comparing_it():
-    declared = ast.parse((ROOMS / "_core/role/run/operations.py").read_text()).body
+    declared = ast.parse((MODULE_UTILS / "_core/role/run/operations.py").read_text()).body
     names = {one.id for node in declared if isinstance(node, ast.Assign) for one in node.targets}
     comparisons = [
         f"{path.relative_to(PLUGINS)}:{node.lineno}"

@@ -16,11 +16,10 @@ from ..refusals import refusal as codes
 from ..refusals.preconditions import check_changeable
 from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member
-from ..state.peer_urls import comparable
 from ..state.quorum import READY_LAG, has_lost_vote, lag_of
 from .identity import find
 from .masking import check_join_settings_unmasked
-from .plan import PRESENT, PROMOTED, Goal, Plan, Verdict
+from .plan import PRESENT, PROMOTED, Goal, Plan, Verdict, has_peer_urls, needs_release_check
 
 _ABOUT_PEER_URLS = (
     codes.LEARNER_NOT_STARTED,
@@ -35,26 +34,53 @@ def plan(cluster: Cluster, goal: Goal) -> Verdict:
     # The member order is arbitrary and must not affect the result or its messages.
     cluster = replace(cluster, members=tuple(sorted(cluster.members, key=lambda member: member.member_id)))
     verdict = _plan_observed(cluster, goal)
-    if not goal.assumes_join or not isinstance(verdict, Refusal):
-        return verdict
-    from .preview import predict_promotion  # pylint: disable=import-outside-toplevel
-
-    return predict_promotion(cluster, goal, verdict)
+    if goal.assumes_join and isinstance(verdict, Refusal):
+        return _predict_promotion(cluster, goal, verdict)
+    return verdict
 
 
 def _plan_observed(cluster: Cluster, goal: Goal) -> Verdict:
+    """Checks the preconditions, finds the goal's member, and plans for it."""
     refusal = check_changeable(cluster)
     if refusal and refusal.code == codes.NO_QUORUM:
-        from .outage import plan_without_quorum  # pylint: disable=import-outside-toplevel
-
-        return plan_without_quorum(cluster, goal, refusal)
+        return _plan_without_quorum(cluster, goal, refusal)
     if refusal:
         return refusal
     target = find(cluster, goal.identity, updates_urls=goal.state == PRESENT)
-    return target if isinstance(target, Refusal) else plan_for_member(cluster, goal, target)
+    if isinstance(target, Refusal):
+        return target
+    return _plan_for_member(cluster, goal, target)
 
 
-def plan_for_member(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict:
+def _plan_without_quorum(cluster: Cluster, goal: Goal, no_quorum: Refusal) -> Verdict:
+    """Refuses every goal except the repeated addition of a member whose start restores quorum."""
+    from . import outage  # pylint: disable=import-outside-toplevel
+
+    if outage.waits_for_first_start(cluster, goal):
+        return no_quorum._replace(passing=True)
+    target = outage.already_added_voter(cluster, goal)
+    if target is None:
+        return no_quorum
+    verdict = _plan_for_member(cluster, goal, target)
+    if isinstance(verdict, Refusal):
+        return verdict
+    return verdict._replace(warnings=(*verdict.warnings, outage.no_quorum_warning(target)))
+
+
+def _predict_promotion(cluster: Cluster, goal: Goal, refusal: Refusal) -> Verdict:
+    """Plans a refused promotion again, as if the earlier tasks of the join had not run in check mode."""
+    from .preview import assume_join  # pylint: disable=import-outside-toplevel
+
+    assumed = assume_join(cluster, goal, refusal)
+    if isinstance(assumed, Refusal):
+        return assumed
+    verdict = plan(assumed.cluster, replace(goal, assumes_join=False))
+    if isinstance(verdict, Refusal):
+        return verdict
+    return verdict._replace(warnings=(assumed.warning, *verdict.warnings), assumed=assumed.cluster)
+
+
+def _plan_for_member(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict:
     """Plans for the member that the goal selects, without the preconditions."""
     masked = _check_masking(cluster, goal, target)
     if masked:
@@ -85,18 +111,8 @@ def _warnings(cluster: Cluster, target: Member) -> tuple[str, ...]:
 
 def _is_reached(cluster: Cluster, goal: Goal, target: Member) -> bool:
     if goal.state == PRESENT:
-        return has_peer_urls(target, goal) and not checks_release(goal, target)
+        return has_peer_urls(target, goal) and not needs_release_check(goal, target)
     return goal.state == PROMOTED and target.is_voter and target.is_started and not has_lost_vote(cluster, target)
-
-
-def checks_release(goal: Goal, target: Member) -> bool:
-    """Whether the goal names the version of a member that has not finished joining."""
-    return bool(goal.release) and (target.is_learner or not target.is_started)
-
-
-def has_peer_urls(target: Member, goal: Goal) -> bool:
-    """Whether the member has exactly the goal's peer URLs, or the goal specifies none."""
-    return not goal.identity.peer_urls or comparable(target.peer_urls) == comparable(goal.identity.peer_urls)
 
 
 def needs_verification(cluster: Cluster, goal: Goal) -> bool:

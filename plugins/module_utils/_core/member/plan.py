@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 from ..refusals.advice import Text
 from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member
+from ..state.peer_urls import comparable
 from ..state.steps import Step
 from .identity import Identity
 
@@ -52,6 +53,16 @@ class Goal:
     assumes_join: bool = False
     password: str = field(default="", repr=False)
     previous_password: str = field(default="", repr=False)
+
+
+def has_peer_urls(target: Member, goal: Goal) -> bool:
+    """Returns whether the member has exactly the goal's peer URLs, or the goal specifies none."""
+    return not goal.identity.peer_urls or comparable(target.peer_urls) == comparable(goal.identity.peer_urls)
+
+
+def needs_release_check(goal: Goal, target: Member) -> bool:
+    """Returns whether the goal names the version of a member that has not finished joining."""
+    return bool(goal.release) and (target.is_learner or not target.is_started)
 
 
 class Plan(t.NamedTuple):

@@ -17,11 +17,24 @@ from ..state.quorum import most_caught_up, progress_of, quorum_of
 from ..state.steps import ADD_LEARNER, ADD_VOTER, MOVE_LEADER, PROMOTE, REMOVE, UPDATE_PEER_URLS, Step
 from . import checks, copies, gate, join_version, plan_warnings, promotion, reachability
 from .assumptions import assume_ready
-from .decision import checks_release, has_peer_urls
 from .identity import Identity
 from .leadership import plan_follower, plan_leader, without_nospace
 from .patience import after_waiting
-from .plan import ABSENT, FOLLOWER, LEADER, PRESENT, PROMOTED, RUNNING, STARTED, STOPPABLE, Goal, Plan, Verdict
+from .plan import (
+    ABSENT,
+    FOLLOWER,
+    LEADER,
+    PRESENT,
+    PROMOTED,
+    RUNNING,
+    STARTED,
+    STOPPABLE,
+    Goal,
+    Plan,
+    Verdict,
+    has_peer_urls,
+    needs_release_check,
+)
 
 
 def plan_change(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict:
@@ -101,7 +114,7 @@ def joiner_checks(cluster: Cluster, step: Step, goal: Goal) -> tuple[Check, ...]
 
 def _registered_joiner_checks(cluster: Cluster, goal: Goal, target: Member) -> tuple[Check, ...]:
     """`release` is checked until the join is complete. A learner that has started has already read the log."""
-    if not checks_release(goal, target):
+    if not needs_release_check(goal, target):
         return ()
     step = Step(START, target.member_id, target.name or goal.identity.name, target.peer_urls)
     if not target.is_started:

@@ -3,10 +3,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Predicts a promotion in check mode, where the earlier tasks of the join have not registered or started the member."""
+"""Simulates the earlier tasks of a join, which in check mode have not registered or started the member."""
 
 from __future__ import annotations
 
+import typing as t
 from dataclasses import replace
 
 from ..refusals import refusal as codes
@@ -16,15 +17,21 @@ from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member
 from ..state.projection import project_all
 from .assumptions import assume_ready
-from .decision import plan
 from .identity import find
-from .plan import PRESENT, Goal, Verdict
+from .plan import PRESENT, Goal
 from .planner import plan_change
 from .suggestions import suggestion
 
 
-def predict_promotion(cluster: Cluster, goal: Goal, refusal: Refusal) -> Verdict:
-    """The verdict after the earlier tasks, or `refusal` if they would not have cleared it."""
+class AssumedJoin(t.NamedTuple):
+    """The cluster after the member has started and caught up, and the warning that states this assumption."""
+
+    cluster: Cluster
+    warning: str
+
+
+def assume_join(cluster: Cluster, goal: Goal, refusal: Refusal) -> AssumedJoin | Refusal:
+    """Returns the state after the earlier tasks. Refuses if they would fail, or would not clear `refusal`."""
     target = find(cluster, goal.identity, updates_urls=False)
     if target is None and refusal.code == codes.MEMBER_NOT_FOUND:
         return _after_registration(cluster, goal, refusal)
@@ -35,8 +42,11 @@ def predict_promotion(cluster: Cluster, goal: Goal, refusal: Refusal) -> Verdict
     return _after_start(cluster, goal, target, f"Check mode assumes that an earlier task starts the {target.label}")
 
 
-def _after_registration(cluster: Cluster, goal: Goal, not_found: Refusal) -> Verdict:
-    """Only peer URLs select a member before its first start. A near match is more likely a typo than a new member."""
+def _after_registration(cluster: Cluster, goal: Goal, not_found: Refusal) -> AssumedJoin | Refusal:
+    """Assumes that a missing member is registered and started, if the goal can describe a new member.
+
+    Only peer URLs select a member before its first start. A near match is more likely a typo than a new member.
+    """
     identity = goal.identity
     if not identity.peer_urls or identity.member_ids or suggestion(cluster, identity):
         return not_found
@@ -49,10 +59,9 @@ def _after_registration(cluster: Cluster, goal: Goal, not_found: Refusal) -> Ver
     return _after_start(registered, goal, registered.members[-1], assumption)
 
 
-def _after_start(cluster: Cluster, goal: Goal, joiner: Member, assumption: str) -> Verdict:
-    assumed = assume_ready(cluster, joiner, goal.identity.name)
-    verdict = plan(assumed, replace(goal, assumes_join=False))
-    if isinstance(verdict, Refusal):
-        return verdict
-    warning = f"{assumption}, and that it catches up. Otherwise, a real run fails."
-    return verdict._replace(warnings=(warning, *verdict.warnings), assumed=assumed)
+def _after_start(cluster: Cluster, goal: Goal, joiner: Member, assumption: str) -> AssumedJoin:
+    """Assumes that a registered member starts and catches up."""
+    return AssumedJoin(
+        cluster=assume_ready(cluster, joiner, goal.identity.name),
+        warning=f"{assumption}, and that it catches up. Otherwise, a real run fails.",
+    )
