@@ -18,7 +18,7 @@ in_model = partial(Fault, f"{CORE}/state/model.py")
 in_quorum = partial(Fault, f"{CORE}/state/quorum.py")
 in_decision = partial(Fault, f"{CORE}/member/decision.py")
 in_plans = partial(Fault, f"{CORE}/member/planner.py")
-in_checks = partial(Fault, f"{CORE}/member/checks.py")
+in_addition = partial(Fault, f"{CORE}/member/addition.py")
 in_promotion = partial(Fault, f"{CORE}/member/promotion.py")
 in_preconditions = partial(Fault, f"{CORE}/refusals/preconditions.py")
 in_joiner_release = partial(Fault, f"{CORE}/member/join_version.py")
@@ -99,62 +99,63 @@ PLANNER = (
     ),
     in_plans(
         "a learner is promoted while a voter has never started",
-        "            lambda: checks.no_unstarted_voter(cluster, step),\n",
+        "            lambda: pending_changes.no_unstarted_voter(cluster, step),\n",
         "",
     ),
     in_plans(
         "a member is added before the dead one is removed",
-        "            lambda: checks.add_keeps_quorum(cluster, step),\n",
+        "            lambda: addition.add_keeps_quorum(cluster, step),\n",
         "",
     ),
     in_plans(
         "two members join at once",
-        "            lambda: checks.no_pending_join(cluster, step, None),\n",
+        "            lambda: pending_changes.no_pending_join(cluster, step, None),\n",
         "",
     ),
     in_plans(
         "the release's rule on dead voters is ignored",
-        "            lambda: checks.version_allows_add(cluster, step),\n",
+        "            lambda: addition.version_allows_add(cluster, step),\n",
         "",
     ),
     in_plans(
         "a release without learners is asked for one",
-        "            lambda: checks.learners_supported(cluster, step),\n",
+        "            lambda: addition.learners_supported(cluster, step),\n",
         "",
     ),
     in_plans(
         "two members get one address",
-        "            *joiner_checks(cluster, step, goal),\n            lambda: checks.peer_url_free(cluster, step),\n",
+        "            *joiner_checks(cluster, step, goal),\n"
+        "            lambda: url_conflicts.peer_url_free(cluster, step),\n",
         "            *joiner_checks(cluster, step, goal),\n",
     ),
     in_plans(
         "a member joins while the members' data differ",
-        "            lambda: checks.no_corrupt_alarm(cluster, step),\n",
+        "            lambda: addition.no_corrupt_alarm(cluster, step),\n",
         "",
     ),
     in_plans(
         "a member joins while a downgrade is on",
-        "        lambda: checks.no_downgrade(cluster, step),\n",
+        "        lambda: pending_changes.no_downgrade(cluster, step),\n",
         "",
     ),
     in_plans(
         "a removal may cost the quorum",
-        "            lambda: checks.removal_keeps_quorum(cluster, remove, target),\n",
+        "            lambda: removal.removal_keeps_quorum(cluster, remove, target),\n",
         "",
     ),
     in_plans(
         "min_fault_tolerance is ignored",
-        "            lambda: checks.removal_keeps_tolerance(cluster, remove, target, goal.min_fault_tolerance),\n",
+        "            lambda: removal.removal_keeps_tolerance(cluster, remove, target, goal.min_fault_tolerance),\n",
         "",
     ),
     in_plans(
         "the only voter is removed",
-        "            lambda: checks.not_last_voter(cluster, target),\n",
+        "            lambda: removal.not_last_voter(cluster, target),\n",
         "",
     ),
     in_plans(
         "a voter is removed while another one is still joining",
-        "            lambda: checks.no_pending_join(cluster, remove, target),\n",
+        "            lambda: pending_changes.no_pending_join(cluster, remove, target),\n",
         "",
     ),
     in_plans(
@@ -169,12 +170,12 @@ PLANNER = (
     ),
     in_plans(
         "a member is sent to an address where it does not listen",
-        "            lambda: checks.new_peer_urls_reachable(cluster, step, target),\n",
+        "            lambda: update.new_peer_urls_reachable(cluster, step, target),\n",
         "",
     ),
     in_plans(
         "a learner gets new peer URLs on a release that makes it a voter",
-        "            lambda: checks.update_keeps_learner(cluster, target),\n",
+        "            lambda: update.update_keeps_learner(cluster, target),\n",
         "",
     ),
     in_decision("a cluster without a quorum is changed", "    if refusal:\n        return refusal\n", ""),
@@ -193,7 +194,7 @@ PLANNER = (
         "    verified = is_healthy(cluster, target) and target.member_id in cluster.live_learner_ids\n",
         "    verified = is_healthy(cluster, target)\n",
     ),
-    in_checks(
+    in_addition(
         "a newcomer counts as healthy before it has started",
         "    after = Quorum(before.voters + 1, before.healthy)\n    if after.holds or",
         "    after = Quorum(before.voters + 1, before.healthy + 1)\n    if after.holds or",

@@ -46,7 +46,15 @@ PARTS = (
         "plugins/module_utils/_core",
         (
             (
-                f"{UNIT}/_core/member/test_cases.py",
+                f"{UNIT}/_core/member/test_addition.py",
+                f"{UNIT}/_core/member/test_pending_changes.py",
+                f"{UNIT}/_core/member/test_preconditions.py",
+                f"{UNIT}/_core/member/test_promotion.py",
+                f"{UNIT}/_core/member/test_removal.py",
+                f"{UNIT}/_core/member/test_replacement.py",
+                f"{UNIT}/_core/member/test_update.py",
+                f"{UNIT}/_core/member/test_url_conflicts.py",
+                f"{UNIT}/_core/member/test_voter_health.py",
                 f"{UNIT}/_core/state/test_quorum.py",
                 f"{UNIT}/_core/member/test_gate.py",
                 f"{UNIT}/_core/member/test_join_version.py",

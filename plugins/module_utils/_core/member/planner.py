@@ -15,7 +15,19 @@ from ..refusals.refusal import FINAL, WAIT, Check, Refusal, run_checks
 from ..state.model import Cluster, Member
 from ..state.quorum import most_caught_up, progress_of, quorum_of
 from ..state.steps import ADD_LEARNER, ADD_VOTER, MOVE_LEADER, PROMOTE, REMOVE, UPDATE_PEER_URLS, Step
-from . import checks, copies, gate, join_version, plan_warnings, promotion, reachability
+from . import (
+    addition,
+    copies,
+    gate,
+    join_version,
+    pending_changes,
+    plan_warnings,
+    promotion,
+    reachability,
+    removal,
+    update,
+    url_conflicts,
+)
 from .assumptions import assume_ready
 from .identity import Identity
 from .leadership import plan_follower, plan_leader, without_nospace
@@ -69,35 +81,35 @@ def _plan_present(cluster: Cluster, goal: Goal, target: Member | None) -> Verdic
         Plan((step,), target, plan_warnings.update_warnings(cluster, target)),
         (
             *_registered_joiner_checks(cluster, goal, target),
-            lambda: checks.peer_url_free(cluster, step),
+            lambda: url_conflicts.peer_url_free(cluster, step),
             lambda: copies.one_process_at_peer_urls(cluster, target),
             lambda: copies.old_host_not_expected(cluster, goal.identity, target),
-            lambda: checks.peer_urls_routable(cluster, step),
-            lambda: checks.update_keeps_learner(cluster, target),
-            lambda: checks.no_pending_join(cluster, step, target),
-            lambda: checks.new_peer_urls_reachable(cluster, step, target),
-            lambda: checks.update_keeps_quorum(cluster, step, target),
+            lambda: url_conflicts.peer_urls_routable(cluster, step),
+            lambda: update.update_keeps_learner(cluster, target),
+            lambda: pending_changes.no_pending_join(cluster, step, target),
+            lambda: update.new_peer_urls_reachable(cluster, step, target),
+            lambda: update.update_keeps_quorum(cluster, step, target),
         ),
     )
 
 
 def _plan_add(cluster: Cluster, goal: Goal) -> Verdict:
     if not goal.identity.peer_urls or goal.identity.member_ids:
-        return checks.add_target_not_found(cluster, goal.identity)
+        return addition.add_target_not_found(cluster, goal.identity)
     step = Step(ADD_LEARNER if goal.learner else ADD_VOTER, 0, goal.identity.name, goal.identity.peer_urls)
     return _checked_plan(
         goal,
         Plan((step,), warnings=plan_warnings.joining_warnings(cluster, goal.release)),
         (
             *joiner_checks(cluster, step, goal),
-            lambda: checks.peer_url_free(cluster, step),
+            lambda: url_conflicts.peer_url_free(cluster, step),
             lambda: copies.no_process_at_new_urls(cluster, step),
-            lambda: checks.peer_urls_routable(cluster, step),
-            lambda: checks.learners_supported(cluster, step),
-            lambda: checks.no_pending_join(cluster, step, None),
-            lambda: checks.add_keeps_quorum(cluster, step),
-            lambda: checks.no_corrupt_alarm(cluster, step),
-            lambda: checks.version_allows_add(cluster, step),
+            lambda: url_conflicts.peer_urls_routable(cluster, step),
+            lambda: addition.learners_supported(cluster, step),
+            lambda: pending_changes.no_pending_join(cluster, step, None),
+            lambda: addition.add_keeps_quorum(cluster, step),
+            lambda: addition.no_corrupt_alarm(cluster, step),
+            lambda: addition.version_allows_add(cluster, step),
         ),
     )
 
@@ -105,7 +117,7 @@ def _plan_add(cluster: Cluster, goal: Goal) -> Verdict:
 def joiner_checks(cluster: Cluster, step: Step, goal: Goal) -> tuple[Check, ...]:
     """Checks that a new member can start. etcd itself detects these problems only after the member has been added."""
     return (
-        lambda: checks.no_downgrade(cluster, step),
+        lambda: pending_changes.no_downgrade(cluster, step),
         lambda: join_version.version_compatible(cluster, step, goal.release),
         lambda: join_version.no_critical_bug(cluster, step, goal.release),
         lambda: join_version.log_compatible(cluster, step, goal.release, goal.is_log_clean),
@@ -145,7 +157,7 @@ def _plan_promoted(cluster: Cluster, goal: Goal, target: Member | None) -> Verdi
             lambda: promotion.learner_started(cluster, target),
             lambda: promotion.learner_live(cluster, target),
             lambda: promotion.learner_ready(cluster, target),
-            lambda: checks.no_unstarted_voter(cluster, step),
+            lambda: pending_changes.no_unstarted_voter(cluster, step),
             lambda: reachability.voters_can_connect(cluster, target),
             lambda: promotion.leader_reachable_for_promotion(cluster, target),
             lambda: promotion.promotion_keeps_quorum(cluster, step, target),
@@ -157,7 +169,7 @@ def _plan_promoted(cluster: Cluster, goal: Goal, target: Member | None) -> Verdi
 def _plan_absent(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict:
     if target is None:
         warnings = (*plan_warnings.absence_warnings(cluster, goal.identity), *plan_warnings.alarm_warnings(cluster))
-        return checks.id_not_rounded(cluster, goal.identity) or Plan(warnings=warnings)
+        return removal.id_not_rounded(cluster, goal.identity) or Plan(warnings=warnings)
     remove = Step(REMOVE, target.member_id, target.name, target.peer_urls)
     warnings = (
         *plan_warnings.removal_warnings(cluster, remove, target),
@@ -168,10 +180,10 @@ def _plan_absent(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict
         goal,
         Plan((*_transfer_steps(cluster, goal, target), remove), target, warnings),
         (
-            lambda: checks.not_last_voter(cluster, target),
-            lambda: checks.no_pending_join(cluster, remove, target),
-            lambda: checks.removal_keeps_quorum(cluster, remove, target),
-            lambda: checks.removal_keeps_tolerance(cluster, remove, target, goal.min_fault_tolerance),
+            lambda: removal.not_last_voter(cluster, target),
+            lambda: pending_changes.no_pending_join(cluster, remove, target),
+            lambda: removal.removal_keeps_quorum(cluster, remove, target),
+            lambda: removal.removal_keeps_tolerance(cluster, remove, target, goal.min_fault_tolerance),
         ),
     )
 

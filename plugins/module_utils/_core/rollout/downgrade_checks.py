@@ -12,7 +12,7 @@ from dataclasses import dataclass
 
 from ..deploy.move import DOWNGRADE
 from ..deploy.storage_version import FIRST_DOWNGRADABLE, is_downgrading_to
-from ..member.checks import no_unstarted_voter
+from ..member.pending_changes import no_unstarted_voter
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import Text, advise

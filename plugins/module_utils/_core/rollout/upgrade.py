@@ -21,7 +21,7 @@ from ..deploy import upgrade_checks
 from ..deploy.deployment import TAKE_SNAPSHOT, Deployment, Verdict
 from ..deploy.move import Move
 from ..deploy.upgrade_checks import UpgradeRequest
-from ..member import checks, gate
+from ..member import gate, pending_changes
 from ..member.plan_warnings import promotion_warnings, untested_warnings
 from ..refusals import refusal as codes
 from ..refusals import terms
@@ -109,12 +109,12 @@ class _Upgrade:
         cluster, request = self.request.cluster, self.request
         step = Step(UPGRADE, pending[0].member_id, pending[0].name)
         return (
-            lambda: checks.no_downgrade(cluster, step),
+            lambda: pending_changes.no_downgrade(cluster, step),
             lambda: upgrade_checks.run_check(request, upgrade_checks.STEPWISE, pending),
             lambda: upgrade_checks.run_check(request, upgrade_checks.WITHOUT_AUTHENTICATION, pending),
             lambda: upgrade_checks.run_check(request, upgrade_checks.NEW_ENOUGH, pending),
             self._check_known_bugs,
-            lambda: checks.no_pending_join(cluster, step, None),
+            lambda: pending_changes.no_pending_join(cluster, step, None),
             lambda: next(filter(None, (gate.may_stop(cluster, member) for member in pending)), None),
             lambda: gate.all_healthy(cluster, cluster.members),
             lambda: upgrade_checks.run_check(request, upgrade_checks.KNOWN_VERSION, pending),
@@ -132,9 +132,9 @@ class _Upgrade:
         cluster, request = self.request.cluster, self.request
         step = Step(UPGRADE, pending[0].member_id, pending[0].name)
         cluster_checks: tuple[tuple[str, Check], ...] = (
-            ("no downgrade is on", lambda: checks.no_downgrade(cluster, step)),
+            ("no downgrade is on", lambda: pending_changes.no_downgrade(cluster, step)),
             (f"{request.release} is a sound release", self._check_known_bugs),
-            ("no member is joining", lambda: checks.no_pending_join(cluster, step, None)),
+            ("no member is joining", lambda: pending_changes.no_pending_join(cluster, step, None)),
             (
                 "its members are those of the group",
                 lambda: rolling.check_hosts_match_members(

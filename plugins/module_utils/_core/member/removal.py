@@ -1,0 +1,86 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Safety checks for a removal. Each returns a Refusal, or None if it passes."""
+
+from __future__ import annotations
+
+from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import advise
+from ..refusals.quorum import would_lose_quorum
+from ..refusals.refusal import Refusal
+from ..state.model import Cluster, Member
+from ..state.projection import project
+from ..state.quorum import (
+    Quorum,
+    is_healthy,
+    quorum_of,
+    without_vote,
+)
+from ..state.steps import Step
+from .identity import Identity
+from .leadership import without_nospace
+from .suggestions import is_rounded_id, suggestion
+
+
+def id_not_rounded(cluster: Cluster, identity: Identity) -> Refusal | None:
+    """Unlike a similar name, a rounded ID cannot be that of a member that has left, so `ok` would be false."""
+    for member in cluster.members:
+        if is_rounded_id(member, identity.member_ids):
+            return Refusal(
+                codes.AMBIGUOUS_IDENTITY,
+                f"no member has the given ID, but it is the ID of {member.label} ({member.member_id}) rounded to a "
+                "floating-point number",
+                advise(
+                    "{}Remove it by its exact ID ({}). Pass IDs as quoted text: JSON tools round large numbers.",
+                    suggestion(cluster, identity),
+                    terms.removal(member),
+                ),
+            )
+    return None
+
+
+def not_last_voter(cluster: Cluster, target: Member) -> Refusal | None:
+    remaining = set(cluster.voters) - {target, *without_vote(cluster)}
+    if target.is_learner or remaining:
+        return None
+    return Refusal(
+        codes.LAST_MEMBER,
+        f"cannot remove {target.label}: it is the only voting member, so removing it would destroy the cluster",
+        advise(
+            "Add another member first ({}). To decommission the cluster, stop etcd and delete its data directory.",
+            terms.ADD_MEMBER,
+        ),
+        before=quorum_of(cluster),
+        after=Quorum(0, 0),
+    )
+
+
+def removal_keeps_quorum(cluster: Cluster, step: Step, target: Member) -> Refusal | None:
+    """Ignores NOSPACE when the target is down.
+
+    A member with that alarm still applies membership changes, and space cannot be freed until dead members are removed.
+    """
+    if target.is_learner:
+        return None
+    counted = cluster if cluster.status_of(target.member_id) else without_nospace(cluster)
+    after = quorum_of(project(counted, step))
+    return None if after.holds else would_lose_quorum(cluster, step, after)
+
+
+def removal_keeps_tolerance(cluster: Cluster, step: Step, target: Member, minimum: int) -> Refusal | None:
+    """Applies only to healthy voting members: removing a dead one never reduces fault tolerance."""
+    before, after = quorum_of(cluster), quorum_of(project(cluster, step))
+    if target.is_learner or not is_healthy(cluster, target) or after.fault_tolerance >= minimum:
+        return None
+    return Refusal(
+        codes.BELOW_MIN_FAULT_TOLERANCE,
+        f"cannot {step}: {after.healthy} healthy of {after.voters} voters would tolerate {after.fault_tolerance} "
+        f"failures, and min_fault_tolerance is {minimum}",
+        "Add a member first, or lower min_fault_tolerance.",
+        before=before,
+        after=after,
+    )

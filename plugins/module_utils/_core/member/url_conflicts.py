@@ -1,0 +1,65 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Safety checks for new peer URLs against those of the other members. Each returns a Refusal, or None if it passes."""
+
+from __future__ import annotations
+
+from ..refusals import refusal as codes
+from ..refusals import terms
+from ..refusals.advice import Advice, advise, either
+from ..refusals.refusal import Refusal
+from ..state.model import Cluster, hex_id
+from ..state.peer_urls import addresses, are_loopback
+from ..state.quorum import (
+    quorum_of,
+)
+from ..state.steps import Step
+from .identity import address_owner
+
+
+def peer_url_free(cluster: Cluster, step: Step) -> Refusal | None:
+    owner = address_owner(cluster, step.peer_urls, but=step.member_id)
+    if owner is None:
+        return None
+    shared = ", ".join(sorted(addresses(step.peer_urls) & addresses(owner.peer_urls)))
+    return Refusal(
+        codes.PEER_URL_IN_USE,
+        f"cannot {step}: {shared} is a peer address of {owner.label} ({hex_id(owner.member_id)}: "
+        f"{', '.join(owner.peer_urls)})",
+        either(
+            advise("Use different {}.", terms.option("peer_urls")),
+            advise("Remove that member first ({}).", terms.removal(owner)),
+        ),
+    )
+
+
+def peer_urls_routable(cluster: Cluster, step: Step) -> Refusal | None:
+    """Refuses to mix loopback and routable peer URLs: only members on the same host can reach a loopback address."""
+    is_local = are_loopback(step.peer_urls)
+    others = [member for member in cluster.members if member.member_id != step.member_id]
+    elsewhere = [member for member in others if are_loopback(member.peer_urls) != is_local]
+    # Allow replacing a loopback address with a routable one, and single-host clusters that already use both kinds.
+    if not elsewhere or len(elsewhere) < len(others) or (step.member_id and not is_local):
+        return None
+    wrong = ", ".join(step.peer_urls if is_local else elsewhere[0].peer_urls)
+    return Refusal(
+        codes.PEER_URL_UNREACHABLE,
+        f"cannot {step}: {wrong} is a loopback address, which members on other hosts cannot reach",
+        advise("Use {} that {} can reach.", terms.option("peer_urls"), elsewhere[0].label)
+        if is_local
+        else advise(
+            "Give {} routable peer URLs first ({}).",
+            elsewhere[0].label,
+            Advice(
+                "etcd_member with state: present",
+                terms.managed(
+                    "etcd_cluster_address, or etcd_cluster_peer_urls and etcd_cluster_listen_peer_urls if they are "
+                    "set, and quorum.etcd.deploy without the new host"
+                ),
+            ),
+        ),
+        before=quorum_of(cluster),
+    )
