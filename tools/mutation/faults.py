@@ -186,8 +186,8 @@ PLANNER = (
     ),
     in_decision(
         "no learner is proven to follow",
-        "    return target if status and lag_of(cluster, status) <= READY_LAG else None\n",
-        "    return None\n",
+        "    if status is None or lag_of(cluster, status) > READY_LAG:\n",
+        "    if True:\n",
     ),
     in_promotion(
         "an unproven learner counts for the quorum",
@@ -196,15 +196,17 @@ PLANNER = (
     ),
     in_addition(
         "a newcomer counts as healthy before it has started",
-        "    after = Quorum(before.voters + 1, before.healthy)\n    if after.holds or",
-        "    after = Quorum(before.voters + 1, before.healthy + 1)\n    if after.holds or",
+        "    after = Quorum(before.voters + 1, before.healthy)\n    if after.holds:",
+        "    after = Quorum(before.voters + 1, before.healthy + 1)\n    if after.holds:",
     ),
     in_preconditions(
         "a split cluster is changed",
         "return check_single_cluster(cluster) or _check_quorum(cluster)",
         "return _check_quorum(cluster)",
     ),
-    in_joiner_release("a member of an older release may join", "if oldest <= joiner <=", "if joiner <="),
+    in_joiner_release(
+        "a member of an older release may join", "if cluster_minor <= joiner_minor <=", "if joiner_minor <="
+    ),
     in_gate(
         "a member is stopped while another one is down",
         "    after = quorum_of(cluster, stopped_id=member.member_id)\n",
@@ -268,13 +270,12 @@ APPLY_LOOP = (
         "server_message), SETTLE_TIMEOUT_SECONDS)",
         "server_message), 10_000.0)",
     ),
-    in_attempts("the next id is asked for too early", "NEW_ID_DELAY_SECONDS if is_id_taken", "0.0 if is_id_taken"),
+    in_attempts("the next id is asked for too early", "Replan(NEW_ID_DELAY_SECONDS)", "Replan(0.0)"),
     in_changes("no pause between attempts", "            self._clock.sleep(decision.pause)\n", ""),
     in_change(
         "a member is asked to remove itself",
-        "            if pool.member(voter.member_id) and not (step.action == steps.REMOVE and voter.member_id == "
-        "step.member_id)\n",
-        "            if pool.member(voter.member_id)\n",
+        "in _remaining_members(pool, cluster, step) if voter.is_voter]",
+        "in cluster.voters if pool.member(voter.member_id)]",
     ),
     in_change(
         "a change is not waited for at the other members",

@@ -29,7 +29,7 @@ def ensure_member(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
 
 
 def goal_of(params: t.Mapping[str, t.Any], check_mode: bool) -> Goal:
-    """The goal that a task's parameters describe. Raises Refused for invalid peer URLs and IDs."""
+    """Returns the goal that a task's parameters describe. Raises Refused for invalid peer URLs and IDs."""
     return Goal(
         state=params["state"],
         identity=identity_of(params),

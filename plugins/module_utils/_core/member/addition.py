@@ -33,12 +33,14 @@ DISCONNECTED = frozenset((UNSTARTED, UNRESPONSIVE, FOREIGN, NOT_FOLLOWING))
 
 
 def add_target_not_found(cluster: Cluster, identity: Identity) -> Refusal:
-    why = (
-        "only etcd can assign the ID of a new member" if identity.member_ids else "it cannot be added without peer URLs"
-    )
+    """Returns the refusal for an identity that matches no member and cannot describe a new one."""
+    if identity.member_ids:
+        reason = "only etcd can assign the ID of a new member"
+    else:
+        reason = "it cannot be added without peer URLs"
     return Refusal(
         codes.MEMBER_NOT_FOUND,
-        f"{identity} is not a member, and {why}",
+        f"{identity} is not a member, and {reason}",
         Advice(
             f"{suggestion(cluster, identity)}To add a member, set peer_urls and omit member_id. Otherwise, use the "
             f"name or ID of an existing member: {listing(cluster)}.",
@@ -48,23 +50,30 @@ def add_target_not_found(cluster: Cluster, identity: Identity) -> Refusal:
 
 
 def learners_supported(cluster: Cluster, step: Step) -> Refusal | None:
+    """Refuses to add a learner if a member runs an etcd version without learners."""
     if step.action != ADD_LEARNER:
         return None
-    old = versions.affected(versions.LEARNERS_UNSUPPORTED, cluster.versions)
-    if not old:
+    affected_versions = versions.affected(versions.LEARNERS_UNSUPPORTED, cluster.versions)
+    if not affected_versions:
         return None
     return Refusal(
         codes.VERSION_UNSUPPORTED,
-        "cannot {}: on etcd {} {}".format(step, ", ".join(old), versions.LEARNERS_UNSUPPORTED.summary),
+        "cannot {}: on etcd {} {}".format(step, ", ".join(affected_versions), versions.LEARNERS_UNSUPPORTED.summary),
         "Upgrade every member to etcd 3.4 or newer" + Advice(", or add it as a voting member (learner: false).", "."),
     )
 
 
 def add_keeps_quorum(cluster: Cluster, step: Step) -> Refusal | None:
-    """Counts the new member as a voting member that is down, even if it is added as a learner."""
+    """Refuses an addition after which the healthy members would not be a quorum.
+
+    The new member counts as a voting member that is down, even if it is added as a learner.
+    """
     before = quorum_of(cluster)
     after = Quorum(before.voters + 1, before.healthy)
-    if after.holds or (step.action == ADD_LEARNER and before.voters == 1 and before.holds):
+    if after.holds:
+        return None
+    if step.action == ADD_LEARNER and before.voters == 1 and before.holds:
+        # A single member could otherwise never get a second one.
         return None
     return would_lose_quorum(
         cluster,
@@ -79,15 +88,16 @@ def add_keeps_quorum(cluster: Cluster, step: Step) -> Refusal | None:
 
 
 def version_allows_add(cluster: Cluster, step: Step) -> Refusal | None:
-    down = [voter for voter, found in unhealthy_voters(cluster) if found.kind in DISCONNECTED]
-    old = versions.affected(versions.ADD_NEEDS_EVERY_VOTER, cluster.versions)
-    if not down or not old:
+    """Refuses an addition while a voting member is down, on the etcd versions that would reject it."""
+    down = [voter for voter, diagnosis in unhealthy_voters(cluster) if diagnosis.kind in DISCONNECTED]
+    affected_versions = versions.affected(versions.ADD_NEEDS_EVERY_VOTER, cluster.versions)
+    if not down or not affected_versions:
         return None
     before = quorum_of(cluster)
     return Refusal(
         codes.REMOVE_UNHEALTHY_FIRST,
         "cannot {} while {} is down: on etcd {} {}".format(
-            step, labels(down), ", ".join(old), versions.ADD_NEEDS_EVERY_VOTER.summary
+            step, labels(down), ", ".join(affected_versions), versions.ADD_NEEDS_EVERY_VOTER.summary
         ),
         endpoints_remedy(cluster, down)
         or either(
@@ -101,23 +111,28 @@ def version_allows_add(cluster: Cluster, step: Step) -> Refusal | None:
 
 
 def no_corrupt_alarm(cluster: Cluster, step: Step) -> Refusal | None:
-    """etcd allows adding a member during a CORRUPT alarm, but the new member could copy the corrupt data."""
+    """Refuses an addition during a CORRUPT alarm. etcd allows it, but the new member could copy the corrupt data."""
     if not has_alarm(cluster, CORRUPT):
         return None
     before = quorum_of(cluster)
-    raised = sorted({alarm.member_id for alarm in alarms_of(cluster) if alarm.kind == CORRUPT})
-    members = " and ".join(
-        member.label if member else hex_id(number)
-        for number, member in ((number, cluster.member(number)) for number in raised)
-    )
+    alarmed_ids = {alarm.member_id for alarm in alarms_of(cluster) if alarm.kind == CORRUPT}
+    members = " and ".join(_label_or_id(cluster, member_id) for member_id in sorted(alarmed_ids))
+    if alarms.has_outlived_members(cluster):
+        next_step = alarms.disarm_step(CORRUPT)
+    else:
+        next_step = advise(
+            "Clear the alarm first ({}). That compares the members' data, and names the member to remove.", terms.DISARM
+        )
     return Refusal(
         codes.REMOVE_UNHEALTHY_FIRST,
         f"cannot {step} while the CORRUPT alarm on {members} is active: the new member might copy corrupt data",
-        alarms.disarm_step(CORRUPT)
-        if alarms.has_outlived_members(cluster)
-        else advise(
-            "Clear the alarm first ({}). That compares the members' data, and names the member to remove.", terms.DISARM
-        ),
+        next_step,
         before=before,
         after=Quorum(before.voters + 1, before.healthy),
     )
+
+
+def _label_or_id(cluster: Cluster, member_id: int) -> str:
+    """Returns the member's label, or its ID if it has been removed."""
+    member = cluster.member(member_id)
+    return member.label if member else hex_id(member_id)

@@ -18,14 +18,16 @@ def assume_caught_up(cluster: Cluster, member: Member) -> Cluster:
     """Assumes that the member has every raft entry, and that the others can connect to it."""
     if cluster.is_receiving_snapshot(member.member_id):
         cluster = assume_started(cluster, member.member_id, _name_of(cluster, member))
-    newest = leader_raft_index(cluster)
-    statuses = tuple(
-        replace(status, raft_index=max(status.raft_index, newest)) if status.member_id == member.member_id else status
-        for status in cluster.statuses
-    )
+    leader_index = leader_raft_index(cluster)
+    statuses = []
+    for status in cluster.statuses:
+        if status.member_id == member.member_id:
+            statuses.append(replace(status, raft_index=max(status.raft_index, leader_index)))
+        else:
+            statuses.append(status)
     return replace(
         cluster,
-        statuses=statuses,
+        statuses=tuple(statuses),
         live_learner_ids=(*cluster.live_learner_ids, member.member_id),
         # The run may still open a port or install a certificate. The promotion itself checks the links.
         links=tuple(link for link in cluster.links if link.target_id != member.member_id),
@@ -39,33 +41,42 @@ def assume_started(cluster: Cluster, member_id: int, name: str) -> Cluster:
         cluster = replace(
             cluster,
             transfers=tuple(transfer for transfer in cluster.transfers if transfer.member_id != member_id),
-            one_way_partitioned_ids=tuple(other for other in cluster.one_way_partitioned_ids if other != member_id),
+            one_way_partitioned_ids=tuple(
+                partitioned_id for partitioned_id in cluster.one_way_partitioned_ids if partitioned_id != member_id
+            ),
         )
-    newest = leader_raft_index(cluster)
+    leader_index = leader_raft_index(cluster)
     version = next((status.version for status in cluster.statuses if status.cluster_id == cluster.cluster_id), "")
-    status = Status(
+    started_status = Status(
         cluster.cluster_id,
         member_id,
         version,
         leader_id=cluster.leader_id,
-        raft_index=newest,
-        raft_applied_index=newest,
+        raft_index=leader_index,
+        raft_applied_index=leader_index,
     )
+    other_statuses = [status for status in cluster.statuses if status.member_id != member_id]
+    members = []
+    for member in cluster.members:
+        if member.member_id == member_id and not member.name:
+            members.append(replace(member, name=name))
+        else:
+            members.append(member)
     running = replace(
         cluster,
-        members=tuple(
-            replace(member, name=member.name or name) if member.member_id == member_id else member
-            for member in cluster.members
-        ),
-        statuses=(*(other for other in cluster.statuses if other.member_id != member_id), status),
+        members=tuple(members),
+        statuses=(*other_statuses, started_status),
         status_errors=tuple(error for error in cluster.status_errors if error.member_id != member_id),
     )
-    return running if cluster.has_quorum and cluster.leader_id else _assume_elected(running)
+    if cluster.has_quorum and cluster.leader_id:
+        return running
+    return _assume_elected(running)
 
 
 def assume_ready(cluster: Cluster, member: Member, name: str = "") -> Cluster:
     """Assumes that a joining member has started and caught up. Its default name is that of its first start."""
-    return assume_caught_up(assume_started(cluster, member.member_id, _name_of(cluster, member, name)), member)
+    started = assume_started(cluster, member.member_id, _name_of(cluster, member, name))
+    return assume_caught_up(started, member)
 
 
 def _name_of(cluster: Cluster, member: Member, name: str = "") -> str:
@@ -74,17 +85,18 @@ def _name_of(cluster: Cluster, member: Member, name: str = "") -> str:
 
 def _assume_elected(cluster: Cluster) -> Cluster:
     """Assumes that the responding members elect a leader if they form a quorum."""
-    led = replace(
+    # A member without a leader counts as unhealthy, so each follows a placeholder until the leader is chosen.
+    electing = replace(
         cluster,
         has_quorum=True,
         leader_id=0,
         statuses=tuple(replace(status, leader_id=1) for status in cluster.statuses),
     )
-    leader = most_caught_up(led, led.voters)
-    if leader is None or not quorum_of(led).holds:
+    leader = most_caught_up(electing, electing.voters)
+    if leader is None or not quorum_of(electing).holds:
         return cluster
     return replace(
-        led,
+        electing,
         leader_id=leader.member_id,
-        statuses=tuple(replace(status, leader_id=leader.member_id) for status in led.statuses),
+        statuses=tuple(replace(status, leader_id=leader.member_id) for status in electing.statuses),
     )

@@ -23,7 +23,10 @@ from .identity import Identity
 
 
 def no_process_at_new_urls(cluster: Cluster, step: Step) -> Refusal | None:
-    """A process of this cluster at an unregistered peer URL has another member's data, unless it was removed."""
+    """Refuses an addition if a process of this cluster already responds at an unregistered peer URL.
+
+    Such a process has another member's data, unless it was removed.
+    """
     for view in cluster.peer_views:
         if not any(addresses((view.url,)) & addresses(member.peer_urls) for member in view.members):
             return Refusal(
@@ -38,19 +41,27 @@ def no_process_at_new_urls(cluster: Cluster, step: Step) -> Refusal | None:
 
 
 def one_process_at_peer_urls(cluster: Cluster, target: Member) -> Refusal | None:
-    """A member serves clients only after it has applied its own name and client URLs, so it cannot list others."""
+    """Refuses if a process at the old or new peer URLs lists the member with another name or other client URLs.
+
+    A member serves clients only after it has applied its own name and client URLs, so that must be a second process.
+    """
     if cluster.status_of(target.member_id) is None:
         return None
     for view in cluster.peer_views:
-        for own in view.members:
-            if own.member_id == target.member_id and (own.name, own.client_urls) != (target.name, target.client_urls):
-                places = (f"{own.name} at {view.url}", f"{target.name} at {', '.join(target.client_urls)}")
+        for listed in view.members:
+            if listed.member_id != target.member_id:
+                continue
+            if listed.name != target.name or listed.client_urls != target.client_urls:
+                places = (f"{listed.name} at {view.url}", f"{target.name} at {', '.join(target.client_urls)}")
                 return duplicate_member(Duplicate(target.member_id, places), len(cluster.members) == 1)
     return None
 
 
 def old_host_not_expected(cluster: Cluster, identity: Identity, target: Member) -> Refusal | None:
-    """Once the original has crashed, only the endpoints show that a member is still expected on its host."""
+    """Refuses to move a member away from a host whose endpoint does not respond, unless it is selected by its ID.
+
+    Once the original has crashed, only the endpoints show that a member is still expected on its host.
+    """
     old_responds = any(view.url in target.peer_urls for view in cluster.peer_views)
     if identity.member_ids or old_responds or cluster.status_of(target.member_id) is None:
         return None

@@ -21,7 +21,7 @@ from .identity import find
 from .masking import check_join_settings_unmasked
 from .plan import PRESENT, PROMOTED, Goal, Plan, Verdict, has_peer_urls, needs_release_check
 
-_ABOUT_PEER_URLS = (
+_CODES_EXPLAINED_BY_PROBES = (
     codes.LEARNER_NOT_STARTED,
     codes.LEARNER_NOT_LIVE,
     codes.MEMBER_UNSTARTED,
@@ -86,7 +86,7 @@ def _plan_for_member(cluster: Cluster, goal: Goal, target: Member | None) -> Ver
     if masked:
         return masked
     if target is not None and _is_reached(cluster, goal, target):
-        return Plan(target=target, warnings=_warnings(cluster, target))
+        return Plan(target=target, warnings=_unchanged_member_warnings(cluster, target))
     # Imported lazily: most tasks change nothing, and each import slows down every task.
     from .planner import plan_change  # pylint: disable=import-outside-toplevel
 
@@ -94,14 +94,17 @@ def _plan_for_member(cluster: Cluster, goal: Goal, target: Member | None) -> Ver
 
 
 def _check_masking(cluster: Cluster, goal: Goal, target: Member | None) -> Refusal | None:
+    """Refuses if Ansible would mask one of the task's passwords in the settings of a joining member."""
     if goal.state != PRESENT:
         return None
-    name, urls, passwords = goal.identity.name, goal.identity.peer_urls, (goal.password, goal.previous_password)
-    found = (check_join_settings_unmasked(cluster, target, name, urls, one) for one in passwords if one)
-    return next(filter(None, found), None)
+    for password in (goal.password, goal.previous_password):
+        refusal = check_join_settings_unmasked(cluster, target, goal.identity.name, goal.identity.peer_urls, password)
+        if refusal:
+            return refusal
+    return None
 
 
-def _warnings(cluster: Cluster, target: Member) -> tuple[str, ...]:
+def _unchanged_member_warnings(cluster: Cluster, target: Member) -> tuple[str, ...]:
     if cluster.status_of(target.member_id):
         return ()
     from .plan_warnings import unresponsive_warnings  # pylint: disable=import-outside-toplevel
@@ -110,62 +113,82 @@ def _warnings(cluster: Cluster, target: Member) -> tuple[str, ...]:
 
 
 def _is_reached(cluster: Cluster, goal: Goal, target: Member) -> bool:
+    """Returns whether the member is in the goal's state, with nothing left to check."""
     if goal.state == PRESENT:
         return has_peer_urls(target, goal) and not needs_release_check(goal, target)
     return goal.state == PROMOTED and target.is_voter and target.is_started and not has_lost_vote(cluster, target)
 
 
 def needs_verification(cluster: Cluster, goal: Goal) -> bool:
-    """Whether the plan depends on probes of peer URLs, or on the liveness of a learner."""
+    """Returns whether the plan depends on probes of peer URLs, or on the liveness of a learner."""
     if cluster.is_split:
         return False
     return bool(peer_urls_to_view(cluster, goal) or learner_to_verify(cluster, goal))
 
 
 def peer_urls_to_probe(cluster: Cluster, goal: Goal) -> tuple[str, ...]:
-    """The peer URLs to probe before planning an update of a started member.
+    """Returns the peer URLs to probe before planning an update of a started member.
 
     This includes unchanged URLs: if one is dead, the member may be reachable only through those being replaced.
     """
-    target = find(cluster, goal.identity, updates_urls=True) if goal.state == PRESENT else None
-    if not isinstance(target, Member) or not target.is_started:
+    if goal.state != PRESENT:
         return ()
-    return () if has_peer_urls(target, goal) else goal.identity.peer_urls
+    target = find(cluster, goal.identity, updates_urls=True)
+    if isinstance(target, Member) and target.is_started and not has_peer_urls(target, goal):
+        return goal.identity.peer_urls
+    return ()
 
 
 def peer_urls_to_explain(cluster: Cluster, goal: Goal, refusal: Refusal) -> tuple[str, ...]:
-    """The peer URLs to probe once a promotion has failed, because the next step depends on what responds there."""
-    target = find(cluster, goal.identity, updates_urls=False) if goal.state == PROMOTED else None
-    return target.peer_urls if isinstance(target, Member) and refusal.code in _ABOUT_PEER_URLS else ()
+    """Returns the peer URLs to probe after a refused promotion. The next step depends on what responds there."""
+    if goal.state != PROMOTED or refusal.code not in _CODES_EXPLAINED_BY_PROBES:
+        return ()
+    target = find(cluster, goal.identity, updates_urls=False)
+    return target.peer_urls if isinstance(target, Member) else ()
 
 
 def peer_urls_to_view(cluster: Cluster, goal: Goal) -> tuple[str, ...]:
-    """The peer URLs at which a second process of a member may run: those of a new member, or both old and new."""
+    """Returns the peer URLs at which a second process of a member may run.
+
+    For an addition, these are the new member's URLs. For an update, they are both the old and the new ones.
+    """
     if goal.state != PRESENT and not goal.assumes_join:
         return ()
     target = find(cluster, goal.identity, updates_urls=goal.state == PRESENT)
     if target is None:
         return goal.identity.peer_urls
-    new = peer_urls_to_probe(cluster, goal)
-    return (*target.peer_urls, *new) if new and isinstance(target, Member) else ()
+    new_urls = peer_urls_to_probe(cluster, goal)
+    if new_urls and isinstance(target, Member):
+        return (*target.peer_urls, *new_urls)
+    return ()
 
 
 def baseline_peer_url(cluster: Cluster, member_id: int, peer_urls: tuple[str, ...]) -> str:
-    """A peer URL with the same scheme on another responding voting member; empty if there is none.
+    """Returns a peer URL with the same scheme on another responding voting member; empty if there is none.
 
     It is the baseline for probing new URLs. If members present trusted certificates, a server that presents an
     untrusted one is not a member.
     """
-    scheme = peer_urls[0].partition("://")[0] if peer_urls else ""
-    others = (voter for voter in cluster.voters if voter.member_id != member_id and cluster.status_of(voter.member_id))
-    urls = (url for voter in others for url in voter.peer_urls if url.startswith(f"{scheme}://"))
-    return next((url for url in urls if url not in peer_urls), "")
+    if not peer_urls:
+        return ""
+    scheme = peer_urls[0].partition("://")[0]
+    for voter in cluster.voters:
+        if voter.member_id == member_id or cluster.status_of(voter.member_id) is None:
+            continue
+        for url in voter.peer_urls:
+            if url.startswith(f"{scheme}://") and url not in peer_urls:
+                return url
+    return ""
 
 
 def learner_to_verify(cluster: Cluster, goal: Goal) -> Member | None:
-    """The learner whose liveness must be verified before planning its promotion; None until it has caught up."""
-    target = find(cluster, goal.identity, updates_urls=False) if goal.state == PROMOTED else None
+    """Returns the learner whose liveness must be verified before its promotion; None until it has caught up."""
+    if goal.state != PROMOTED:
+        return None
+    target = find(cluster, goal.identity, updates_urls=False)
     if not isinstance(target, Member) or target.is_voter or not cluster.has_quorum:
         return None
     status = cluster.status_of(target.member_id)
-    return target if status and lag_of(cluster, status) <= READY_LAG else None
+    if status is None or lag_of(cluster, status) > READY_LAG:
+        return None
+    return target

@@ -31,11 +31,14 @@ def runs_on_host(cluster: Cluster, member: Member, local_member_id: int) -> Refu
     """Refuses if the host is known to run a different member, which the restart would stop instead."""
     if local_member_id in (0, member.member_id):
         return None
-    other = cluster.member(local_member_id)
-    local_member = other.label if other else f"a member that is not in this cluster ({hex_id(local_member_id)})"
+    local_member = cluster.member(local_member_id)
+    if local_member:
+        local_label = local_member.label
+    else:
+        local_label = f"a member that is not in this cluster ({hex_id(local_member_id)})"
     return Refusal(
         codes.AMBIGUOUS_IDENTITY,
-        f"cannot restart {member.label} on this host, which runs {local_member}",
+        f"cannot restart {member.label} on this host, which runs {local_label}",
         f"Run this on the host of {member.label}.",
         before=quorum_of(cluster),
     )
@@ -67,15 +70,14 @@ def may_stop(cluster: Cluster, member: Member) -> Refusal | None:
             after=after,
             final=True,
         )
-    unhealthy = describe_unhealthy(
-        replace(cluster, members=tuple(other for other in cluster.members if other.member_id != member.member_id))
-    )
-    voteless = [other for other in without_vote(cluster) if other.member_id != member.member_id]
-    if voteless and before.healthy == before.voters:
+    peers = tuple(peer for peer in cluster.members if peer.member_id != member.member_id)
+    unhealthy = describe_unhealthy(replace(cluster, members=peers))
+    peers_without_vote = [peer for peer in without_vote(cluster) if peer.member_id != member.member_id]
+    if peers_without_vote and before.healthy == before.voters:
         return Refusal(
             codes.WOULD_LOSE_QUORUM,
             f"{message} ({unhealthy})",
-            vote_remedy(voteless[0]),
+            vote_remedy(peers_without_vote[0]),
             before=before,
             after=after,
             final=True,
@@ -96,17 +98,22 @@ def may_stop(cluster: Cluster, member: Member) -> Refusal | None:
 
 
 def all_healthy(cluster: Cluster, members: tuple[Member, ...], as_voters: bool = True) -> Refusal | None:
-    """Requires the members to be healthy and, with `as_voters`, promoted. A newly started member needs a moment."""
+    """Refuses unless the members are healthy and, with `as_voters`, promoted.
+
+    The refusal is temporary, because a newly started member needs a moment.
+    """
     for member in members:
         if has_lost_vote(cluster, member):
             if as_voters:
                 return vote_lost(cluster, member)
             continue
-        why = unhealthy_reason(cluster, member) or ("is a learner" if as_voters and member.is_learner else "")
-        if why:
+        problem = unhealthy_reason(cluster, member)
+        if not problem and as_voters and member.is_learner:
+            problem = "is a learner"
+        if problem:
             return Refusal(
                 codes.CLUSTER_UNSETTLED,
-                f"{member.label} {why}",
+                f"{member.label} {problem}",
                 snapshot_remedy(cluster, [member])
                 or endpoints_remedy(cluster, [member])
                 or "Check its log and the network between the peer URLs.",
@@ -116,6 +123,7 @@ def all_healthy(cluster: Cluster, members: tuple[Member, ...], as_voters: bool =
 
 
 def no_such_member(cluster: Cluster, identity: Identity) -> Refusal:
+    """Returns the refusal for an identity that matches no member."""
     names = ", ".join(member.label for member in cluster.members)
     return Refusal(
         codes.MEMBER_NOT_FOUND,

@@ -26,7 +26,7 @@ _DECIMAL = re.compile(r"[0-9]{1,20}")
 # A float with fewer than 15 digits is too inexact to tell whether its member has left.
 _FLOAT = re.compile(r"[0-9]\.[0-9]{14,}e\+?1[0-9]|[0-9]{15,20}\.0+", re.IGNORECASE)
 _DEFAULT_NAME = "default"
-_UNIQUE_NAME = Advice(
+_UNIQUE_NAME_ADVICE = Advice(
     "To add a member, give it a unique name. To change the peer URLs of an existing one, set member_id.",
     "Give each host a unique etcd_cluster_member_name.",
 )
@@ -37,7 +37,9 @@ class InvalidMemberIDError(ValueError):
 
 
 def parse_member_id(text: str) -> tuple[int, ...]:
-    """The possible values of a member ID. Text with `0x` or a letter is hexadecimal; digits alone may also be decimal.
+    """Returns the possible values of a member ID.
+
+    Text with `0x` or a letter is hexadecimal; digits alone may also be decimal.
 
     A float is accepted so that the member whose ID was rounded can be named. Raises InvalidMemberIDError.
     """
@@ -65,41 +67,64 @@ class Identity(t.NamedTuple):
     member_ids: tuple[int, ...] = ()
 
     def __str__(self) -> str:
-        parts = [self.name] if self.name else []
-        parts += [f"ID {hex_id(self.member_ids[-1])}"] if self.member_ids else []
-        parts += [", ".join(self.peer_urls)] if self.peer_urls and not self.name else []
+        parts = []
+        if self.name:
+            parts.append(self.name)
+        if self.member_ids:
+            parts.append(f"ID {hex_id(self.member_ids[-1])}")
+        if self.peer_urls and not self.name:
+            parts.append(", ".join(self.peer_urls))
         return " ".join(parts) or "member"
 
 
 def find(cluster: Cluster, identity: Identity, updates_urls: bool) -> Member | Refusal | None:
-    """The member that matches the identity, or None. Refuses if the parts of the identity contradict each other.
+    """Returns the member that matches the identity, or None.
+
+    Refuses if the parts of the identity contradict each other.
 
     With `updates_urls` (state: present), the peer URLs are the desired ones and need not match yet.
     """
-    by_id = _single_match(
-        identity, "ID", [member for member in cluster.members if member.member_id in identity.member_ids]
-    )
-    by_name = _single_match(
-        identity, "name", [member for member in cluster.members if identity.name and member.name == identity.name]
-    )
-    by_urls = _single_match(identity, "peer URLs", _with_urls(cluster, identity.peer_urls))
+    with_id = [member for member in cluster.members if member.member_id in identity.member_ids]
+    by_id = _single_match(identity, "ID", with_id)
     if isinstance(by_id, Refusal):
         return by_id
+    by_urls = _single_match(identity, "peer URLs", _with_urls(cluster, identity.peer_urls))
     if isinstance(by_urls, Refusal):
         return by_urls
-    if by_id or by_urls:
-        # A name that any member may have neither selects one nor contradicts the ID or peer URLs.
-        by_name = None if isinstance(by_name, Refusal) or identity.name == _DEFAULT_NAME else by_name
-    elif (identity.member_ids or (identity.peer_urls and not updates_urls)) and _is_common(cluster, identity.name):
-        by_name = None
+    by_name = _find_by_name(cluster, identity, updates_urls, has_other_match=bool(by_id or by_urls))
     if isinstance(by_name, Refusal):
-        return by_name._replace(next_step=_UNIQUE_NAME) if identity.peer_urls else by_name
-    found = _reconcile(identity, by_id, by_name, by_urls, updates_urls)
-    return found if found is not None or updates_urls else _check_partial_url_match(cluster, identity)
+        return by_name
+    match = _reconcile(identity, by_id, by_name, by_urls, updates_urls)
+    if match is None and not updates_urls:
+        return _check_partial_url_match(cluster, identity)
+    return match
 
 
-def _is_common(cluster: Cluster, name: str) -> bool:
-    """Whether a member that has left may have had this name too: the default, a shared one, or the only one."""
+def _find_by_name(
+    cluster: Cluster, identity: Identity, updates_urls: bool, has_other_match: bool
+) -> Member | Refusal | None:
+    """Returns the member with the identity's name, or None. Refuses a shared name if nothing else selects a member.
+
+    A name that any member may have neither selects one nor contradicts the ID or the peer URLs. `has_other_match` says
+    whether those match a member.
+    """
+    if not identity.name:
+        return None
+    with_name = [member for member in cluster.members if member.name == identity.name]
+    has_other_selector = bool(identity.member_ids or (identity.peer_urls and not updates_urls))
+    if has_other_match:
+        if len(with_name) > 1 or identity.name == _DEFAULT_NAME:
+            return None
+    elif has_other_selector and _is_common_name(cluster, identity.name):
+        return None
+    match = _single_match(identity, "name", with_name)
+    if isinstance(match, Refusal) and identity.peer_urls:
+        return match._replace(next_step=_UNIQUE_NAME_ADVICE)
+    return match
+
+
+def _is_common_name(cluster: Cluster, name: str) -> bool:
+    """Returns whether a removed member may have had this name too: the default, a shared one, or the only one."""
     names = [member.name for member in cluster.members if member.is_started]
     return name == _DEFAULT_NAME or names.count(name) > 1 or names == [name]
 
@@ -110,7 +135,7 @@ def _check_partial_url_match(cluster: Cluster, identity: Identity) -> Refusal | 
     if owner is None:
         return None
     return _ambiguous(
-        f"no member has exactly the peer URLs {_urls(identity)}, but {owner.label} ({hex_id(owner.member_id)}) "
+        f"no member has exactly the peer URLs {_urls_text(identity)}, but {owner.label} ({hex_id(owner.member_id)}) "
         f"has {', '.join(owner.peer_urls)}"
     )
 
@@ -120,47 +145,51 @@ def _with_urls(cluster: Cluster, peer_urls: tuple[str, ...]) -> list[Member]:
     return [member for member in cluster.members if wanted and comparable(member.peer_urls) == wanted]
 
 
-def _single_match(identity: Identity, what: str, found: list[Member]) -> Member | Refusal | None:
-    if len(found) < 2:
-        return found[0] if found else None
-    listing = "; ".join("{} ({})".format(hex_id(member.member_id), ", ".join(member.peer_urls)) for member in found)
-    return _ambiguous(f"{identity}: {len(found)} members match the {what}: {listing}")
+def _single_match(identity: Identity, attribute: str, matches: list[Member]) -> Member | Refusal | None:
+    """Returns the only match, or None if there is none. Refuses several matches."""
+    if not matches:
+        return None
+    if len(matches) == 1:
+        return matches[0]
+    listing = "; ".join("{} ({})".format(hex_id(member.member_id), ", ".join(member.peer_urls)) for member in matches)
+    return _ambiguous(f"{identity}: {len(matches)} members match the {attribute}: {listing}")
 
 
 def _reconcile(
     identity: Identity, by_id: Member | None, by_name: Member | None, by_urls: Member | None, updates_urls: bool
 ) -> Member | Refusal | None:
+    """Returns the member on which the matches by ID, name and peer URLs agree. Refuses if they disagree."""
     if identity.member_ids and by_id is None:
-        other = by_name or by_urls
-        if other is None:
+        match = by_name or by_urls
+        if match is None:
             return None
-        return _ambiguous(f"{identity}: no member has this ID, but {other.label} has the ID {hex_id(other.member_id)}")
-    anchor = by_id or by_name
-    if anchor is None:
+        return _ambiguous(f"{identity}: no member has this ID, but {match.label} has the ID {hex_id(match.member_id)}")
+    selected = by_id or by_name
+    if selected is None:
         if by_urls and identity.name and by_urls.is_started and by_urls.name != identity.name:
             return _ambiguous(
-                f"the peer URLs {_urls(identity)} belong to {by_urls.label} ({hex_id(by_urls.member_id)}), not to "
+                f"the peer URLs {_urls_text(identity)} belong to {by_urls.label} ({hex_id(by_urls.member_id)}), not to "
                 f"{identity.name}"
             )
         return by_urls
-    if identity.name and anchor.is_started and anchor.name != identity.name:
-        return _ambiguous(f"member {hex_id(anchor.member_id)} is named {anchor.name}, not {identity.name}")
+    if identity.name and selected.is_started and selected.name != identity.name:
+        return _ambiguous(f"member {hex_id(selected.member_id)} is named {selected.name}, not {identity.name}")
     if by_id and by_name and by_id is not by_name:
         return _ambiguous(
             f"the ID {hex_id(by_id.member_id)} and the name {identity.name} match different members: {by_id.label} and "
             f"{by_name.label}"
         )
-    if identity.peer_urls and by_urls is not anchor and not updates_urls:
+    if identity.peer_urls and by_urls is not selected and not updates_urls:
         owner = by_urls.label if by_urls else "no member"
         return _ambiguous(
             "{} has the peer URLs {}; {} belong to {}".format(
-                anchor.label, ", ".join(anchor.peer_urls), _urls(identity), owner
+                selected.label, ", ".join(selected.peer_urls), _urls_text(identity), owner
             )
         )
-    return anchor
+    return selected
 
 
-def _urls(identity: Identity) -> str:
+def _urls_text(identity: Identity) -> str:
     return ", ".join(identity.peer_urls)
 
 
@@ -179,9 +208,10 @@ def _ambiguous(message: str) -> Refusal:
     )
 
 
-def address_owner(cluster: Cluster, peer_urls: tuple[str, ...], but: int = 0) -> Member | None:
-    """A member that already uses one of these addresses, ignoring the member with the ID `but`."""
+def address_owner(cluster: Cluster, peer_urls: tuple[str, ...], ignored_id: int = 0) -> Member | None:
+    """Returns a member that already uses one of these addresses, other than the member with `ignored_id`."""
     wanted = addresses(peer_urls)
-    return next(
-        (member for member in cluster.members if member.member_id != but and wanted & addresses(member.peer_urls)), None
-    )
+    for member in cluster.members:
+        if member.member_id != ignored_id and wanted & addresses(member.peer_urls):
+            return member
+    return None

@@ -22,41 +22,39 @@ _SEPARATORS = re.compile(r"[,=\s]")
 
 
 def is_valid_member_name(name: str) -> bool:
-    """Whether etcd can parse this name in ETCD_INITIAL_CLUSTER."""
+    """Returns whether etcd can parse this name in ETCD_INITIAL_CLUSTER."""
     return not _SEPARATORS.search(name)
 
 
 def initial_cluster_names(cluster: Cluster, joiner: Member | None = None, joiner_name: str = "") -> dict[int, str]:
-    """A unique name for each member ID. The joining member's name takes precedence.
+    """Returns a unique name for each member ID. The joining member's name takes precedence.
 
     A missing, duplicate or unparsable name is replaced with one based on the ID; etcd does not compare these names.
     """
     names: dict[int, str] = {}
     if joiner is not None:
         names[joiner.member_id] = joiner.name or joiner_name or _name_from_id(joiner, names)
-    others = sorted(
-        (member for member in cluster.members if member.member_id not in names), key=lambda member: member.member_id
-    )
-    for member in others:
+    peers = [member for member in cluster.members if member.member_id not in names]
+    peers.sort(key=lambda member: member.member_id)
+    for member in peers:
         if member.name and member.name not in names.values() and is_valid_member_name(member.name):
             names[member.member_id] = member.name
-    for member in others:
+    for member in peers:
         names.setdefault(member.member_id, _name_from_id(member, names))
     return names
 
 
 def initial_cluster(cluster: Cluster, names: dict[int, str]) -> str:
-    """The value of ETCD_INITIAL_CLUSTER: `name=url` for each peer URL of each member, sorted by name."""
-    return ",".join(
-        f"{name}={url}"
-        for name, url in sorted(
-            (names[member.member_id], url) for member in cluster.members for url in member.peer_urls
-        )
-    )
+    """Returns the value of ETCD_INITIAL_CLUSTER: `name=url` for each peer URL of each member, sorted by name."""
+    entries = []
+    for member in cluster.members:
+        for url in member.peer_urls:
+            entries.append((names[member.member_id], url))
+    return ",".join(f"{name}={url}" for name, url in sorted(entries))
 
 
 def environment(cluster: Cluster, joiner: Member, joiner_name: str = "") -> dict[str, str]:
-    """The ETCD_* variables for the joining member's first start, excluding its listen and client URLs."""
+    """Returns the ETCD_* variables for the joining member's first start, excluding its listen and client URLs."""
     names = initial_cluster_names(cluster, joiner, joiner_name)
     return {
         "ETCD_NAME": names[joiner.member_id],
@@ -67,6 +65,7 @@ def environment(cluster: Cluster, joiner: Member, joiner_name: str = "") -> dict
 
 
 def _name_from_id(member: Member, names: dict[int, str]) -> str:
+    """Returns a name that is based on the member's ID and is not among `names`."""
     name = f"member-{hex_id(member.member_id)}"
     while name in names.values():
         name += "x"

@@ -17,29 +17,30 @@ from ..state.steps import Step
 
 
 def version_compatible(cluster: Cluster, step: Step, release: str) -> Refusal | None:
-    """Requires the cluster's minor version or the next one.
+    """Refuses a release that has neither the cluster's minor version nor the next one.
 
     etcd checks this only when the new member starts (3.6.16 server/etcdserver/cluster_util.go isCompatibleWithCluster).
     A member that is too old exits and stays in the member list.
     """
     if not release:
         return None
-    joiner, oldest = versions.minor_of(release), versions.oldest_minor(cluster.versions)
-    if joiner is None or oldest is None:
-        what = f"{release!r} is not an etcd version" if joiner is None else "no member reports its version"
+    joiner_minor = versions.minor_of(release)
+    cluster_minor = versions.oldest_minor(cluster.versions)
+    if joiner_minor is None or cluster_minor is None:
+        problem = f"{release!r} is not an etcd version" if joiner_minor is None else "no member reports its version"
         return Refusal(
             codes.VERSION_UNSUPPORTED,
-            f"cannot {step}: {what}",
+            f"cannot {step}: {problem}",
             advise("Set {} to the version as etcd --version prints it.", Advice("release", "etcd_cluster_version")),
         )
-    if oldest <= joiner <= (oldest[0], oldest[1] + 1):
+    if cluster_minor <= joiner_minor <= (cluster_minor[0], cluster_minor[1] + 1):
         return None
-    minor = versions.format_minor(oldest)
-    why = f"its etcd {release} is {'older than' if joiner < oldest else 'more than one minor version above'} {minor}"
+    minor_text = versions.format_minor(cluster_minor)
+    relation = "older than" if joiner_minor < cluster_minor else "more than one minor version above"
     return Refusal(
         codes.VERSION_UNSUPPORTED,
-        f"cannot {step}: {why}, the cluster version",
-        f"Install etcd {minor} on its host first.",
+        f"cannot {step}: its etcd {release} is {relation} {minor_text}, the cluster version",
+        f"Install etcd {minor_text} on its host first.",
     )
 
 
@@ -47,12 +48,12 @@ def no_critical_bug(cluster: Cluster, step: Step, release: str) -> Refusal | Non
     """Refuses a version with a critical bug, unless the cluster already runs it."""
     if not release or release in cluster.versions:
         return None
-    broken = [rule.summary for rule in versions.CRITICAL_BUGS if versions.affected(rule, (release,))]
-    if not broken:
+    bugs = [rule.summary for rule in versions.CRITICAL_BUGS if versions.affected(rule, (release,))]
+    if not bugs:
         return None
     return Refusal(
         codes.VERSION_BUG,
-        f"cannot {step}: on etcd {release} {'; '.join(broken)}",
+        f"cannot {step}: on etcd {release} {'; '.join(bugs)}",
         "Install the etcd version that the other members run on its host first.",
     )
 
@@ -62,25 +63,25 @@ def log_compatible(cluster: Cluster, step: Step, release: str, is_log_clean: boo
 
     It receives all entries after the sender's latest snapshot (3.6.16 server/etcdserver/server.go compactRaftLog).
     """
-    oldest = versions.oldest_minor(cluster.versions)
-    joiner = versions.minor_of(release)
-    if oldest is None or joiner is None or is_log_clean:
+    cluster_minor = versions.oldest_minor(cluster.versions)
+    joiner_minor = versions.minor_of(release)
+    if cluster_minor is None or joiner_minor is None or is_log_clean:
         return None
-    unreadable = versions.upgrade_requirements(joiner).unreadable
-    if joiner <= oldest or not unreadable:
+    unreadable = versions.upgrade_requirements(joiner_minor).unreadable
+    if joiner_minor <= cluster_minor or not unreadable:
         return None
-    minor = versions.format_minor(oldest)
-    why = f"cannot {step}: its etcd {release} panics on {unreadable}"
-    next_step = f"Install etcd {minor} on its host first, and upgrade it together with the others."
+    minor_text = versions.format_minor(cluster_minor)
+    message = f"cannot {step}: its etcd {release} panics on {unreadable}"
+    next_step = f"Install etcd {minor_text} on its host first, and upgrade it together with the others."
     if is_log_clean is None:
         return Refusal(
             codes.RAFT_FILES_UNREAD,
-            f"{why}, and it is unknown whether the {minor} members would send it any",
+            f"{message}, and it is unknown whether the {minor_text} members would send it any",
             advise(
                 "{} If the cluster was created with {}, use {}.",
                 next_step,
-                minor,
+                minor_text,
                 terms.accept(codes.RAFT_FILES_UNREAD),
             ),
         )
-    return Refusal(codes.V2_REQUESTS_IN_LOG, f"{why}, which the {minor} members would send it", next_step)
+    return Refusal(codes.V2_REQUESTS_IN_LOG, f"{message}, which the {minor_text} members would send it", next_step)

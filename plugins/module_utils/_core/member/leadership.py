@@ -44,41 +44,41 @@ def plan_follower(cluster: Cluster, goal: Goal, target: Member | None) -> Verdic
             advise("Add a second voting member first ({}).", terms.ADD_MEMBER),
             before=quorum_of(cluster),
         )
-    found = _pick_successor(without_nospace(cluster), target)
-    return found if isinstance(found, Refusal) else Plan((_move_to(found),), target)
+    successor = _pick_successor(without_nospace(cluster), target)
+    if isinstance(successor, Refusal):
+        return successor
+    return Plan((_move_to(successor),), target)
 
 
 def _pick_successor(cluster: Cluster, leader: Member) -> Member | Refusal:
     """Picks the next leader: the healthy, caught-up voting member with the highest applied index."""
-    others = tuple(voter for voter in cluster.voters if voter.member_id != leader.member_id)
-    eligible = tuple(voter for voter in others if _check_can_lead(cluster, voter) is None)
-    found = most_caught_up(cluster, eligible)
-    if found:
-        return found
+    peers = tuple(voter for voter in cluster.voters if voter.member_id != leader.member_id)
+    eligible = tuple(voter for voter in peers if _check_can_lead(cluster, voter) is None)
+    successor = most_caught_up(cluster, eligible)
+    if successor:
+        return successor
     quorum = quorum_of(cluster)
-    why = "; ".join(f"{voter.label} {not_ready_reason(cluster, voter)}" for voter in others)
+    reasons = "; ".join(f"{voter.label} {not_ready_reason(cluster, voter)}" for voter in peers)
     return Refusal(
         codes.MEMBER_UNHEALTHY,
-        f"cannot move leadership away from {leader.label}: none of the {len(others)} other voters can lead: {why}; "
+        f"cannot move leadership away from {leader.label}: none of the {len(peers)} other voters can lead: {reasons}; "
         f"{quorum}",
-        endpoints_remedy(cluster, others) or links_remedy(cluster) or "Bring one of them back first.",
+        endpoints_remedy(cluster, peers) or links_remedy(cluster) or "Bring one of them back first.",
         before=quorum,
     )
 
 
 def without_nospace(cluster: Cluster) -> Cluster:
-    """The cluster without its NOSPACE alarms.
+    """Returns the cluster without its NOSPACE alarms.
 
     A member with this alarm counts as unhealthy, but it can still lead and be defragmented.
     """
-    return replace(
-        cluster,
-        alarms=tuple(alarm for alarm in alarms_of(cluster) if alarm.kind != NOSPACE),
-        statuses=tuple(
-            replace(status, errors=tuple(error for error in status.errors if NOSPACE not in error))
-            for status in cluster.statuses
-        ),
-    )
+    alarms = tuple(alarm for alarm in alarms_of(cluster) if alarm.kind != NOSPACE)
+    statuses = []
+    for status in cluster.statuses:
+        errors = tuple(error for error in status.errors if NOSPACE not in error)
+        statuses.append(replace(status, errors=errors))
+    return replace(cluster, alarms=alarms, statuses=tuple(statuses))
 
 
 def _move_to(member: Member) -> Step:
@@ -100,12 +100,12 @@ def _check_can_lead(cluster: Cluster, member: Member) -> Refusal | None:
             advise("Promote it first ({}), or choose a voting member.", terms.promotion(member)),
             before=before,
         )
-    why = not_ready_reason(cluster, member)
-    if not why:
+    reason = not_ready_reason(cluster, member)
+    if not reason:
         return None
     return vote_lost(cluster, member, f"{attempt}: ") or Refusal(
         codes.MEMBER_UNHEALTHY,
-        f"{attempt}: it {why}; {before}",
+        f"{attempt}: it {reason}; {before}",
         endpoints_remedy(cluster, [member])
         or links_remedy(cluster)
         or snapshot_remedy(cluster, [member])
@@ -120,13 +120,19 @@ def not_ready_reason(cluster: Cluster, member: Member) -> str:
     unreached = cluster.disconnected_from(member.member_id)
     if unreached:
         return f"cannot reach {labels(unreached)}"
-    return unhealthy_reason(cluster, member) or (
-        f"is {_lag(cluster, member)} raft entries behind the leader" if is_catching_up(cluster, member) else ""
-    )
+    reason = unhealthy_reason(cluster, member)
+    if reason:
+        return reason
+    if is_catching_up(cluster, member):
+        return f"is {_lag(cluster, member)} raft entries behind the leader"
+    return ""
 
 
 def is_catching_up(cluster: Cluster, member: Member) -> bool:
-    """Whether the member is receiving a snapshot, or responds but lags by more than READY_LAG. Both are transient."""
+    """Returns whether the member is receiving a snapshot, or responds but lags by more than READY_LAG.
+
+    Both are transient.
+    """
     return cluster.is_receiving_snapshot(member.member_id) or _lag(cluster, member) > READY_LAG
 
 

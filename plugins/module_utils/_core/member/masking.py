@@ -28,13 +28,13 @@ _ID_FRAGMENT = re.compile(r"[0-9a-f]{1,16}")
 
 
 def is_masked(value: t.Any, secret: str) -> bool:
-    """Whether Ansible would mask part of this value."""
+    """Returns whether Ansible would mask part of this value."""
     if not secret or value is None or isinstance(value, bool):
         return False
     if isinstance(value, t.Mapping):
-        return any(is_masked(one, secret) for one in value.values())
+        return any(is_masked(element, secret) for element in value.values())
     if isinstance(value, (list, tuple)):
-        return any(is_masked(one, secret) for one in value)
+        return any(is_masked(element, secret) for element in value)
     return secret in str(value)
 
 
@@ -44,18 +44,19 @@ def check_join_settings_unmasked(
     """Refuses if the member's initial settings would be masked. `joiner` is None if it has not been added yet."""
     if not secret or (joiner is not None and joiner.is_started):
         return None
-    member = joiner or Member(0, name, peer_urls)
-    members = cluster.members if joiner is not None else (*cluster.members, member)
-    settings = environment(replace(cluster, members=members), member, name)
-    is_named_after_its_id = joiner is None and not name
-    if not is_masked(settings, secret) and not (is_named_after_its_id and _ID_FRAGMENT.fullmatch(secret)):
-        return None
-    return masked_result(
-        f"cannot return the initial settings for {name or 'a new member'}", "initial_cluster and environment"
-    )
+    id_may_be_masked = False
+    if joiner is None:
+        joiner = Member(0, name, peer_urls)
+        cluster = replace(cluster, members=(*cluster.members, joiner))
+        id_may_be_masked = not name and bool(_ID_FRAGMENT.fullmatch(secret))
+    if id_may_be_masked or is_masked(environment(cluster, joiner, name), secret):
+        attempt = f"cannot return the initial settings for {name or 'a new member'}"
+        return masked_result(attempt, "initial_cluster and environment")
+    return None
 
 
 def masked_result(attempt: str, results: str) -> Refusal:
+    """Returns the refusal for a password that occurs in the return values that `results` names."""
     return Refusal(
         codes.MASKED_RESULT,
         f"{attempt}: the password occurs in a name, address or other value in {results}, where Ansible replaces it "

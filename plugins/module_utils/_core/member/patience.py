@@ -36,10 +36,10 @@ def join_stall(cluster: Cluster, step: Step, joiner: Member) -> Stall | None:
     return Stall(STALLED_JOIN_SECONDS, (joiner.member_id, is_running))
 
 
-def after_waiting(cluster: Cluster, but: Member | None) -> Cluster:
-    """The best state that waiting can reach: every member except `but` has completed its join and caught up."""
+def after_waiting(cluster: Cluster, excluded: Member | None) -> Cluster:
+    """Returns the best state that waiting can reach: every member except `excluded` has joined and caught up."""
     for member in cluster.members:
-        if member == but:
+        if member == excluded:
             continue
         if member.is_learner or not member.is_started:
             cluster = project(assume_ready(cluster, member), Step(PROMOTE, member.member_id))

@@ -20,10 +20,11 @@ from .patience import join_stall
 
 
 def no_pending_join(cluster: Cluster, step: Step, target: Member | None) -> Refusal | None:
-    """One change at a time: a pending join blocks every change except those to the joining member."""
+    """Refuses a change while a member is joining, unless the change is to a joining member."""
     if target is not None and (target.is_learner or not target.is_started) and step.action != ADD_LEARNER:
         return None
-    for learner in cluster.learners:
+    if cluster.learners:
+        learner = cluster.learners[0]
         return Refusal(
             codes.ANOTHER_LEARNER,
             f"cannot {step}: {learner.label} is a learner that has not been promoted yet",
@@ -35,6 +36,7 @@ def no_pending_join(cluster: Cluster, step: Step, target: Member | None) -> Refu
 
 
 def no_unstarted_voter(cluster: Cluster, step: Step) -> Refusal | None:
+    """Refuses a change while a voting member has been added but has never started."""
     for voter in cluster.voters:
         if not voter.is_started:
             return Refusal(
@@ -48,17 +50,17 @@ def no_unstarted_voter(cluster: Cluster, step: Step) -> Refusal | None:
 
 
 def no_downgrade(cluster: Cluster, step: Step) -> Refusal | None:
-    """No member can join during a downgrade.
+    """Refuses the step during a downgrade, when no member can join.
 
     etcd rejects even a member of the target version (3.6.16 server/etcdserver/cluster_util.go allowedVersionRange), and
     a newer member has no storage to start on.
     """
-    target = cluster.downgrade_target
-    if not target:
+    target_version = cluster.downgrade_target
+    if not target_version:
         return None
     return Refusal(
         codes.DOWNGRADE_IN_PROGRESS,
-        f"cannot {step}: a downgrade to {target} is in progress",
+        f"cannot {step}: a downgrade to {target_version} is in progress",
         advise(
             "Complete it first ({}), or cancel it ({}). Remove any member that is permanently down, because it "
             "prevents the downgrade from completing.",

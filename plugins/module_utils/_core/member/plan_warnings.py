@@ -21,19 +21,23 @@ from .suggestions import suggestion
 
 
 def promotion_warnings(releases: t.Iterable[str]) -> tuple[str, ...]:
-    old = versions.affected(versions.PROMOTION_NOT_STORED, releases)
-    if not old:
+    """Warns about the etcd versions that do not store a promotion."""
+    affected = versions.affected(versions.PROMOTION_NOT_STORED, releases)
+    if not affected:
         return ()
     rule = versions.PROMOTION_NOT_STORED
     return (
         "On etcd {} {} (etcd issue 19557); upgrade to etcd {} before upgrading to 3.6.".format(
-            ", ".join(old), rule.summary, rule.fixed_versions
+            ", ".join(affected), rule.summary, rule.fixed_versions
         ),
     )
 
 
 def update_warnings(cluster: Cluster, target: Member) -> tuple[str, ...]:
-    """etcd 3.6 also replays the entries that 3.5 has written since its last Raft snapshot."""
+    """Warns that a learner that is updated on etcd 3.5 may lose its vote after an upgrade.
+
+    etcd 3.6 also replays the entries that 3.5 has written since its last Raft snapshot.
+    """
     if target.is_voter or versions.oldest_minor(cluster.versions) != (3, 5):
         return ()
     warning = (
@@ -44,27 +48,29 @@ def update_warnings(cluster: Cluster, target: Member) -> tuple[str, ...]:
 
 
 def untested_warnings(releases: t.Iterable[str]) -> tuple[str, ...]:
-    """A minor version newer than this collection may have restrictions that are not checked."""
-    new = versions.untested(releases)
-    if not new:
+    """Warns about a minor version newer than this collection, which may have restrictions that are not checked."""
+    untested = versions.untested(releases)
+    if not untested:
         return ()
     newest = versions.format_minor(versions.NEWEST_TESTED)
-    return (f"etcd {', '.join(new)} is untested with this collection, which covers versions up to {newest}.",)
+    return (f"etcd {', '.join(untested)} is untested with this collection, which covers versions up to {newest}.",)
 
 
 def joining_warnings(cluster: Cluster, release: str) -> tuple[str, ...]:
+    """Warns about untested versions, and about those on which defragmentation endangers a join."""
     return (*untested_warnings((*cluster.versions, release)), *_snapshot_warnings(cluster))
 
 
 def _snapshot_warnings(cluster: Cluster) -> tuple[str, ...]:
     rule = versions.SNAPSHOT_DEFRAG_RACE
-    old = versions.affected(rule, cluster.versions)
-    if not old:
+    affected = versions.affected(rule, cluster.versions)
+    if not affected:
         return ()
-    return (f"On etcd {', '.join(old)} {rule.summary}: do not defragment until the new member is promoted.",)
+    return (f"On etcd {', '.join(affected)} {rule.summary}: do not defragment until the new member is promoted.",)
 
 
 def removal_warnings(cluster: Cluster, step: Step, target: Member) -> tuple[str, ...]:
+    """Warns if the cluster tolerates no failure after the removal of a voting member."""
     after = quorum_of(project(cluster, step))
     if target.is_learner or after.fault_tolerance:
         return ()
@@ -87,14 +93,19 @@ def unresponsive_warnings(cluster: Cluster, target: Member) -> tuple[str, ...]:
     """
     if not target.is_started or target.is_learner or cluster.status_of(target.member_id):
         return ()
-    why = unhealthy_reason(cluster, target)
+    state = unhealthy_reason(cluster, target)
     if cluster.is_receiving_snapshot(target.member_id):
-        return (f"{target.label} is a voting member and {why}.",)
-    return (f"{target.label} is a voting member and {why}. If its data is lost, remove the member before starting it.",)
+        return (f"{target.label} is a voting member and {state}.",)
+    return (
+        f"{target.label} is a voting member and {state}. If its data is lost, remove the member before starting it.",
+    )
 
 
 def leadership_warnings(cluster: Cluster, target: Member) -> tuple[str, ...]:
-    """Only the leader can transfer leadership, so an unreachable leader is removed without a transfer."""
+    """Warns that writes stop when a leader that does not respond is removed.
+
+    Only the leader can transfer leadership, so an unreachable leader is removed without a transfer.
+    """
     if target.member_id != cluster.leader_id or cluster.status_of(target.member_id):
         return ()
     return (
@@ -104,26 +115,32 @@ def leadership_warnings(cluster: Cluster, target: Member) -> tuple[str, ...]:
 
 def absence_warnings(cluster: Cluster, identity: Identity) -> tuple[Text, ...]:
     """Warns when a removal matches no member but may have been meant for one."""
-    likely = suggestion(cluster, identity)
-    if not likely:
+    question = suggestion(cluster, identity)
+    if not question:
         return unnamed_warnings(cluster, identity)
     next_step = advise("Use the exact name, or the ID ({}).", Advice("member_id", "etcd_cluster_member=0xID"))
-    return (f"No member matches {identity}, so nothing was removed. {likely}" + next_step,)
+    return (f"No member matches {identity}, so nothing was removed. {question}" + next_step,)
 
 
 def unnamed_warnings(cluster: Cluster, identity: Identity) -> tuple[Text, ...]:
-    """An unstarted member has no name, so a lookup by name cannot rule it out."""
+    """Warns about each unstarted member if the identity is only a name.
+
+    An unstarted member has no name, so a lookup by name cannot rule it out.
+    """
     if identity.peer_urls or identity.member_ids:
         return ()
-    unnamed = [member for member in cluster.members if not member.is_started]
-    return tuple(
-        f"No member is named {identity.name}, but there is an {member.label}; "
-        + Advice("set peer_urls or member_id to select it.", advise("to remove it, run {}.", terms.removal(member)))
-        for member in unnamed
-    )
+    warnings = []
+    for member in cluster.members:
+        if not member.is_started:
+            next_step = Advice(
+                "set peer_urls or member_id to select it.", advise("to remove it, run {}.", terms.removal(member))
+            )
+            warnings.append(f"No member is named {identity.name}, but there is an {member.label}; " + next_step)
+    return tuple(warnings)
 
 
 def unlisted_warning(member: Member) -> Advice:
+    """Returns the warning for a member that has no host in the inventory group."""
     subject = f"member {member.name} ({hex_id(member.member_id)})" if member.name else member.label
     template = "The {} has no host in the group. Add its host to the group, or remove it ({})."
     return advise(template, subject, terms.removal(member))

@@ -53,23 +53,25 @@ def plan_change(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict:
     """Plans a goal that is not reached. Prefers a refusal that waiting cannot clear to one that would be waited for."""
     planner = _PLANNERS[goal.state]
     verdict = planner(cluster, goal, target)
-    is_membership = goal.state in (PRESENT, PROMOTED, ABSENT)
-    if not is_membership or not isinstance(verdict, Refusal) or verdict.retry_policy != WAIT:
+    changes_membership = goal.state in (PRESENT, PROMOTED, ABSENT)
+    if not changes_membership or not isinstance(verdict, Refusal) or verdict.retry_policy != WAIT:
         return verdict
-    best = after_waiting(cluster, but=target)
+    best_case = after_waiting(cluster, excluded=target)
     if goal.state == PROMOTED and target is not None:
-        best = assume_ready(best, target, goal.identity.name)
-    later = planner(best, goal, best.member(target.member_id) if target else None)
-    if not isinstance(later, Refusal) or later.retry_policy != FINAL:
+        best_case = assume_ready(best_case, target, goal.identity.name)
+    best_case_target = best_case.member(target.member_id) if target else None
+    best_case_verdict = planner(best_case, goal, best_case_target)
+    if not isinstance(best_case_verdict, Refusal) or best_case_verdict.retry_policy != FINAL:
         return verdict
-    return later._replace(
-        message=f"{later.message}; this assumes that every new or lagging member has caught up",
+    return best_case_verdict._replace(
+        message=f"{best_case_verdict.message}; this assumes that every new or lagging member has caught up",
         before=quorum_of(cluster),
         progress=verdict.progress,
     )
 
 
 def _plan_present(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict:
+    """Plans the addition of a missing member, or the update of an existing member's peer URLs."""
     urls = goal.identity.peer_urls
     if target is None:
         return _plan_add(cluster, goal)
@@ -94,6 +96,7 @@ def _plan_present(cluster: Cluster, goal: Goal, target: Member | None) -> Verdic
 
 
 def _plan_add(cluster: Cluster, goal: Goal) -> Verdict:
+    """Plans the addition of a learner or a voting member."""
     if not goal.identity.peer_urls or goal.identity.member_ids:
         return addition.add_target_not_found(cluster, goal.identity)
     step = Step(ADD_LEARNER if goal.learner else ADD_VOTER, 0, goal.identity.name, goal.identity.peer_urls)
@@ -115,7 +118,10 @@ def _plan_add(cluster: Cluster, goal: Goal) -> Verdict:
 
 
 def joiner_checks(cluster: Cluster, step: Step, goal: Goal) -> tuple[Check, ...]:
-    """Checks that a new member can start. etcd itself detects these problems only after the member has been added."""
+    """Returns the checks that a new member can start.
+
+    etcd itself detects these problems only after the member has been added.
+    """
     return (
         lambda: pending_changes.no_downgrade(cluster, step),
         lambda: join_version.version_compatible(cluster, step, goal.release),
@@ -125,7 +131,10 @@ def joiner_checks(cluster: Cluster, step: Step, goal: Goal) -> tuple[Check, ...]
 
 
 def _registered_joiner_checks(cluster: Cluster, goal: Goal, target: Member) -> tuple[Check, ...]:
-    """`release` is checked until the join is complete. A learner that has started has already read the log."""
+    """Returns the checks of `release` for a member that has been added, until its join is complete.
+
+    A learner that has started has already read the log.
+    """
     if not needs_release_check(goal, target):
         return ()
     step = Step(START, target.member_id, target.name or goal.identity.name, target.peer_urls)
@@ -138,6 +147,7 @@ def _registered_joiner_checks(cluster: Cluster, goal: Goal, target: Member) -> t
 
 
 def _plan_promoted(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict:
+    """Plans the promotion of a learner. For a voting member, checks that it has started and has its vote."""
     if target is None:
         return promotion.promote_target_not_found(cluster, goal.identity)
     if target.is_voter:
@@ -163,10 +173,13 @@ def _plan_promoted(cluster: Cluster, goal: Goal, target: Member | None) -> Verdi
             lambda: promotion.promotion_keeps_quorum(cluster, step, target),
         ),
     )
-    return verdict._replace(progress=progress_of(cluster, target)) if isinstance(verdict, Refusal) else verdict
+    if isinstance(verdict, Refusal):
+        return verdict._replace(progress=progress_of(cluster, target))
+    return verdict
 
 
 def _plan_absent(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict:
+    """Plans the removal of a member, after a leadership transfer if it is the leader."""
     if target is None:
         warnings = (*plan_warnings.absence_warnings(cluster, goal.identity), *plan_warnings.alarm_warnings(cluster))
         return removal.id_not_rounded(cluster, goal.identity) or Plan(warnings=warnings)
@@ -174,8 +187,9 @@ def _plan_absent(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict
     warnings = (
         *plan_warnings.removal_warnings(cluster, remove, target),
         *plan_warnings.alarm_warnings(cluster),
-        *(plan_warnings.leadership_warnings(cluster, target) if goal.move_leader else ()),
     )
+    if goal.move_leader:
+        warnings += plan_warnings.leadership_warnings(cluster, target)
     return _checked_plan(
         goal,
         Plan((*_transfer_steps(cluster, goal, target), remove), target, warnings),
@@ -189,6 +203,7 @@ def _plan_absent(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict
 
 
 def _plan_stoppable(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict:
+    """Checks that a member can be stopped, and plans a leadership transfer if it is the leader."""
     if target is None:
         return gate.no_such_member(cluster, goal.identity)
     # Ignore NOSPACE: the member still votes, and raising its quota requires a restart.
@@ -201,6 +216,7 @@ def _plan_stoppable(cluster: Cluster, goal: Goal, target: Member | None) -> Verd
 
 
 def _plan_running(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict:
+    """Checks that the member is healthy, or that all members are if the goal names none."""
     if target is None and goal.identity != Identity():
         return gate.no_such_member(cluster, goal.identity)
     members = (target,) if target else cluster.members
@@ -211,16 +227,21 @@ def _plan_running(cluster: Cluster, goal: Goal, target: Member | None) -> Verdic
 
 
 def _transfer_steps(cluster: Cluster, goal: Goal, target: Member) -> tuple[Step, ...]:
+    """Returns the step that moves leadership away from the target, if that is requested, needed and possible."""
     if not goal.move_leader or cluster.leader_id != target.member_id or cluster.status_of(target.member_id) is None:
         return ()
     successor = most_caught_up(cluster, tuple(voter for voter in cluster.voters if voter is not target))
-    return (Step(MOVE_LEADER, successor.member_id, successor.name, successor.peer_urls),) if successor else ()
+    if successor is None:
+        return ()
+    return (Step(MOVE_LEADER, successor.member_id, successor.name, successor.peer_urls),)
 
 
-def _checked_plan(goal: Goal, plan_: Plan, tests: tuple[Check, ...]) -> Verdict:
-    """The plan if every check passes or is accepted; otherwise the first refusal."""
-    found = run_checks(tests, goal.accept)
-    return found if isinstance(found, Refusal) else Plan(plan_.steps, plan_.target, (*plan_.warnings, *found))
+def _checked_plan(goal: Goal, plan: Plan, checks: tuple[Check, ...]) -> Verdict:
+    """Returns the plan if every check passes or is accepted; otherwise the first refusal."""
+    refusal_or_warnings = run_checks(checks, goal.accept)
+    if isinstance(refusal_or_warnings, Refusal):
+        return refusal_or_warnings
+    return plan._replace(warnings=(*plan.warnings, *refusal_or_warnings))
 
 
 _PLANNERS: t.Mapping[str, t.Callable[[Cluster, Goal, Member | None], Verdict]] = {

@@ -35,6 +35,7 @@ _IF_RUNNING = "If etcd already runs there with other data, first stop it and mov
 
 
 def promote_target_not_found(cluster: Cluster, identity: Identity) -> Refusal:
+    """Returns the refusal for the promotion of a member that does not exist."""
     return Refusal(
         codes.MEMBER_NOT_FOUND,
         f"cannot promote {identity}: it is not a member",
@@ -49,6 +50,7 @@ def promote_target_not_found(cluster: Cluster, identity: Identity) -> Refusal:
 
 
 def voter_started(cluster: Cluster, target: Member) -> Refusal | None:
+    """Refuses to report a voting member as promoted before its first start."""
     if target.is_started:
         return None
     return Refusal(
@@ -61,6 +63,7 @@ def voter_started(cluster: Cluster, target: Member) -> Refusal | None:
 
 
 def snapshot_received(cluster: Cluster, target: Member) -> Refusal | None:
+    """Refuses to promote a learner that is still receiving a snapshot."""
     if not cluster.is_receiving_snapshot(target.member_id):
         return None
     size = size_text(max(status.db_size for status in cluster.statuses))
@@ -74,6 +77,7 @@ def snapshot_received(cluster: Cluster, target: Member) -> Refusal | None:
 
 
 def learner_started(cluster: Cluster, target: Member) -> Refusal | None:
+    """Refuses to promote a learner that has never started."""
     if target.is_started:
         return None
     return Refusal(
@@ -85,10 +89,13 @@ def learner_started(cluster: Cluster, target: Member) -> Refusal | None:
 
 
 def learner_live(cluster: Cluster, target: Member) -> Refusal | None:
-    """etcd would promote a learner that caught up and then died, which loses quorum if another member is down."""
-    found = diagnosis(cluster, target)
-    if found and found.kind != LAGGING:
-        description = found.description
+    """Refuses to promote a learner that is unhealthy, or that no longer receives raft entries.
+
+    etcd would promote a learner that caught up and then died, which loses quorum if another member is down.
+    """
+    problem = diagnosis(cluster, target)
+    if problem and problem.kind != LAGGING:
+        description = problem.description
     elif _is_behind(cluster, target) or target.member_id in cluster.live_learner_ids:
         return None
     elif delaying_disks(cluster, target):
@@ -106,7 +113,7 @@ def learner_live(cluster: Cluster, target: Member) -> Refusal | None:
 
 
 def _silent_learner_remedy(cluster: Cluster, learner: Member) -> Advice:
-    """The next step for a learner that is not known to be receiving a snapshot."""
+    """Returns the next step for a learner that is not known to be receiving a snapshot."""
     transfer = cluster.transfer_to(learner.member_id)
     urls = ", ".join(learner.peer_urls)
     if transfer is not None and not transfer.is_connected:
@@ -142,14 +149,15 @@ def _silent_learner_remedy(cluster: Cluster, learner: Member) -> Advice:
 
 
 def learner_ready(cluster: Cluster, target: Member) -> Refusal | None:
+    """Refuses to promote a learner that lags by more than READY_LAG raft entries."""
     status = cluster.status_of(target.member_id)
     if status is None or not _is_behind(cluster, target):
         return None
-    newest = leader_raft_index(cluster)
+    leader_index = leader_raft_index(cluster)
     return Refusal(
         codes.LEARNER_NOT_READY,
-        f"cannot promote {target.label}: it is catching up, {status.raft_index} of {newest} raft entries "
-        f"({100 * status.raft_index // newest}%)",
+        f"cannot promote {target.label}: it is catching up, {status.raft_index} of {leader_index} raft entries "
+        f"({100 * status.raft_index // leader_index}%)",
         advise("Wait until it has caught up; raise {} if its database is large.", terms.option("wait_timeout")),
         before=quorum_of(cluster),
     )
@@ -161,14 +169,17 @@ def _is_behind(cluster: Cluster, learner: Member) -> bool:
 
 
 def leader_reachable_for_promotion(cluster: Cluster, target: Member) -> Refusal | None:
-    old = versions.affected(versions.PROMOTE_NEEDS_LEADER_WITH_AUTH, cluster.versions) if cluster.authenticated else ()
-    if not old or cluster.status_of(cluster.leader_id):
+    """Refuses if the leader does not respond, on the versions where only it accepts an authenticated promotion."""
+    if not cluster.authenticated:
+        return None
+    affected_versions = versions.affected(versions.PROMOTE_NEEDS_LEADER_WITH_AUTH, cluster.versions)
+    if not affected_versions or cluster.status_of(cluster.leader_id):
         return None
     leader = cluster.leader.label if cluster.leader else hex_id(cluster.leader_id)
     return Refusal(
         codes.VERSION_BUG,
         "cannot promote {}: the leader {} does not respond at any endpoint, and on etcd {} {}".format(
-            target.label, leader, ", ".join(old), versions.PROMOTE_NEEDS_LEADER_WITH_AUTH.summary
+            target.label, leader, ", ".join(affected_versions), versions.PROMOTE_NEEDS_LEADER_WITH_AUTH.summary
         ),
         advise(
             "Add the leader's client URL to {}, or upgrade to etcd {}.",
@@ -179,15 +190,21 @@ def leader_reachable_for_promotion(cluster: Cluster, target: Member) -> Refusal 
 
 
 def promotion_keeps_quorum(cluster: Cluster, step: Step, target: Member) -> Refusal | None:
+    """Refuses a promotion after which the healthy members would not be a quorum."""
     before = quorum_of(cluster)
     verified = is_healthy(cluster, target) and target.member_id in cluster.live_learner_ids
-    after = Quorum(before.voters + 1, before.healthy + (1 if verified else 0))
+    if verified:
+        after = Quorum(before.voters + 1, before.healthy + 1)
+        reason = ""
+    else:
+        after = Quorum(before.voters + 1, before.healthy)
+        reason = "a learner whose liveness is unverified counts as down"
     if after.holds:
         return None
     return would_lose_quorum(
         cluster,
         step,
         after,
-        why="" if verified else "a learner whose liveness is unverified counts as down",
+        why=reason,
         otherwise=f"Start {target.label} again, or check the network to its peer URLs.",
     )

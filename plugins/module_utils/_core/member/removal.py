@@ -27,7 +27,10 @@ from .suggestions import is_rounded_id, suggestion
 
 
 def id_not_rounded(cluster: Cluster, identity: Identity) -> Refusal | None:
-    """Unlike a similar name, a rounded ID cannot be that of a member that has left, so `ok` would be false."""
+    """Refuses an ID that is a member's ID rounded to a floating-point number.
+
+    Unlike a similar name, a rounded ID cannot be that of a member that has left, so `ok` would be false.
+    """
     for member in cluster.members:
         if is_rounded_id(member, identity.member_ids):
             return Refusal(
@@ -44,6 +47,7 @@ def id_not_rounded(cluster: Cluster, identity: Identity) -> Refusal | None:
 
 
 def not_last_voter(cluster: Cluster, target: Member) -> Refusal | None:
+    """Refuses to remove the only member that can vote."""
     remaining = set(cluster.voters) - {target, *without_vote(cluster)}
     if target.is_learner or remaining:
         return None
@@ -60,20 +64,29 @@ def not_last_voter(cluster: Cluster, target: Member) -> Refusal | None:
 
 
 def removal_keeps_quorum(cluster: Cluster, step: Step, target: Member) -> Refusal | None:
-    """Ignores NOSPACE when the target is down.
+    """Refuses a removal after which the healthy members would not be a quorum.
 
-    A member with that alarm still applies membership changes, and space cannot be freed until dead members are removed.
+    NOSPACE is ignored when the target is down: a member with that alarm still applies membership changes, and space
+    cannot be freed until dead members are removed.
     """
     if target.is_learner:
         return None
-    counted = cluster if cluster.status_of(target.member_id) else without_nospace(cluster)
-    after = quorum_of(project(counted, step))
-    return None if after.holds else would_lose_quorum(cluster, step, after)
+    remaining = project(cluster, step)
+    if cluster.status_of(target.member_id) is None:
+        remaining = project(without_nospace(cluster), step)
+    after = quorum_of(remaining)
+    if after.holds:
+        return None
+    return would_lose_quorum(cluster, step, after)
 
 
 def removal_keeps_tolerance(cluster: Cluster, step: Step, target: Member, minimum: int) -> Refusal | None:
-    """Applies only to healthy voting members: removing a dead one never reduces fault tolerance."""
-    before, after = quorum_of(cluster), quorum_of(project(cluster, step))
+    """Refuses a removal after which the cluster would tolerate fewer than `minimum` failures.
+
+    Applies only to healthy voting members: removing a dead one never reduces fault tolerance.
+    """
+    before = quorum_of(cluster)
+    after = quorum_of(project(cluster, step))
     if target.is_learner or not is_healthy(cluster, target) or after.fault_tolerance >= minimum:
         return None
     return Refusal(

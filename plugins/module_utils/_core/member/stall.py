@@ -50,7 +50,7 @@ def updated(watch: Watch, cluster: Cluster, learner_id: int, now: float) -> Watc
 
 
 def is_stalled(watch: Watch, cluster: Cluster, learner_id: int, now: float, stall_timeout: float) -> bool:
-    """Whether the learner has made no progress for too long. `watch` includes the observation of `now`."""
+    """Returns whether the learner has made no progress for too long. `watch` includes the observation of `now`."""
     idle_seconds = now - watch.progress_at
     return idle_seconds > 0 and idle_seconds >= stall_timeout + _unobserved_seconds(watch, cluster, learner_id)
 

@@ -23,13 +23,17 @@ _MIN_FLOAT_DIGITS = 15
 
 
 def suggestion(cluster: Cluster, identity: Identity) -> str:
-    """A "Did you mean" question with a trailing space, or an empty string if no member is likely."""
-    likely = [
-        f"{member.name} (ID {hex_id(member.member_id)})" if member.name else f"the {member.label}"
-        for member in cluster.members
-        if _is_likely(member, identity)
-    ]
-    return f"Did you mean {' or '.join(likely)}? " if likely else ""
+    """Returns a "Did you mean" question with a trailing space, or an empty string if no member is likely."""
+    candidates = [_describe(member) for member in cluster.members if _is_likely(member, identity)]
+    if not candidates:
+        return ""
+    return f"Did you mean {' or '.join(candidates)}? "
+
+
+def _describe(member: Member) -> str:
+    if member.name:
+        return f"{member.name} (ID {hex_id(member.member_id)})"
+    return f"the {member.label}"
 
 
 def listing(cluster: Cluster) -> str:
@@ -38,7 +42,7 @@ def listing(cluster: Cluster) -> str:
 
 
 def is_rounded_id(member: Member, numbers: tuple[int, ...]) -> bool:
-    """Whether one of the numbers is the member's ID after conversion to a 64-bit float, as by jq 1.6 or JavaScript."""
+    """Returns whether a number is the member's ID after conversion to a 64-bit float, as by jq 1.6 or JavaScript."""
     nearest = int(float(member.member_id))
     length = len(str(nearest))
     printed = {round(nearest, digits - length) for digits in range(_MIN_FLOAT_DIGITS, length + 1)}
@@ -47,6 +51,7 @@ def is_rounded_id(member: Member, numbers: tuple[int, ...]) -> bool:
 
 
 def _is_likely(member: Member, identity: Identity) -> bool:
+    """Returns whether the identity was probably meant to select this member."""
     # The name may be a list, or a name=URL entry of an initial cluster.
     words = [*re.findall(r"[^\s,='\"]+", identity.name.lower()), *identity.peer_urls]
     return (
@@ -54,40 +59,54 @@ def _is_likely(member: Member, identity: Identity) -> bool:
         or any(_refers_to(member, word) for word in words)
         or _has_id(member, identity.member_ids)
         # A name such as db1 is also a valid hexadecimal ID.
-        or any(number in identity.member_ids for number in _ids(member.name))
+        or any(number in identity.member_ids for number in _possible_ids(member.name))
     )
 
 
 def _refers_to(member: Member, word: str) -> bool:
-    own = addresses((*member.peer_urls, *member.client_urls))
-    (address,) = addresses((word if "://" in word else f"http://{word}",))
-    hosts = [one.rpartition(":")[0] for one in own]
+    """Returns whether the word is a form of the member's name, address, host or ID."""
+    member_addresses = addresses((*member.peer_urls, *member.client_urls))
+    url = word if "://" in word else f"http://{word}"
+    (address,) = addresses((url,))
+    hosts = [member_address.rpartition(":")[0] for member_address in member_addresses]
     return (
-        address in own
+        address in member_addresses
         or any(_same_name(address, name) for name in (member.name, *hosts))
-        or _has_id(member, _ids(word))
+        or _has_id(member, _possible_ids(word))
     )
 
 
 def _same_name(first: str, second: str) -> bool:
-    """Ignores letter case, punctuation, zero padding, and a domain that only one of the names has."""
-    short, full = sorted((_labels(first), _labels(second)), key=len)
+    """Returns whether two names are spellings of the same name.
+
+    Ignores letter case, punctuation, zero padding, and a domain that only one of the names has.
+    """
+    short, full = sorted((_split_name(first), _split_name(second)), key=len)
     is_address = any(re.fullmatch(r"[0-9.]+|.*:.*", name) for name in (first, second))
-    return any(short) and short == (full if is_address else full[: len(short)])
+    if not any(short):
+        return False
+    if is_address:
+        return short == full
+    return short == full[: len(short)]
 
 
-def _labels(name: str) -> list[list[str]]:
-    labels = name.lower().rstrip(".").split(".")
-    return [[part.lstrip("0") for part in re.findall(r"\d+|[^\W\d_]+|:", label)] for label in labels]
+def _split_name(name: str) -> list[list[str]]:
+    """Splits a name into DNS labels, and each into words and numbers: "DB-01.lan" gives [["db", "1"], ["lan"]]."""
+    labels = []
+    for label in name.lower().rstrip(".").split("."):
+        parts = re.findall(r"\d+|[^\W\d_]+|:", label)
+        labels.append([part.lstrip("0") for part in parts])
+    return labels
 
 
 def _has_id(member: Member, numbers: tuple[int, ...]) -> bool:
+    """Returns whether one of the numbers is the member's ID: exact, abbreviated or rounded."""
     prefixes = tuple(text for text in map(hex_id, numbers) if len(text) >= _MIN_ID_PREFIX)
     is_abbreviated = hex_id(member.member_id).startswith(prefixes)
     return member.member_id in numbers or is_abbreviated or is_rounded_id(member, numbers)
 
 
-def _ids(text: str) -> tuple[int, ...]:
+def _possible_ids(text: str) -> tuple[int, ...]:
     try:
         return parse_member_id(text)
     except InvalidMemberIDError:

@@ -21,7 +21,8 @@ from .identity import address_owner
 
 
 def peer_url_free(cluster: Cluster, step: Step) -> Refusal | None:
-    owner = address_owner(cluster, step.peer_urls, but=step.member_id)
+    """Refuses a peer URL whose address belongs to another member."""
+    owner = address_owner(cluster, step.peer_urls, ignored_id=step.member_id)
     if owner is None:
         return None
     shared = ", ".join(sorted(addresses(step.peer_urls) & addresses(owner.peer_urls)))
@@ -38,28 +39,30 @@ def peer_url_free(cluster: Cluster, step: Step) -> Refusal | None:
 
 def peer_urls_routable(cluster: Cluster, step: Step) -> Refusal | None:
     """Refuses to mix loopback and routable peer URLs: only members on the same host can reach a loopback address."""
-    is_local = are_loopback(step.peer_urls)
-    others = [member for member in cluster.members if member.member_id != step.member_id]
-    elsewhere = [member for member in others if are_loopback(member.peer_urls) != is_local]
-    # Allow replacing a loopback address with a routable one, and single-host clusters that already use both kinds.
-    if not elsewhere or len(elsewhere) < len(others) or (step.member_id and not is_local):
+    is_loopback = are_loopback(step.peer_urls)
+    if step.member_id and not is_loopback:
+        # An existing member may always move to a routable address.
         return None
-    wrong = ", ".join(step.peer_urls if is_local else elsewhere[0].peer_urls)
+    peers = [member for member in cluster.members if member.member_id != step.member_id]
+    if not peers or any(are_loopback(peer.peer_urls) == is_loopback for peer in peers):
+        # One peer of the same kind is enough: a cluster on a single host may already use both kinds.
+        return None
+    if is_loopback:
+        loopback_urls = ", ".join(step.peer_urls)
+        next_step = advise("Use {} that {} can reach.", terms.option("peer_urls"), peers[0].label)
+    else:
+        loopback_urls = ", ".join(peers[0].peer_urls)
+        how_to_update = Advice(
+            "etcd_member with state: present",
+            terms.managed(
+                "etcd_cluster_address, or etcd_cluster_peer_urls and etcd_cluster_listen_peer_urls if they are "
+                "set, and quorum.etcd.deploy without the new host"
+            ),
+        )
+        next_step = advise("Give {} routable peer URLs first ({}).", peers[0].label, how_to_update)
     return Refusal(
         codes.PEER_URL_UNREACHABLE,
-        f"cannot {step}: {wrong} is a loopback address, which members on other hosts cannot reach",
-        advise("Use {} that {} can reach.", terms.option("peer_urls"), elsewhere[0].label)
-        if is_local
-        else advise(
-            "Give {} routable peer URLs first ({}).",
-            elsewhere[0].label,
-            Advice(
-                "etcd_member with state: present",
-                terms.managed(
-                    "etcd_cluster_address, or etcd_cluster_peer_urls and etcd_cluster_listen_peer_urls if they are "
-                    "set, and quorum.etcd.deploy without the new host"
-                ),
-            ),
-        ),
+        f"cannot {step}: {loopback_urls} is a loopback address, which members on other hosts cannot reach",
+        next_step,
         before=quorum_of(cluster),
     )

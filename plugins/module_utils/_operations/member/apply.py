@@ -72,11 +72,13 @@ class _Progress:
         self.done: list[Step] = []
         self.warnings: dict[Text, None] = {}
 
-    def record_plan(self, cluster: Cluster, found: Plan) -> None:
-        if found.steps or not self.done:
-            self.warnings.update(dict.fromkeys(found.warnings))
+    def record_plan(self, cluster: Cluster, new_plan: Plan) -> None:
+        """Collects the plan's warnings, and keeps the plan and the cluster if no step is done yet."""
+        if new_plan.steps or not self.done:
+            self.warnings.update(dict.fromkeys(new_plan.warnings))
         if self.plan is None or not self.done:
-            self.before, self.plan = cluster, found
+            self.before = cluster
+            self.plan = new_plan
 
     @property
     def is_complete(self) -> bool:
@@ -84,6 +86,8 @@ class _Progress:
 
 
 class _Loop:
+    """One run of `apply`."""
+
     def __init__(self, pool: EndpointPool, goal: Goal, waiter: Waiter, check_mode: bool, clock: Clock) -> None:
         self._pool = pool
         self._goal = goal
@@ -94,16 +98,20 @@ class _Loop:
         self._executor: Executor | None = None
 
     def run(self) -> Outcome:
+        """Runs the loop and releases the lock. Raises ApplyFailed, with the steps that were done before the failure."""
         progress = self._progress
         try:
             return self._run()
         except (Refused, EtcdError) as cause:
-            error = self._executor.final_error(cause) if self._executor is not None else cause
+            error = cause
+            if self._executor is not None:
+                error = self._executor.final_error(cause)
             raise ApplyFailed(error, tuple(progress.done), tuple(self._waiter.waits), progress.latest) from cause
         finally:
             self._release_lock()
 
     def _run(self) -> Outcome:
+        """Observes, plans and executes one step at a time, until the goal is reached or a refusal is final."""
         while True:
             cluster = self._observe()
             self._pin_target(cluster)
@@ -114,8 +122,8 @@ class _Loop:
                 try:
                     self._wait_out(verdict, cluster)
                 except Refused as refused:
-                    of_disk = self._explained_by_disk(refused.refusal, cluster)
-                    raise Refused(of_disk or self._explained(refused.refusal, cluster)) from refused
+                    disk_refusal = self._explained_by_disk(refused.refusal, cluster)
+                    raise Refused(disk_refusal or self._explained_by_probes(refused.refusal, cluster)) from refused
                 continue
             cluster = verdict.assumed or cluster
             self._progress.record_plan(cluster, verdict)
@@ -126,7 +134,10 @@ class _Loop:
                 self._execute(executor, verdict.steps[0], cluster)
 
     def _explained_by_disk(self, refusal: Refusal, cluster: Cluster) -> Refusal | None:
-        """Watches the disks only after the wait, because they change the explanation and never the decision."""
+        """Returns the refusal with a slow disk as its cause, or None if no disk explains it.
+
+        The disks are measured only after the wait, because they change the explanation and never the decision.
+        """
         from ..._core.health import disks  # pylint: disable=import-outside-toplevel
         from ..cluster.disks import with_slow_disks  # pylint: disable=import-outside-toplevel
 
@@ -137,48 +148,60 @@ class _Loop:
         verdict = plan(cluster, self._goal)
         if isinstance(verdict, Refusal) and verdict.code == refusal.code:
             refusal = verdict
-        leaves = self._goal.state in (ABSENT, STOPPABLE)
-        return disks.with_disk_as_cause(cluster, refusal, self._target(cluster), leaves)
+        target_leaves = self._goal.state in (ABSENT, STOPPABLE)
+        return disks.with_disk_as_cause(cluster, refusal, self._target(cluster), target_leaves)
 
-    def _explained(self, refusal: Refusal, cluster: Cluster) -> Refusal:
-        """Probes only after the wait, because this host may be barred from a peer port that works."""
-        peer_urls, target = peer_urls_to_explain(cluster, self._goal, refusal), self._target(cluster)
+    def _explained_by_probes(self, refusal: Refusal, cluster: Cluster) -> Refusal:
+        """Returns the refusal with a next step that fits what responds at the member's peer URLs.
+
+        They are probed only after the wait, because this host may be barred from a peer port that works.
+        """
+        peer_urls = peer_urls_to_explain(cluster, self._goal, refusal)
+        target = self._target(cluster)
         if not peer_urls or target is None:
             return refusal
         from ..cluster.liveness import with_probes  # pylint: disable=import-outside-toplevel
 
         verdict = plan(with_probes(self._pool, cluster, peer_urls, target.member_id), self._goal)
-        return refusal._replace(next_step=verdict.next_step) if isinstance(verdict, Refusal) else refusal
+        if isinstance(verdict, Refusal):
+            return refusal._replace(next_step=verdict.next_step)
+        return refusal
 
     def _pin_target(self, cluster: Cluster) -> None:
         """Pins a removal to the member ID that was first observed.
 
         While this run waits, another may replace the member with one that has the same name and address.
         """
-        target = self._target(cluster) if self._goal.state == ABSENT else None
+        if self._goal.state != ABSENT:
+            return
+        target = self._target(cluster)
         if target is not None:
             self._goal = replace(self._goal, identity=Identity(member_ids=(target.member_id,)))
 
     def _quorum_loss_accepted(self) -> bool:
-        """Whether the plan is complete and the user accepted losing quorum until the new voting member starts."""
+        """Returns whether the plan is complete and the user accepted losing quorum until the new member starts."""
         return codes.WOULD_LOSE_QUORUM in self._goal.accept and self._progress.is_complete
 
     # -- observation ---------------------------------------------------------------------------------------------------
 
     def _observe(self) -> Cluster:
+        """Renews the lock and observes the cluster. Records a step that took effect without a response."""
         if self._executor is not None and self._progress.latest is not None:
             self._executor.renew_lock(self._progress.latest)
-        cluster = self._progress.latest = self._with_liveness(self._observe_with_retry())
-        done = self._executor.find_applied(cluster) if self._executor is not None else None
-        if done is not None:
-            self._record_done(done)
+        cluster = self._with_verification(self._observe_with_retry())
+        self._progress.latest = cluster
+        if self._executor is not None:
+            applied_step = self._executor.find_applied(cluster)
+            if applied_step is not None:
+                self._record_done(applied_step)
         return cluster
 
     def _observe_with_retry(self) -> Cluster:
         """Observes the cluster. Allows time for an election if it stops responding or login is impossible."""
+        renew_lock = self._executor.renew_lock if self._executor else None
         while True:
             try:
-                return observe(self._pool, on_wait=self._executor.renew_lock if self._executor else None)
+                return observe(self._pool, on_wait=renew_lock)
             except Refused as refused:
                 self._wait_for_login(refused)
             except EtcdError as error:
@@ -194,6 +217,7 @@ class _Loop:
                     raise error from None
 
     def _wait_for_login(self, refused: Refused) -> None:
+        """Waits before the next attempt to log in. Raises Refused if waiting cannot help any more."""
         try:
             self._waiter.wait_out(refused.refusal, self._progress.latest or UNKNOWN_CLUSTER)
         except Refused as final:
@@ -201,7 +225,7 @@ class _Loop:
 
             raise Refused(explained_login(self._pool, Refused(final.refusal, refused.healths))) from final
 
-    def _with_liveness(self, cluster: Cluster) -> Cluster:
+    def _with_verification(self, cluster: Cluster) -> Cluster:
         """Adds peer URL probes and learner liveness if the goal depends on them."""
         if not needs_verification(cluster, self._goal):
             return cluster
@@ -219,6 +243,7 @@ class _Loop:
         return self._executor
 
     def _execute(self, executor: Executor, step: Step, cluster: Cluster) -> None:
+        """Sends the step and, if etcd acknowledges it, waits until the members have applied it."""
         if not executor.request(step, cluster):
             return
         self._record_done(step)
@@ -244,10 +269,13 @@ class _Loop:
             self._goal = replace(self._goal, identity=Identity(member_ids=(step.member_id,)))
 
     def _wait_out(self, refusal: Refusal, cluster: Cluster, limit: float | None = None) -> None:
+        """Waits before the next observation. Raises Refused if the refusal is final or has lasted too long."""
         target = self._target(cluster)
         if refusal.code != codes.CLUSTER_UNSETTLED:
             self._release_lock()
-        learner_id = target.member_id if target is not None and target.is_learner else 0
+        learner_id = 0
+        if target is not None and target.is_learner:
+            learner_id = target.member_id
         self._waiter.wait_out(refusal, cluster, learner_id, limit)
         if cluster.status_errors and not self._check_mode and check_changeable(cluster) is None:
             from ..cluster.liveness import advance_log  # pylint: disable=import-outside-toplevel
@@ -257,17 +285,20 @@ class _Loop:
     # -- reporting -----------------------------------------------------------------------------------------------------
 
     def _target(self, cluster: Cluster) -> Member | None:
-        found = find(cluster, self._goal.identity, updates_urls=self._goal.state == PRESENT)
-        return found if isinstance(found, Member) else None
+        match = find(cluster, self._goal.identity, updates_urls=self._goal.state == PRESENT)
+        return match if isinstance(match, Member) else None
 
     def _outcome(self, cluster: Cluster) -> Outcome:
+        """Returns the result of the run. In check mode, the cluster after the change is a prediction."""
         progress = self._progress
-        found = progress.plan or Plan()
-        after = self._predict(cluster, found) if self._check_mode and found.steps else cluster
+        initial_plan = progress.plan or Plan()
+        after = cluster
+        if self._check_mode and initial_plan.steps:
+            after = self._predict(cluster, initial_plan)
         return Outcome(
             before=progress.before or cluster,
             after=after,
-            plan=found,
+            plan=initial_plan,
             done=tuple(progress.done),
             waits=tuple(self._waiter.waits),
             warnings=tuple(progress.warnings),
@@ -275,7 +306,7 @@ class _Loop:
         )
 
     @staticmethod
-    def _predict(cluster: Cluster, found: Plan) -> Cluster:
+    def _predict(cluster: Cluster, initial_plan: Plan) -> Cluster:
         from ..._core.state.projection import project_all  # pylint: disable=import-outside-toplevel
 
-        return project_all(cluster, found.steps)
+        return project_all(cluster, initial_plan.steps)

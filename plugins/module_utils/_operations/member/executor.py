@@ -59,7 +59,10 @@ class Executor:
         self._was_locked_out = False
 
     def ensure_lock(self, cluster: Cluster) -> bool:
-        """Whether the lock was already held. If not, tries to acquire it; the caller must then observe again."""
+        """Tries to acquire the lock unless it is held, and returns whether it was already held.
+
+        If it was not, the caller must observe again, because another run may have changed the cluster.
+        """
         if self._lock.is_held:
             return True
         endpoint = self._pool.voter_of(cluster)
@@ -76,23 +79,28 @@ class Executor:
         return False
 
     def renew_lock(self, cluster: Cluster) -> None:
+        """Extends the lock if a voting member responds."""
         endpoint = self._pool.voter_of(cluster)
         if endpoint is not None:
             self._lock.renew(endpoint)
 
     def release_lock(self, cluster: Cluster) -> None:
+        """Releases the lock if this run has it."""
         self._lock.release(self._pool.voter_of(cluster))
 
     def find_applied(self, cluster: Cluster) -> Step | None:
-        """The unacknowledged step, if the cluster now shows its effect."""
+        """Returns the unacknowledged step, if the cluster now shows its effect."""
         return self._retries.find_applied(cluster)
 
     def final_error(self, cause: Refused | EtcdError) -> Refused | EtcdError:
-        """The error to report, taking into account a request that got no response."""
+        """Returns the error to report, taking into account a request that got no response."""
         return self._retries.final_error(cause)
 
     def request(self, step: Step, cluster: Cluster) -> bool:
-        """Whether etcd acknowledged the step. Returns False if replanning may help, and raises if it cannot."""
+        """Sends the step, and returns whether etcd acknowledged it.
+
+        After a failure, returns False if replanning may help, and raises Refused or EtcdError if it cannot.
+        """
         endpoint = endpoint_for(self._pool, cluster, step, self._retries.rejections)
         if endpoint is None:
             raise EtcdError(errors.SERVER_ERROR, f"cannot {step}: no eligible voting member responds")
@@ -106,6 +114,7 @@ class Executor:
         return True
 
     def _handle_error(self, error: EtcdError, step: Step, cluster: Cluster) -> None:
+        """Waits or raises, as the retry policy decides."""
         decision = self._retries.failed(error, step, cluster, self._observe)
         if isinstance(decision, WaitFor):
             self._wait_out(decision.refusal, cluster, decision.limit)

@@ -33,19 +33,24 @@ def endpoint_for(pool: EndpointPool, cluster: Cluster, step: Step, attempt: int 
     Retries rotate through the other voting members, because each judges cluster health by its own connections.
     Unhealthy members are used only if none is healthy: a cluster-wide alarm does not prevent membership changes.
     """
-    ranked = sorted(
-        (
-            voter
-            for voter in cluster.voters
-            if pool.member(voter.member_id) and not (step.action == steps.REMOVE and voter.member_id == step.member_id)
-        ),
-        key=lambda voter: (voter.member_id != cluster.leader_id, voter.member_id),
-    )
-    eligible = [voter for voter in ranked if is_healthy(cluster, voter)] or ranked
+    voters = [voter for voter in _remaining_members(pool, cluster, step) if voter.is_voter]
+    if not voters:
+        return None
+    voters.sort(key=lambda voter: (voter.member_id != cluster.leader_id, voter.member_id))
     if step.action in (steps.MOVE_LEADER, steps.PROMOTE):
         # Some etcd versions accept these only on the leader, and an alarm does not block them.
-        eligible, attempt = ranked, 0
-    return pool.member(eligible[attempt % len(eligible)].member_id) if eligible else None
+        return pool.member(voters[0].member_id)
+    healthy_voters = [voter for voter in voters if is_healthy(cluster, voter)]
+    eligible = healthy_voters or voters
+    return pool.member(eligible[attempt % len(eligible)].member_id)
+
+
+def _remaining_members(pool: EndpointPool, cluster: Cluster, step: Step) -> list[Member]:
+    """Returns the members that have an endpoint, except the member that the step removes."""
+    members = [member for member in cluster.members if pool.member(member.member_id)]
+    if step.action == steps.REMOVE:
+        return [member for member in members if member.member_id != step.member_id]
+    return members
 
 
 def request(endpoint: Endpoint, step: Step) -> None:
@@ -69,10 +74,7 @@ def wait_for_propagation(pool: EndpointPool, cluster: Cluster, step: Step, clock
     A joining member exits with "member count is unequal" if it queries a member that has not applied its addition (etcd
     issue 14174). A promoted member responds "not supported for learner" until it has applied its promotion.
     """
-    leaving = step.member_id if step.action == steps.REMOVE else 0
-    watched = tuple(
-        member for member in cluster.members if pool.member(member.member_id) and member.member_id != leaving
-    )
+    watched = _remaining_members(pool, cluster, step)
     deadline = clock.monotonic() + min(PROPAGATION_TIMEOUT_SECONDS, pool.connection.request_timeout)
     while True:
         behind = _lagging_members(pool, watched, step)
@@ -83,23 +85,25 @@ def wait_for_propagation(pool: EndpointPool, cluster: Cluster, step: Step, clock
         clock.sleep(_POLL_SECONDS)
 
 
-def _lagging_members(pool: EndpointPool, watched: tuple[Member, ...], step: Step) -> list[str]:
-    """The labels of the members that have not applied the step yet."""
+def _lagging_members(pool: EndpointPool, watched: list[Member], step: Step) -> list[str]:
+    """Returns the labels of the members that have not applied the step yet."""
     endpoints = [pool.at(pool.url_of[member.member_id]) for member in watched]
     responses = query_each(
         endpoints, lambda endpoint: _HAS_APPLIED[step.action](endpoint, step), pool.connection.request_timeout
     )
+    lagging = []
     for member, response in zip(watched, responses):
         pool.record_result(pool.url_of[member.member_id], response.error)
-    return [
-        member.label
-        for member, response in zip(watched, responses)
-        if not response.value and not _is_unreachable(response.error)
-    ]
+        if not response.value and not _is_unreachable(response.error):
+            lagging.append(member.label)
+    return lagging
 
 
 def _is_unreachable(error: EtcdError | None) -> bool:
-    """Unreachable members are not awaited: their health is checked before and after the step."""
+    """Returns whether the error means that the member cannot be queried.
+
+    Unreachable members are not awaited: their health is checked before and after the step.
+    """
     return error is not None and error.code != errors.NOT_FOR_LEARNER
 
 

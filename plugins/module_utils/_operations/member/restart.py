@@ -70,7 +70,7 @@ def restart(
     planned = precheck._replace(plan=precheck.plan._replace(steps=(*precheck.plan.steps, step)))
     if check_mode:
         return RestartResult(planned)
-    began = clock.monotonic()
+    started_at = clock.monotonic()
     try:
         with _advancing_log(pool, precheck.after, member.member_id):
             restart_unit(member)
@@ -78,7 +78,7 @@ def restart(
         raise ApplyFailed(cause, precheck.done, precheck.waits, precheck.after) from cause
     except EtcdError as cause:
         raise ApplyFailed(cause, (*precheck.done, step), precheck.waits, precheck.after) from cause
-    seconds = round(clock.monotonic() - began, 2)
+    seconds = round(clock.monotonic() - started_at, 2)
     outcome = planned._replace(done=(*precheck.done, step))
     if awaits_return:
         state = STARTED if member.is_learner else RUNNING
@@ -89,17 +89,19 @@ def restart(
 @contextlib.contextmanager
 def _advancing_log(pool: EndpointPool, cluster: Cluster | None, member_id: int) -> t.Iterator[None]:
     """Creates raft entries through the other voting members, while the caller waits for systemd to start this one."""
-    voters = {voter.member_id for voter in cluster.voters} if cluster and not cluster.is_split else set()
-    urls = [url for url, found in pool.found.items() if found in voters - {member_id}]
+    urls = []
+    if cluster and not cluster.is_split:
+        peer_ids = {voter.member_id for voter in cluster.voters} - {member_id}
+        urls = [url for url, responder_id in pool.found.items() if responder_id in peer_ids]
     finished = threading.Event()
 
     def advance() -> None:
         # Threads cannot share a connection.
-        with EndpointPool(pool.connection) as own, contextlib.suppress(EtcdError):
+        with EndpointPool(pool.connection) as thread_pool, contextlib.suppress(EtcdError):
             for url in itertools.cycle(urls):
                 if finished.wait(_ADVANCE_SECONDS):
                     return
-                advance_log(own.at(url))
+                advance_log(thread_pool.at(url))
 
     thread = threading.Thread(target=advance, daemon=True)
     thread.start()
@@ -148,18 +150,22 @@ def roll_back(
     ):
         return failure.cause
     try:
-        versions = [status.storage_version for status in observe(pool).statuses]
+        storage_versions = [status.storage_version for status in observe(pool).statuses]
     except (EtcdError, Refused):
-        versions = []
-    error = failure.cause if isinstance(failure.cause, EtcdError) else EtcdError(RESTART_FAILED, str(failure.cause))
+        storage_versions = []
+    error = failure.cause
+    if not isinstance(error, EtcdError):
+        error = EtcdError(RESTART_FAILED, str(error))
     with _advancing_log(pool, failure.cluster, goal.local_member_id):
-        return activation.handle_failure(error, verify, versions)
+        return activation.handle_failure(error, verify, storage_versions)
 
 
 def running_member(run: Runner, unit: str) -> int:
-    """The ID of the member that a unit runs; 0 if it runs none or permission is denied."""
+    """Returns the ID of the member that a unit runs; 0 if it runs none or permission is denied."""
     try:
-        places = process_data_paths(find_service(run, unit).pid)
+        paths = process_data_paths(find_service(run, unit).pid)
     except OSError:
         return 0
-    return inspect_data_dir(places.data_dir, places.wal_dir).member_id if places.data_dir else 0
+    if not paths.data_dir:
+        return 0
+    return inspect_data_dir(paths.data_dir, paths.wal_dir).member_id

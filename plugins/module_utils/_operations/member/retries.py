@@ -83,34 +83,39 @@ class Retries:
     """Tracks unacknowledged requests and decides whether to retry them."""
 
     def __init__(self) -> None:
-        self._tried: Step | None = None
-        self._in_doubt: Step | None = None
+        self._attempted_step: Step | None = None
+        self._unanswered_step: Step | None = None
         self._is_retry = False
         self._uncertain = 0
         self.rejections = 0
 
     def begin(self, step: Step) -> None:
-        self._is_retry = self._tried == step
-        self._tried = step
+        """Records that the step is about to be sent."""
+        self._is_retry = self._attempted_step == step
+        self._attempted_step = step
 
     def acknowledged(self) -> None:
-        self._tried = self._in_doubt = None
-        self._uncertain = self.rejections = 0
+        """Forgets the earlier attempts, because etcd has acknowledged the step."""
+        self._attempted_step = None
+        self._unanswered_step = None
+        self._uncertain = 0
+        self.rejections = 0
 
     def find_applied(self, cluster: Cluster) -> Step | None:
-        """The unacknowledged step, if the cluster now shows its effect."""
-        step = self._tried or self._in_doubt
+        """Returns the unacknowledged step, if the cluster now shows its effect."""
+        step = self._attempted_step or self._unanswered_step
         if step is None or not is_done(cluster, step):
             return None
-        self._tried = self._in_doubt = None
+        self._attempted_step = None
+        self._unanswered_step = None
         return step
 
     def failed(self, error: EtcdError, step: Step, cluster: Cluster, observe: t.Callable[[], Cluster]) -> RetryDecision:
         """Decides how to handle the error. `observe` rereads the cluster if the error is ambiguous."""
         if error.code in CONFLICT_ERRORS and not self._is_retry:
-            self._tried = None  # a concurrent change, not a lost response
+            self._attempted_step = None  # a concurrent change, not a lost response
         if error.code == errors.UNHEALTHY_CLUSTER:
-            self._tried = None
+            self._attempted_step = None
             self.rejections += 1
             return WaitFor(server.unsettled(step, cluster, error.server_message), SETTLE_TIMEOUT_SECONDS)
         if error.code == errors.NOT_ENOUGH_STARTED:
@@ -123,24 +128,27 @@ class Retries:
         return Fail(error)
 
     def final_error(self, cause: Refused | EtcdError) -> Refused | EtcdError:
-        """If a request got no response, returns an error that says so. A refusal would imply that nothing changed."""
-        if self._in_doubt is None:
+        """Returns `cause`, or an error that says that a request got no response.
+
+        A refusal would imply that nothing changed.
+        """
+        if self._unanswered_step is None:
             return cause
-        message = f"{cause}; the request to {self._in_doubt} got no response and may still be applied"
+        message = f"{cause}; the request to {self._unanswered_step} got no response and may still be applied"
         if isinstance(cause, EtcdError):
             return EtcdError(cause.code, message, cause.endpoint, cause.server_message, next_step=cause.next_step)
         return EtcdError(errors.TIMEOUT, message, next_step=cause.refusal.next_step + " Then retry.")
 
     def _retry(self, error: EtcdError, step: Step) -> RetryDecision:
+        """Counts an attempt with an unknown outcome, and decides to replan unless it was the last."""
         if error.sent:
-            self._in_doubt = step
+            self._unanswered_step = step
         self._uncertain += 1
         if self._uncertain >= MAX_UNCERTAIN_ATTEMPTS:
             code = _EXHAUSTED_CODES.get(error.code, error.code)
             message = f"{error.message}; tried {self._uncertain} times, but the member list does not show the change"
             return Fail(EtcdError(code, message, error.endpoint, error.server_message))
-        is_id_taken = step.action in (steps.ADD_LEARNER, steps.ADD_VOTER) and error.code in (
-            errors.MEMBER_NOT_FOUND,
-            errors.MEMBER_ID_EXISTS,
-        )
-        return Replan(NEW_ID_DELAY_SECONDS if is_id_taken else RETRY_DELAY_SECONDS * self._uncertain)
+        is_addition = step.action in (steps.ADD_LEARNER, steps.ADD_VOTER)
+        if is_addition and error.code in (errors.MEMBER_NOT_FOUND, errors.MEMBER_ID_EXISTS):
+            return Replan(NEW_ID_DELAY_SECONDS)
+        return Replan(RETRY_DELAY_SECONDS * self._uncertain)

@@ -22,8 +22,8 @@ def with_verification(
     cluster = with_peer_views(pool, cluster, peer_urls_to_view(cluster, goal))
     peer_urls = peer_urls_to_probe(cluster, goal)
     if peer_urls and target is not None:
-        to_compare = baseline_peer_url(cluster, target.member_id, peer_urls)
-        cluster = with_probes(pool, cluster, peer_urls, target.member_id, to_compare)
+        baseline_url = baseline_peer_url(cluster, target.member_id, peer_urls)
+        cluster = with_probes(pool, cluster, peer_urls, target.member_id, baseline_url)
     learner = learner_to_verify(cluster, goal)
     if learner is None:
         return cluster
