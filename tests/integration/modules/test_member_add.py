@@ -59,7 +59,7 @@ def test_a_cluster_with_tls_grows(cluster: Cluster):
 
 
 @pytest.mark.etcd(size=3, strict=False)
-def test_a_voter_is_added_directly_where_that_was_asked_for(cluster: Cluster):
+def test_voter_is_added_directly_if_learner_is_false(cluster: Cluster):
     host = cluster.spare()
 
     registered = ensure(cluster, host, learner=False)
@@ -86,7 +86,7 @@ def test_a_cluster_that_has_just_started_is_waited_for(cluster: Cluster):
     assert listed(cluster)[host.name] == "unstarted learner"
 
 
-# -- what the new member is told ---------------------------------------------------------------------------------------
+# -- initial settings --------------------------------------------------------------------------------------------------
 
 
 @pytest.mark.etcd(size=3, strict=False)
@@ -108,7 +108,7 @@ def test_the_environment_names_exactly_the_members_of_the_live_list(cluster: Clu
 
 
 @pytest.mark.etcd(size=3, strict=False)
-def test_the_environment_is_that_of_now_when_the_list_has_changed_since_the_addition(cluster: Cluster):
+def test_environment_reflects_changes_since_the_addition(cluster: Cluster):
     host = cluster.spare()
     stale = ensure(cluster, host)["environment"]
     follower = cluster.followers[0]
@@ -123,7 +123,7 @@ def test_the_environment_is_that_of_now_when_the_list_has_changed_since_the_addi
     assert listed(cluster)[host.name] == "learner"
 
 
-# -- again -------------------------------------------------------------------------------------------------------------
+# -- repeated runs -----------------------------------------------------------------------------------------------------
 
 
 @pytest.mark.etcd(size=1, strict=False)
@@ -142,7 +142,7 @@ def test_a_member_that_was_registered_and_never_started_is_adopted(cluster: Clus
 
 
 @pytest.mark.etcd(size=3)
-def test_a_voter_that_is_there_already_is_left_alone(cluster: Cluster):
+def test_existing_voter_is_unchanged(cluster: Cluster):
     with untouched(cluster):
         for member in cluster.members:
             run = ensure(cluster, member)
@@ -152,7 +152,7 @@ def test_a_voter_that_is_there_already_is_left_alone(cluster: Cluster):
 
 
 @pytest.mark.etcd(size=1, learners=1)
-def test_a_learner_that_is_there_already_is_left_alone(cluster: Cluster):
+def test_existing_learner_is_unchanged(cluster: Cluster):
     (learner,) = cluster.learners
     with untouched(cluster):
         run = ensure(cluster, learner)
@@ -183,7 +183,7 @@ def test_several_peer_urls_are_one_set_whatever_their_order(cluster: Cluster):
 
 
 @pytest.mark.etcd(size=1, strict=False)
-def test_a_name_that_begins_like_another_is_another_member(cluster: Cluster):
+def test_name_prefix_does_not_match_a_member(cluster: Cluster):
     host = cluster.spare("etcd10")
 
     registered = ensure(cluster, host)
@@ -193,7 +193,7 @@ def test_a_name_that_begins_like_another_is_another_member(cluster: Cluster):
 
 
 @pytest.mark.etcd(size=1, strict=False)
-def test_a_peer_url_that_begins_like_another_is_another_member(cluster: Cluster):
+def test_peer_url_prefix_does_not_match_a_member(cluster: Cluster):
     """http://127.0.0.1:2380 is no part of http://127.0.0.1:23801, nor the other way round."""
     url = cluster.members[0].peer_url
 
@@ -216,7 +216,7 @@ def test_a_peer_url_of_another_member_is_refused(cluster: Cluster):
 
 
 @pytest.mark.etcd(size=3, strict=False)
-def test_a_member_that_was_renamed_is_not_taken_for_the_one_it_was(cluster: Cluster):
+def test_renamed_member_does_not_match_its_old_name(cluster: Cluster):
     """I58: etcd takes a new name at every start."""
     member = cluster.followers[0]
     member.restart(name="renamed")
@@ -237,7 +237,7 @@ def test_a_name_without_peer_urls_cannot_be_added(cluster: Cluster):
 
 
 @pytest.mark.etcd(size=1, strict=False)
-def test_of_two_members_with_one_name_only_the_peer_urls_or_the_id_tell_which_is_meant(cluster: Cluster):
+def test_peer_urls_resolve_a_duplicate_name(cluster: Cluster):
     """etcd lets two members carry one name."""
     twin = cluster.spare()
     registered = ensure(cluster, twin)
@@ -263,7 +263,7 @@ def test_of_two_members_with_one_name_only_the_peer_urls_or_the_id_tell_which_is
 
 
 @pytest.mark.etcd(size=1)
-def test_a_single_voter_is_not_joined_by_a_voter_that_has_not_started(cluster: Cluster):
+def test_adding_a_second_voter_directly_is_refused(cluster: Cluster):
     host = cluster.spare()
     with untouched(cluster):
         run = ensure(cluster, host, learner=False)
@@ -274,7 +274,7 @@ def test_a_single_voter_is_not_joined_by_a_voter_that_has_not_started(cluster: C
 
 @pytest.mark.slow
 @pytest.mark.etcd(size=1)
-def test_a_single_voter_is_joined_by_a_voter_where_the_user_accepts_the_loss_of_the_quorum(cluster: Cluster):
+def test_second_voter_is_added_if_quorum_loss_is_accepted(cluster: Cluster):
     host = cluster.spare()
 
     run = ensure(cluster, host, learner=False, accept=["would_lose_quorum"])
@@ -303,7 +303,7 @@ def test_three_voters_with_one_dead_refuse_a_fourth_and_name_the_dead_one(cluste
 )
 @pytest.mark.differs(ADDITION_BESIDE_A_DEAD_VOTER)
 @pytest.mark.etcd(dead=1)
-def test_with_one_dead_of_four_or_five_the_release_decides(cluster: Cluster, size: int, version: str):
+def test_addition_with_one_of_four_or_five_down_depends_on_the_version(cluster: Cluster, size: int, version: str):
     (dead,) = (member for member in cluster.members if not member.is_running)
     host = cluster.spare()
 
@@ -340,7 +340,7 @@ def test_a_second_learner_waits_until_the_first_is_promoted(cluster: Cluster):
 
 
 @pytest.mark.etcd(size=3, learners=1)
-def test_a_second_learner_is_refused_when_the_first_stays_one(cluster: Cluster):
+def test_second_learner_is_refused_if_the_first_is_not_promoted(cluster: Cluster):
     (first,) = cluster.learners
     with untouched(cluster):
         run = ensure(cluster, cluster.spare(), wait_timeout=1)
@@ -357,7 +357,7 @@ def test_no_member_is_added_while_another_has_not_started(cluster: Cluster):
 
 
 @pytest.mark.etcd(size=3, version="3.3.25", strict=False)
-def test_a_release_that_knows_no_learners_is_not_asked_for_one(etcd_cluster: Cluster):
+def test_learner_is_refused_on_a_version_without_learners(etcd_cluster: Cluster):
     """A 3.3 server ignores the word and adds a voter."""
     host = etcd_cluster.spare()
     with untouched(etcd_cluster):

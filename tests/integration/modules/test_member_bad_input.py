@@ -23,8 +23,8 @@ from .spies import calls_of, timeouts_at
 
 
 @pytest.fixture(scope="module", params=releases_of([]))
-def quiet(request: pytest.FixtureRequest) -> Iterator[Cluster]:
-    """One cluster for all tests here, since none may change it: three voters."""
+def shared_cluster(request: pytest.FixtureRequest) -> Iterator[Cluster]:
+    """Yields a cluster of three voters, which the tests share because none may change it."""
     with Cluster(size=3, version=request.param, timing="default") as cluster:
         yield cluster
 
@@ -63,8 +63,8 @@ MALFORMED = {
 
 
 @pytest.mark.parametrize("url", MALFORMED.values(), ids=MALFORMED.keys())
-def test_a_malformed_peer_url_never_reaches_etcd(quiet: Cluster, url: str):
-    with untouched(quiet):
+def test_a_malformed_peer_url_never_reaches_etcd(shared_cluster: Cluster, url: str):
+    with untouched(shared_cluster):
         for goal in (
             {"name": "newcomer"},
             {"name": "newcomer", "learner": False},
@@ -73,7 +73,7 @@ def test_a_malformed_peer_url_never_reaches_etcd(quiet: Cluster, url: str):
             {"name": "etcd1", "state": "promoted"},
             {"name": "etcd1", "state": "absent"},
         ):
-            run = ensure(quiet, peer_urls=[url], **goal)
+            run = ensure(shared_cluster, peer_urls=[url], **goal)
             assert run.refusal == "invalid_peer_url", (goal, run)
             assert repr(url) in run.message
             assert "secret" not in run.message or url.startswith("http://user")
@@ -84,15 +84,15 @@ def test_a_malformed_peer_url_never_reaches_etcd(quiet: Cluster, url: str):
     [[], ["http://127.0.0.1:2380", "http://127.0.0.1:2380"], ["http://h:2380", "HTTP://H:2380/"]],
     ids=["none", "twice", "twice, spelled otherwise"],
 )
-def test_a_list_of_peer_urls_that_is_empty_or_repeats_one_never_reaches_etcd(quiet: Cluster, urls: list[str]):
-    with untouched(quiet):
-        run = ensure(quiet, name="etcd1", peer_urls=urls)
+def test_a_list_of_peer_urls_that_is_empty_or_repeats_one_never_reaches_etcd(shared_cluster: Cluster, urls: list[str]):
+    with untouched(shared_cluster):
+        run = ensure(shared_cluster, name="etcd1", peer_urls=urls)
     assert run.refusal == "invalid_peer_url"
 
 
-def test_one_malformed_peer_url_among_good_ones_is_named(quiet: Cluster):
-    with untouched(quiet):
-        run = ensure(quiet, name="etcd1", peer_urls=[quiet["etcd1"].peer_url, "http://127.0.0.1"])
+def test_one_malformed_peer_url_among_good_ones_is_named(shared_cluster: Cluster):
+    with untouched(shared_cluster):
+        run = ensure(shared_cluster, name="etcd1", peer_urls=[shared_cluster["etcd1"].peer_url, "http://127.0.0.1"])
     assert run.refusal == "invalid_peer_url"
     assert "'http://127.0.0.1'" in run.message
 
@@ -104,8 +104,8 @@ def test_one_malformed_peer_url_among_good_ones_is_named(quiet: Cluster):
 @pytest.mark.parametrize(
     "contradiction", ["id and name", "id and URL", "name and URL", "unknown id and name", "unknown id and URL"]
 )
-def test_an_identity_that_contradicts_itself_is_refused(quiet: Cluster, contradiction: str, state: str):
-    first, second = quiet.members[:2]
+def test_an_identity_that_contradicts_itself_is_refused(shared_cluster: Cluster, contradiction: str, state: str):
+    first, second = shared_cluster.members[:2]
     identities: dict[str, dict[str, Any]] = {
         "id and name": {"member_id": f"{first.member_id:x}", "name": second.name},
         "id and URL": {"member_id": f"{first.member_id:x}", "peer_urls": [second.peer_url]},
@@ -113,8 +113,8 @@ def test_an_identity_that_contradicts_itself_is_refused(quiet: Cluster, contradi
         "unknown id and name": {"member_id": "1", "name": first.name},
         "unknown id and URL": {"member_id": "1", "peer_urls": [first.peer_url]},
     }
-    with untouched(quiet):
-        run = ensure(quiet, state=state, **identities[contradiction])
+    with untouched(shared_cluster):
+        run = ensure(shared_cluster, state=state, **identities[contradiction])
     assert run.refusal in ("ambiguous_identity", "peer_url_in_use"), run
     assert (run.refusal == "ambiguous_identity") or state == "present"
     assert first.name in run.message or second.name in run.message
@@ -124,34 +124,34 @@ def test_an_identity_that_contradicts_itself_is_refused(quiet: Cluster, contradi
     "member_id", ["etcd1", "", "0x", "-1", "8e9e05c52164694d0", "12 34", "99999999999999999999999", "٣"]
 )
 @pytest.mark.parametrize("state", ["present", "promoted", "absent"])
-def test_what_is_no_member_id_is_refused(quiet: Cluster, member_id: str, state: str):
-    with untouched(quiet):
-        run = ensure(quiet, member_id=member_id, state=state)
+def test_invalid_member_id_is_refused(shared_cluster: Cluster, member_id: str, state: str):
+    with untouched(shared_cluster):
+        run = ensure(shared_cluster, member_id=member_id, state=state)
     assert run.refusal == "ambiguous_identity", run
     assert "member ID" in run.message
 
 
 @pytest.mark.parametrize("state", ["present", "promoted", "absent"])
 @pytest.mark.parametrize("name", ["", "  "], ids=["empty", "blank"])
-def test_an_empty_name_means_nobody_and_is_refused(quiet: Cluster, name: str, state: str):
-    """The usual end of an undefined variable: absent must not answer that all is well."""
-    with untouched(quiet):
-        run = ensure(quiet, name=name, state=state)
+def test_empty_name_is_refused(shared_cluster: Cluster, name: str, state: str):
+    """An undefined variable often becomes an empty name, for which a removal must not report success."""
+    with untouched(shared_cluster):
+        run = ensure(shared_cluster, name=name, state=state)
     assert not run.ok, run
     assert run.refusal == "ambiguous_identity", run
 
 
-def test_nobody_at_all_is_refused(quiet: Cluster):
-    with untouched(quiet):
-        run = ensure(quiet)
+def test_missing_identity_is_refused(shared_cluster: Cluster):
+    with untouched(shared_cluster):
+        run = ensure(shared_cluster)
     assert not run.ok
     assert "name, peer_urls, member_id" in run.message
 
 
 @pytest.mark.parametrize("name", ["a,b", "a=b", "a b"])
-def test_a_name_that_no_initial_cluster_could_carry_is_refused(quiet: Cluster, name: str):
-    with untouched(quiet):
-        run = ensure(quiet, name=name, peer_urls=["http://127.0.0.1:9"])
+def test_name_with_a_separator_is_refused(shared_cluster: Cluster, name: str):
+    with untouched(shared_cluster):
+        run = ensure(shared_cluster, name=name, peer_urls=["http://127.0.0.1:9"])
     assert run.refusal == "ambiguous_identity", run
     assert name in run.message
 
@@ -181,9 +181,9 @@ def test_a_name_that_no_initial_cluster_could_carry_is_refused(quiet: Cluster, n
     ],
     ids=str,
 )
-def test_an_option_that_cannot_be_is_refused_before_anything_is_asked(quiet: Cluster, options: dict):
-    with untouched(quiet):
-        run = ensure(quiet, name="etcd9", peer_urls=["http://127.0.0.1:9"], **options)
+def test_invalid_option_is_rejected(shared_cluster: Cluster, options: dict):
+    with untouched(shared_cluster):
+        run = ensure(shared_cluster, name="etcd9", peer_urls=["http://127.0.0.1:9"], **options)
     assert not run.ok, run
     assert next(iter(options)) in run.message
     assert "Traceback" not in str(run.json)
@@ -205,18 +205,18 @@ def test_an_option_that_cannot_be_is_refused_before_anything_is_asked(quiet: Clu
         "http://a b:1",
     ],
 )
-def test_an_endpoint_that_is_no_client_url_is_named(quiet: Cluster, endpoint: str):
-    with untouched(quiet):
-        run = ensure(quiet, name="etcd1", endpoints=[endpoint])
+def test_malformed_endpoint_is_reported(shared_cluster: Cluster, endpoint: str):
+    with untouched(shared_cluster):
+        run = ensure(shared_cluster, name="etcd1", endpoints=[endpoint])
     assert run.error == "not_etcd", run
     assert "secret" not in str({**run.json, "invocation": None})
     assert "endpoint" in run.message
 
 
 @pytest.mark.parametrize("endpoints", [[], [""], [" "]], ids=["none", "an empty one", "a blank one"])
-def test_no_endpoint_at_all_is_said_plainly(quiet: Cluster, endpoints: list[str]):
-    with untouched(quiet):
-        run = ensure(quiet, name="etcd1", endpoints=endpoints)
+def test_empty_endpoints_are_reported(shared_cluster: Cluster, endpoints: list[str]):
+    with untouched(shared_cluster):
+        run = ensure(shared_cluster, name="etcd1", endpoints=endpoints)
     assert run.error == "not_etcd", run
     assert "endpoint" in run.message
     assert "internal module error" not in run.message
@@ -224,7 +224,7 @@ def test_no_endpoint_at_all_is_said_plainly(quiet: Cluster, endpoints: list[str]
 
 @pytest.mark.parametrize("transport", ["auto", "gateway", "grpc"])
 @pytest.mark.parametrize("state", ["present", "promoted", "absent"])
-def test_an_endpoint_where_nobody_listens_is_a_refused_connection(state: str, transport: str):
+def test_closed_port_is_reported_as_connection_refused(state: str, transport: str):
     address = servers.free_address()
     run = ensure(
         None,
@@ -256,7 +256,7 @@ def test_a_host_that_does_not_exist_is_named(transport: str):
 
 @pytest.fixture
 def silent() -> Iterator[str]:
-    """Takes connections and never answers."""
+    """Yields the URL of a server that accepts connections and never responds."""
     with socket.create_server(("127.0.0.1", 0)) as server:
         yield f"http://127.0.0.1:{server.getsockname()[1]}"
 
@@ -274,7 +274,9 @@ class _Web(BaseHTTPRequestHandler):
     """A web server that answers everything, and is no etcd."""
 
     protocol_version = "HTTP/1.1"
-    status, kind, body = 200, "text/html", b"<html><body>Welcome</body></html>"
+    status = 200
+    kind = "text/html"
+    body = b"<html><body>Welcome</body></html>"
 
     def do_GET(self) -> None:
         self.rfile.read(int(self.headers.get("Content-Length", 0)))
@@ -287,7 +289,7 @@ class _Web(BaseHTTPRequestHandler):
     do_POST = do_GET  # noqa: N815  # the name that http.server asks for
 
     def log_message(self, *words: object) -> None:
-        """Says nothing."""
+        """Suppresses the request log."""
 
 
 @pytest.mark.parametrize("transport", ["auto", "gateway", "grpc"])
@@ -302,7 +304,7 @@ class _Web(BaseHTTPRequestHandler):
     ],
     ids=["a page", "a proxy without its backend", "nothing found", "other JSON", "broken JSON"],
 )
-def test_a_web_server_is_no_etcd(status: int, kind: str, body: bytes, transport: str):
+def test_web_server_is_reported_as_not_etcd(status: int, kind: str, body: bytes, transport: str):
     handler = type("Handler", (_Web,), {"status": status, "kind": kind, "body": body})
     with ThreadingHTTPServer(("127.0.0.1", 0), handler) as server:
         threading.Thread(target=server.serve_forever, daemon=True).start()
@@ -318,7 +320,7 @@ def test_a_web_server_is_no_etcd(status: int, kind: str, body: bytes, transport:
     assert run.error == "not_etcd", run
 
 
-def test_a_port_of_another_protocol_is_no_etcd():
+def test_other_protocol_is_reported_as_not_etcd():
     with socket.create_server(("127.0.0.1", 0)) as server:
 
         def greet() -> None:
@@ -342,8 +344,15 @@ def test_a_port_of_another_protocol_is_no_etcd():
     assert run.error == "not_etcd", run
 
 
-def test_an_endpoint_of_another_cluster_beside_the_right_one_is_refused(quiet: Cluster):
-    with Cluster(size=1, version=quiet.version) as other, untouched(quiet), untouched(other):
+def test_an_endpoint_of_another_cluster_beside_the_right_one_is_refused(shared_cluster: Cluster):
+    with Cluster(size=1, version=shared_cluster.version) as other_cluster, untouched(shared_cluster), untouched(
+        other_cluster
+    ):
         for state in ("present", "promoted", "absent"):
-            run = ensure(quiet, other.spare(), state=state, endpoints=[quiet.endpoints[0], other.endpoints[0]])
+            run = ensure(
+                shared_cluster,
+                other_cluster.spare(),
+                state=state,
+                endpoints=[shared_cluster.endpoints[0], other_cluster.endpoints[0]],
+            )
             assert run.refusal == "cluster_id_mismatch", run

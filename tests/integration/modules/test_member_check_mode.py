@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Check mode: the verdict, the plan and the diff of the real run, and not one request that changes anything."""
+"""Check mode returns the verdict, plan and diff of the real run, and sends no mutating request."""
 
 from __future__ import annotations
 
@@ -14,10 +14,10 @@ from etcd_testbed import Cluster
 from .driver import ensure, untouched
 from .recorded import recorded
 
-ONE = pytest.mark.etcd(size=1, strict=False)
-# Who leads may not change between the two runs that are compared.
-THREE = pytest.mark.etcd(size=3, strict=False, timing="default")
-LEARNING = pytest.mark.etcd(size=1, learners=1, strict=False)
+ONE_VOTER = pytest.mark.etcd(size=1, strict=False)
+# The leader must not change between the two runs that are compared.
+THREE_VOTERS = pytest.mark.etcd(size=3, strict=False, timing="default")
+WITH_LEARNER = pytest.mark.etcd(size=1, learners=1, strict=False)
 
 
 def _add(cluster: Cluster) -> dict:
@@ -26,31 +26,46 @@ def _add(cluster: Cluster) -> dict:
 
 
 def _update(cluster: Cluster) -> dict:
-    member, address = cluster.followers[0], cluster.spare().peer_url
+    member = cluster.followers[0]
+    address = cluster.spare().peer_url
     member.restart(listen_peer_urls=f"{member.peer_url},{address}")
     return {"name": member.name, "peer_urls": [address]}
 
 
 CHANGES: list = [
-    pytest.param(_add, id="add a learner", marks=ONE),
-    pytest.param(lambda cluster: {**_add(cluster), "learner": False}, id="add a voter", marks=THREE),
-    pytest.param(lambda cluster: {"name": cluster.learners[0].name, "state": "promoted"}, id="promote", marks=LEARNING),
+    pytest.param(_add, id="add a learner", marks=ONE_VOTER),
+    pytest.param(lambda cluster: {**_add(cluster), "learner": False}, id="add a voter", marks=THREE_VOTERS),
     pytest.param(
-        lambda cluster: {"name": cluster.followers[0].name, "state": "absent"}, id="remove a follower", marks=THREE
+        lambda cluster: {"name": cluster.learners[0].name, "state": "promoted"}, id="promote", marks=WITH_LEARNER
     ),
-    pytest.param(lambda cluster: {"name": cluster.leader.name, "state": "absent"}, id="remove the leader", marks=THREE),
     pytest.param(
-        lambda cluster: {"name": cluster.learners[0].name, "state": "absent"}, id="remove a learner", marks=LEARNING
+        lambda cluster: {"name": cluster.followers[0].name, "state": "absent"},
+        id="remove a follower",
+        marks=THREE_VOTERS,
     ),
-    pytest.param(_update, id="update", marks=THREE),
+    pytest.param(
+        lambda cluster: {"name": cluster.leader.name, "state": "absent"}, id="remove the leader", marks=THREE_VOTERS
+    ),
+    pytest.param(
+        lambda cluster: {"name": cluster.learners[0].name, "state": "absent"}, id="remove a learner", marks=WITH_LEARNER
+    ),
+    pytest.param(_update, id="update", marks=THREE_VOTERS),
 ]
 REFUSALS: list = [
     pytest.param(
-        lambda cluster: {**_add(cluster), "learner": False}, "would_lose_quorum", id="add a voter to one", marks=ONE
+        lambda cluster: {**_add(cluster), "learner": False},
+        "would_lose_quorum",
+        id="add a voter to one",
+        marks=ONE_VOTER,
     ),
-    pytest.param(lambda cluster: {"name": "etcd1", "state": "absent"}, "last_member", id="remove the last", marks=ONE),
     pytest.param(
-        lambda cluster: {"name": "nobody", "state": "promoted"}, "member_not_found", id="promote nobody", marks=ONE
+        lambda cluster: {"name": "etcd1", "state": "absent"}, "last_member", id="remove the last", marks=ONE_VOTER
+    ),
+    pytest.param(
+        lambda cluster: {"name": "nobody", "state": "promoted"},
+        "member_not_found",
+        id="promote nobody",
+        marks=ONE_VOTER,
     ),
     pytest.param(_add, "would_lose_quorum", id="add beside a dead one", marks=pytest.mark.etcd(size=3, dead=1)),
     pytest.param(
@@ -64,35 +79,35 @@ Goal = Callable[[Cluster], dict]
 
 
 @pytest.mark.parametrize("goal_of", CHANGES)
-def test_check_mode_changes_nothing_and_foresees_what_the_run_then_does(cluster: Cluster, goal_of: Goal):
+def test_check_mode_changes_nothing_and_predicts_the_real_run(cluster: Cluster, goal_of: Goal):
     with recorded(cluster) as recording:
         goal = {**goal_of(cluster), **recording.connection}
 
         with untouched(cluster):
-            foreseen = ensure(cluster, check_mode=True, **goal)
+            predicted = ensure(cluster, check_mode=True, **goal)
         assert recording.mutating == []
         done = ensure(cluster, **goal)
 
-    assert foreseen.changed
+    assert predicted.changed
     assert done.changed
-    assert foreseen.done == []
-    assert foreseen["plan"] == done["plan"] == done["done"]
-    assert foreseen["diff"]["before"] == done["diff"]["before"]
-    assert _without_health(foreseen["diff"]["after"]) == _without_health(done["diff"]["after"])
-    assert foreseen.warnings == done.warnings
+    assert predicted.done == []
+    assert predicted["plan"] == done["plan"] == done["done"]
+    assert predicted["diff"]["before"] == done["diff"]["before"]
+    assert _without_health(predicted["diff"]["after"]) == _without_health(done["diff"]["after"])
+    assert predicted.warnings == done.warnings
 
 
-def _without_health(picture: str) -> str:
-    """Who leads, and whether a member has started to follow the new leader, is not the change's to foresee."""
+def _without_health(diff_text: str) -> str:
+    """Removes leadership and health from a diff, because check mode cannot predict them."""
     return "\n".join(
         line.replace("leader, ", "voter, ").replace("unhealthy", "healthy")
-        for line in picture.splitlines()
+        for line in diff_text.splitlines()
         if not line.startswith("quorum")
     )
 
 
 @pytest.mark.parametrize("goal_of", CHANGES)
-def test_a_second_run_changes_nothing_and_asks_for_no_change(cluster: Cluster, goal_of: Goal):
+def test_second_run_sends_no_mutating_request(cluster: Cluster, goal_of: Goal):
     with recorded(cluster) as recording:
         goal = {**goal_of(cluster), **recording.connection}
         assert ensure(cluster, **goal).changed
@@ -100,35 +115,33 @@ def test_a_second_run_changes_nothing_and_asks_for_no_change(cluster: Cluster, g
 
         with untouched(cluster):
             again = ensure(cluster, **goal)
-            foreseen = ensure(cluster, check_mode=True, **goal)
+            predicted = ensure(cluster, check_mode=True, **goal)
 
         assert recording.mutating == []
     assert again.changed is False
-    assert foreseen.changed is False
-    assert again["plan"] == foreseen["plan"] == []
+    assert predicted.changed is False
+    assert again["plan"] == predicted["plan"] == []
     assert again["diff"]["before"] == again["diff"]["after"]
 
 
 @pytest.mark.parametrize(("goal_of", "code"), REFUSALS)
-def test_a_refusal_is_the_same_in_check_mode_and_comes_before_any_request_for_a_change(
-    cluster: Cluster, goal_of: Goal, code: str
-):
+def test_refusal_is_the_same_in_check_mode_and_changes_nothing(cluster: Cluster, goal_of: Goal, code: str):
     with recorded(cluster) as recording, untouched(cluster):
         goal = {**goal_of(cluster), **recording.connection}
-        foreseen = ensure(cluster, check_mode=True, **goal)
+        predicted = ensure(cluster, check_mode=True, **goal)
         real = ensure(cluster, **goal)
         assert recording.mutating == []
-    assert foreseen.refusal == real.refusal == code
-    assert foreseen["refusal"]["arithmetic"] == real["refusal"]["arithmetic"]
+    assert predicted.refusal == real.refusal == code
+    assert predicted["refusal"]["arithmetic"] == real["refusal"]["arithmetic"]
 
 
 @pytest.mark.etcd(size=1, strict=False)
 def test_check_mode_shows_the_environment_that_the_new_member_would_get(cluster: Cluster):
     host = cluster.spare()
-    foreseen = ensure(cluster, host, check_mode=True)
+    predicted = ensure(cluster, host, check_mode=True)
     real = ensure(cluster, host)
-    assert foreseen["environment"] == real["environment"]
-    assert foreseen["member"]["id"] is None
+    assert predicted["environment"] == real["environment"]
+    assert predicted["member"]["id"] is None
     assert real["member"]["id"]
 
 
@@ -172,7 +185,7 @@ def test_a_join_is_exactly_one_addition_and_one_promotion(cluster: Cluster):
 
 
 @pytest.mark.etcd(size=3, strict=False, timing="default")
-def test_the_removal_of_the_leader_is_one_hand_over_and_one_removal_asked_of_another(cluster: Cluster):
+def test_leader_removal_sends_one_transfer_and_one_removal(cluster: Cluster):
     leader = cluster.leader
     with recorded(cluster) as recording:
         leader = cluster.leader
@@ -187,7 +200,7 @@ def test_the_removal_of_the_leader_is_one_hand_over_and_one_removal_asked_of_ano
 
 
 @pytest.mark.etcd(size=1, strict=False)
-def test_the_lock_is_given_back(cluster: Cluster):
+def test_lock_is_released(cluster: Cluster):
     with recorded(cluster) as recording:
         ensure(cluster, cluster.spare(), **recording.connection)
         assert recording.mutating == ["/lease/grant", "/cluster/member/add", "/kv/lease/revoke"]

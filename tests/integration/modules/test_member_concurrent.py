@@ -16,9 +16,9 @@ from .module_process import ModuleProcess
 from .spies import after_first_call
 
 
-def at_once(*arguments: dict) -> list[Run]:
-    """Runs of the module in processes of their own, all begun before any has ended."""
-    processes = [ModuleProcess("etcd_member", one) for one in arguments]
+def run_concurrently(*arguments: dict) -> list[Run]:
+    """Starts one module process for each set of arguments, then waits for all of them."""
+    processes = [ModuleProcess("etcd_member", module_arguments) for module_arguments in arguments]
     runs = [process.wait() for process in processes]
     return [run for run in runs if run is not None]
 
@@ -28,10 +28,10 @@ def leases(cluster: Cluster) -> list:
 
 
 @pytest.mark.etcd(size=3, strict=False)
-def test_the_same_goal_twice_at_once_is_reached_once(cluster: Cluster):
+def test_concurrent_identical_additions_add_one_member(cluster: Cluster):
     host = cluster.spare()
 
-    runs = at_once(*[arguments_of(cluster, host)] * 3)
+    runs = run_concurrently(*[arguments_of(cluster, host)] * 3)
 
     assert all(run.ok for run in runs), runs
     assert sorted(run.changed for run in runs) == [False, False, True]
@@ -42,10 +42,10 @@ def test_the_same_goal_twice_at_once_is_reached_once(cluster: Cluster):
 
 @pytest.mark.etcd(size=1, strict=False)
 @pytest.mark.slow
-def test_of_three_hosts_that_join_at_once_one_is_registered_and_the_others_are_refused_in_time(cluster: Cluster):
+def test_only_one_of_three_concurrent_additions_succeeds(cluster: Cluster):
     hosts = [cluster.spare() for _ in range(3)]
 
-    runs = at_once(*[arguments_of(cluster, host, wait_timeout=10) for host in hosts])
+    runs = run_concurrently(*[arguments_of(cluster, host, wait_timeout=10) for host in hosts])
 
     assert sorted(run.ok for run in runs) == [False, False, True], runs
     assert {run.refusal for run in runs if not run.ok} == {"another_learner"}
@@ -66,7 +66,8 @@ def test_three_hosts_that_join_at_once_all_become_voters_one_after_the_other(clu
     while waiting or joining:
         most_unstarted = max(most_unstarted, sum("unstarted" in role for role in listed(cluster).values()))
         for host in hosts:
-            registering, promoting = waiting.get(host.name), joining.get(host.name)
+            registering = waiting.get(host.name)
+            promoting = joining.get(host.name)
             if registering and not registering.is_running:
                 run = waiting.pop(host.name).wait()
                 assert run
@@ -91,7 +92,7 @@ def test_three_hosts_that_join_at_once_all_become_voters_one_after_the_other(clu
 def test_two_different_additions_at_once_never_leave_two_members_unstarted(cluster: Cluster):
     hosts = [cluster.spare() for _ in range(2)]
 
-    runs = at_once(*[arguments_of(cluster, host, learner=False, wait_timeout=10) for host in hosts])
+    runs = run_concurrently(*[arguments_of(cluster, host, learner=False, wait_timeout=10) for host in hosts])
 
     assert sorted(run.ok for run in runs) == [False, True], runs
     assert next(run for run in runs if not run.ok).refusal == "member_unstarted"
@@ -99,10 +100,10 @@ def test_two_different_additions_at_once_never_leave_two_members_unstarted(clust
 
 
 @pytest.mark.etcd(size=3, strict=False)
-def test_two_removals_at_once_are_made_one_after_the_other_and_each_is_judged_anew(cluster: Cluster):
+def test_concurrent_removals_are_serialized(cluster: Cluster):
     first, second = cluster.followers
 
-    runs = at_once(*[arguments_of(cluster, host, state="absent") for host in (first, second)])
+    runs = run_concurrently(*[arguments_of(cluster, host, state="absent") for host in (first, second)])
 
     assert all(run.ok for run in runs), runs
     assert len(cluster.member_list()) == 1
@@ -111,7 +112,8 @@ def test_two_removals_at_once_are_made_one_after_the_other_and_each_is_judged_an
 
 def run_during_removal(cluster: Cluster, member: Member, after: str, module: str, **options) -> Run:
     """Runs a module, and removes `member` after the module has read the member list or that member's status."""
-    leader, member_id = cluster.leader, member.member_id
+    leader = cluster.leader
+    member_id = member.member_id
 
     def remove():
         leader.gateway.call("/cluster/member/remove", {"ID": member_id})
@@ -124,7 +126,8 @@ def run_during_removal(cluster: Cluster, member: Member, after: str, module: str
 @pytest.mark.etcd(size=3, strict=False)
 @pytest.mark.parametrize("after", ["member_list", "status"])
 def test_a_member_removed_during_observation_does_not_block_another_removal(cluster: Cluster, after: str):
-    leader, (first, second) = cluster.leader, cluster.followers
+    leader = cluster.leader
+    (first, second) = cluster.followers
 
     run = run_during_removal(cluster, second, after, "etcd_member", name=first.name, state="absent")
 
@@ -135,7 +138,8 @@ def test_a_member_removed_during_observation_does_not_block_another_removal(clus
 @pytest.mark.etcd(size=3, strict=False)
 @pytest.mark.parametrize("after", ["member_list", "status"])
 def test_a_member_removed_during_observation_is_not_reported_as_unhealthy(cluster: Cluster, after: str):
-    leader, (first, second) = cluster.leader, cluster.followers
+    leader = cluster.leader
+    (first, second) = cluster.followers
 
     run = run_during_removal(cluster, second, after, "etcd_cluster_info")
 
@@ -143,11 +147,11 @@ def test_a_member_removed_during_observation_is_not_reported_as_unhealthy(cluste
 
 
 @pytest.mark.etcd(size=1, learners=1)
-def test_the_same_removal_twice_at_once_is_made_once(cluster: Cluster):
+def test_concurrent_identical_removals_report_one_change(cluster: Cluster):
     """I34: etcd answers the second one "member not found", or lets it hang."""
     (learner,) = cluster.learners
 
-    runs = at_once(*[arguments_of(cluster, learner, state="absent")] * 2)
+    runs = run_concurrently(*[arguments_of(cluster, learner, state="absent")] * 2)
 
     assert all(run.ok for run in runs), runs
     assert sorted(run.changed for run in runs) == [False, True]
@@ -155,14 +159,14 @@ def test_the_same_removal_twice_at_once_is_made_once(cluster: Cluster):
 
 
 @pytest.mark.etcd(size=3, strict=False)
-def test_two_removals_at_once_that_only_one_of_is_allowed(cluster: Cluster):
-    """Each alone keeps one voter to spare of four; together they do not."""
+def test_concurrent_removals_respect_min_fault_tolerance(cluster: Cluster):
+    """Of four voters, one removal keeps a fault tolerance of 1, and two do not."""
     fourth = cluster.spare()
     registered = ensure(cluster, fourth)
     fourth.start(environment=registered["environment"])
     assert ensure(cluster, fourth, state="promoted").ok
 
-    runs = at_once(
+    runs = run_concurrently(
         *[arguments_of(cluster, host, state="absent", min_fault_tolerance=1) for host in cluster.followers[:2]]
     )
 
@@ -172,10 +176,10 @@ def test_two_removals_at_once_that_only_one_of_is_allowed(cluster: Cluster):
 
 
 @pytest.mark.etcd(size=3, learners=1, strict=False)
-def test_a_promotion_and_a_removal_of_the_same_learner_at_once_end_in_one_of_both(cluster: Cluster):
+def test_concurrent_promotion_and_removal_leave_the_learner_removed(cluster: Cluster):
     (learner,) = cluster.learners
 
-    promoted, removed = at_once(
+    promoted, removed = run_concurrently(
         arguments_of(cluster, learner, state="promoted"),
         arguments_of(cluster, learner, state="absent"),
     )

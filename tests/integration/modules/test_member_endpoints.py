@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Endpoints that are dead, hang, are stale, lead elsewhere or disagree: what is found out, and in what time."""
+"""Endpoints that are down, hang, are stale, belong to another cluster or disagree."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from .spies import calls_of, timeouts_at
 
 @pytest.fixture
 def hanging() -> Iterator[str]:
-    """Takes connections and never answers."""
+    """Yields the URL of a server that accepts connections and never responds."""
     with socket.create_server(("127.0.0.1", 0)) as server:
         yield f"http://127.0.0.1:{server.getsockname()[1]}"
 
@@ -65,7 +65,7 @@ def test_a_change_beside_a_hanging_endpoint_is_made(cluster: Cluster, hanging: s
 
 
 @pytest.mark.etcd(size=3)
-def test_a_paused_member_is_a_dead_one(cluster: Cluster):
+def test_paused_member_counts_as_down(cluster: Cluster):
     frozen = cluster.followers[0]
     frozen.pause()
     run = ensure(cluster, cluster.spare(), request_timeout=3, wait_timeout=NEVER)
@@ -87,7 +87,7 @@ def test_a_paused_leader_is_waited_for_until_another_is_elected(cluster: Cluster
 @pytest.mark.slow
 @pytest.mark.parametrize("state", ["present", "promoted", "absent"])
 @pytest.mark.etcd(size=3)
-def test_frozen_voters_are_no_quorum_and_the_verdict_is_bounded(cluster: Cluster, state: str):
+def test_paused_majority_is_refused_as_no_quorum_in_bounded_time(cluster: Cluster, state: str):
     first, second = cluster.followers
     first.pause()
     second.pause()
@@ -111,13 +111,13 @@ def test_one_endpoint_leads_to_all_members(cluster: Cluster):
 
 
 @pytest.mark.etcd(size=3)
-def test_an_endpoint_without_a_scheme_is_taken_as_etcdctl_takes_it(cluster: Cluster):
+def test_endpoint_without_a_scheme_is_accepted(cluster: Cluster):
     run = ensure(cluster, name="etcd1", endpoints=[url.removeprefix("http://") for url in cluster.endpoints])
     assert run.changed is False
 
 
 @pytest.mark.etcd(size=1, learners=1)
-def test_the_endpoint_of_a_learner_alone_is_not_enough_and_that_is_said(cluster: Cluster):
+def test_learner_as_the_only_endpoint_is_an_error(cluster: Cluster):
     (learner,) = cluster.learners
     with untouched(cluster):
         run = ensure(cluster, learner, state="promoted", endpoints=[learner.client_url], wait_timeout=NEVER)
@@ -127,7 +127,7 @@ def test_the_endpoint_of_a_learner_alone_is_not_enough_and_that_is_said(cluster:
 
 
 @pytest.mark.etcd(size=1, learners=1, auth=True)
-def test_the_endpoint_of_a_learner_alone_with_authentication_is_not_enough_either(cluster: Cluster):
+def test_learner_as_the_only_endpoint_is_an_error_with_authentication(cluster: Cluster):
     (learner,) = cluster.learners
     with untouched(cluster):
         run = ensure(
@@ -149,25 +149,25 @@ def test_the_endpoint_of_a_learner_beside_a_voter_does_not_matter(cluster: Clust
 
 @pytest.mark.slow
 @pytest.mark.etcd(size=3, partitionable=True, timing="default", strict=False)
-def test_a_member_that_is_cut_off_cannot_speak_for_the_cluster(cluster: Cluster):
-    lonely = cluster.leader
-    lonely.cut_off()
+def test_partitioned_leader_is_not_trusted(cluster: Cluster):
+    isolated = cluster.leader
+    isolated.cut_off()
     host = cluster.spare()
 
-    at_once = ensure(cluster, host, endpoints=[lonely.client_url], request_timeout=3, wait_timeout=1)
+    at_once = ensure(cluster, host, endpoints=[isolated.client_url], request_timeout=3, wait_timeout=1)
 
     assert not at_once["changed"]
-    waiting.until("another to lead", lambda: None if cluster.leader is not lonely else "it still leads")
-    for endpoints in ([lonely.client_url], cluster.endpoints):
+    waiting.until("another to lead", lambda: None if cluster.leader is not isolated else "it still leads")
+    for endpoints in ([isolated.client_url], cluster.endpoints):
         run = ensure(cluster, host, endpoints=endpoints, request_timeout=3)
         assert run.refusal == "would_lose_quorum", run
-        assert lonely.name in run.message
+        assert isolated.name in run.message
 
 
 @pytest.mark.parametrize("transport", ["gateway", "grpc"])
 @pytest.mark.etcd(size=3, partitionable=True, timing="default", strict=False)
 @pytest.mark.slow
-def test_a_voter_that_hears_the_leader_and_is_not_heard_counts_as_down(cluster: Cluster, transport: str):
+def test_voter_in_a_one_way_partition_counts_as_down(cluster: Cluster, transport: str):
     """Its status is as good as any: it knows the leader and has every entry. But its vote counts for nothing."""
     mute, healthy = cluster.followers
     mute.cut_off("from")
@@ -180,14 +180,12 @@ def test_a_voter_that_hears_the_leader_and_is_not_heard_counts_as_down(cluster: 
         assert run.refusal == "would_lose_quorum", run
         assert f"{mute.name} follows the leader but cannot send requests to it" in run.message
     assert ensure(cluster, mute, state="absent", **options).done == ["remove"]
-    writable(cluster)
+    assert writable(cluster)
 
 
 @pytest.mark.etcd(size=3, partitionable=True, timing="default", strict=False)
-def test_a_removed_member_that_was_cut_off_still_answers_and_is_not_believed(cluster: Cluster):
-    """It serves the list of the time before its removal, until it reaches one of the others; that list leads to
-    them.
-    """
+def test_stale_member_list_of_a_removed_member_is_not_trusted(cluster: Cluster):
+    """It serves the member list from before its removal, which still has the URLs of the other members."""
     removed = cluster.followers[0]
     removed_id = removed.member_id
     removed.cut_off()
@@ -204,9 +202,7 @@ def test_a_removed_member_that_was_cut_off_still_answers_and_is_not_believed(clu
 
 @contextlib.contextmanager
 def split(cluster: Cluster) -> Iterator[tuple[Member, Member]]:
-    """Two survivors that do not reach each other, each restarted with --force-new-cluster: two quorums under one
-    cluster id.
-    """
+    """Yields two partitioned members, each restarted with --force-new-cluster: two quorums with one cluster ID."""
     first, second, third = cluster.live
     for member in (first, second, third):
         member.kill()
@@ -219,7 +215,7 @@ def split(cluster: Cluster) -> Iterator[tuple[Member, Member]]:
 
 @pytest.mark.parametrize("state", ["present", "promoted", "absent"])
 @pytest.mark.etcd(size=3, partitionable=True)
-def test_two_halves_that_were_both_forced_are_a_split_brain(cluster: Cluster, state: str):
+def test_two_forced_new_clusters_are_a_split_brain(cluster: Cluster, state: str):
     host = cluster.spare()
     with split(cluster) as (first, second):
         endpoints = [first.client_url, second.client_url]
@@ -232,15 +228,15 @@ def test_two_halves_that_were_both_forced_are_a_split_brain(cluster: Cluster, st
 @pytest.mark.parametrize("state", ["present", "promoted", "absent"])
 @pytest.mark.etcd(size=1)
 def test_endpoints_of_two_clusters_are_refused(cluster: Cluster, version: str, state: str):
-    with Cluster(size=1, version=version) as other, untouched(cluster), untouched(other):
-        for endpoints in (cluster.endpoints + other.endpoints, other.endpoints + cluster.endpoints):
+    with Cluster(size=1, version=version) as other_cluster, untouched(cluster), untouched(other_cluster):
+        for endpoints in (cluster.endpoints + other_cluster.endpoints, other_cluster.endpoints + cluster.endpoints):
             run = ensure(cluster, name="etcd1", state=state, endpoints=endpoints)
             assert run.refusal == "cluster_id_mismatch", run
 
 
 @pytest.mark.etcd(size=1)
-def test_a_member_that_advertises_nonsense_is_still_a_member(cluster: Cluster):
-    """Client URLs are what operators have written, and nothing that could be relied on."""
+def test_member_with_a_wrong_advertised_client_url_is_healthy(cluster: Cluster):
+    """etcd does not validate advertised client URLs, so they may be wrong."""
     only = cluster.members[0]
     only.restart(advertise_client_urls="http://nowhere.invalid:1")
     run = ensure(cluster, name="etcd1", request_timeout=2)
@@ -253,15 +249,15 @@ def test_a_member_that_advertises_nonsense_is_still_a_member(cluster: Cluster):
 
 
 def fill(cluster: Cluster) -> None:
-    """Until the database is full and the cluster has raised NOSPACE."""
+    """Writes until the database is full and the cluster has raised NOSPACE."""
     gateway = cluster.leader.gateway
 
-    def look() -> str | None:
+    def write_and_check() -> str | None:
         with contextlib.suppress(Exception):
             gateway.put("filler", "x" * 500_000)
         return None if gateway.status()["errors"] else "no alarm"
 
-    waiting.until("the alarm NOSPACE", look)
+    waiting.until("the alarm NOSPACE", write_and_check)
 
 
 @pytest.mark.etcd(size=3, strict=False, flags={"quota_backend_bytes": 3_000_000})
@@ -283,7 +279,8 @@ def test_a_full_cluster_is_changed_only_where_the_user_accepts_it(cluster: Clust
 
 @pytest.mark.etcd(size=3, strict=False)
 def test_members_that_advertise_a_wildcard_must_all_be_listed(cluster: Cluster):
-    first, host = cluster.leader, cluster.spare()
+    first = cluster.leader
+    host = cluster.spare()
     wildcard = f"http://0.0.0.0:{first.client_url.rpartition(':')[2]}"
     for member in cluster.followers:
         member.restart(advertise_client_urls=wildcard)

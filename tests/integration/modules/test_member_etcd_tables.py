@@ -25,12 +25,12 @@ E_UNHEALTHY = "unhealthy cluster"
 
 
 def needs_every_voter(version: str) -> bool:
-    """Whether the release allows no addition while any voter is not connected."""
+    """Returns whether the release allows no addition while any voter is not connected."""
     return ADDITION_BESIDE_A_DEAD_VOTER.answer(version) == "refused"
 
 
-def etcds_own_verdict(cluster: Cluster, operation: str) -> str | None:
-    """etcd's answer to the same request, asked of a strict member directly; None where it accepts."""
+def request_directly(cluster: Cluster, operation: str) -> str | None:
+    """Sends the request directly to a member with strict checks. Returns etcd's error, or None if it accepts."""
     asked = cluster.leader
     if not cluster.state.strict:
         asked = cluster.followers[0]
@@ -50,8 +50,9 @@ def etcds_own_verdict(cluster: Cluster, operation: str) -> str | None:
 
 
 def target_of(cluster: Cluster, operation: str, asked: Member | None = None) -> dict:
-    """The goal for the operation; whoever is asked for it is not removed itself, since it may stop before it
-    answers.
+    """Returns the module options for the operation.
+
+    A removal avoids the member `asked`, which receives the request and might stop before it responds.
     """
     if operation == "add a voter":
         host = cluster.spare()
@@ -62,7 +63,8 @@ def target_of(cluster: Cluster, operation: str, asked: Member | None = None) -> 
         "remove an unstarted voter": lambda record: not record["name"] and not record["isLearner"],
         "promote the learner": lambda record: record["isLearner"],
     }[operation]
-    leader, last = cluster.leader.member_id, asked.member_id if asked else 0
+    leader = cluster.leader.member_id
+    last = asked.member_id if asked else 0
     record = min(
         (record for record in cluster.member_list() if fitting(record)),
         key=lambda record: (record["ID"] == last, record["ID"] == leader),
@@ -73,8 +75,8 @@ def target_of(cluster: Cluster, operation: str, asked: Member | None = None) -> 
 # -- the arithmetic of started members ---------------------------------------------------------------------------------
 
 
-def row(number: str, operation: str, verdict: str | None, ours: str | None, **state: object):
-    return pytest.param(operation, verdict, ours, id=number, marks=pytest.mark.etcd(**state))
+def row(number: str, operation: str, verdict: str | None, expected_refusal: str | None, **state: object):
+    return pytest.param(operation, verdict, expected_refusal, id=number, marks=pytest.mark.etcd(**state))
 
 
 STARTED = [
@@ -94,29 +96,31 @@ STARTED = [
 ]
 
 
-@pytest.mark.parametrize(("operation", "verdict", "ours"), STARTED)
-def test_what_started_members_allow(cluster: Cluster, operation: str, verdict: str | None, ours: str | None):
+@pytest.mark.parametrize(("operation", "verdict", "expected_refusal"), STARTED)
+def test_module_follows_the_table_of_started_members(
+    cluster: Cluster, operation: str, verdict: str | None, expected_refusal: str | None
+):
     goal = target_of(cluster, operation)
-    if ours is None:
+    if expected_refusal is None:
         run = ensure(cluster, **goal)
         assert run.changed, run
         return
     with untouched(cluster):
         run = ensure(cluster, wait_timeout=1, **goal)
-    assert run.refusal == ours, run
+    assert run.refusal == expected_refusal, run
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("version", "operation", "verdict", "ours"),
+    ("version", "operation", "verdict", "expected_refusal"),
     rows_on_releases(STARTED, ADDITION_BESIDE_A_DEAD_VOTER, among=["A5", "A7"]),
 )
 @pytest.mark.expensive
-def test_etcd_itself_answers_what_its_table_says(
-    cluster: Cluster, version: str, operation: str, verdict: str | None, ours: str | None
+def test_etcd_follows_the_table_of_started_members(
+    cluster: Cluster, version: str, operation: str, verdict: str | None, expected_refusal: str | None
 ):
-    """So that the rows above are about the etcd that is here, and not about a table."""
-    answer = etcds_own_verdict(cluster, operation)
+    """Verifies the expected results of the table against the installed etcd."""
+    answer = request_directly(cluster, operation)
     if verdict is None and answer == E_UNHEALTHY:
         # The other table's verdict: an unstarted voter is not connected either, and no release forgives that but the
         # newest for an addition.
@@ -128,8 +132,8 @@ def test_etcd_itself_answers_what_its_table_says(
 
 @pytest.mark.slow
 @pytest.mark.etcd(size=2, unstarted=1)
-def test_etcds_own_refusal_is_final_and_told_in_its_words(cluster: Cluster):
-    """Also who overrides our judgement gets etcd's."""
+def test_rejection_by_etcd_is_final_and_quoted(cluster: Cluster):
+    """etcd's own checks still apply after the module's refusals are accepted."""
     with untouched(cluster):
         run = ensure(
             cluster,
@@ -162,14 +166,16 @@ CONNECTED = [
     (7, 0, OK, OK, OK, None),
 ]
 DIFFERING = [f"{size - dead} of {size}" for size, dead, add_old, add_new, *_ in CONNECTED if add_old != add_new]
-EVERY_ROW = [
-    pytest.param(
-        *verdicts,
-        id=f"{size - dead} of {size}",
-        marks=[pytest.mark.etcd(size=size, dead=dead), *([pytest.mark.expensive] if size > 5 else [])],
-    )
-    for size, dead, *verdicts in CONNECTED
-]
+
+
+def connectivity_case(size: int, dead: int, *verdicts: str | None):
+    marks = [pytest.mark.etcd(size=size, dead=dead)]
+    if size > 5:
+        marks.append(pytest.mark.expensive)
+    return pytest.param(*verdicts, id=f"{size - dead} of {size}", marks=marks)
+
+
+EVERY_ROW = [connectivity_case(*table_row) for table_row in CONNECTED]
 
 
 @pytest.mark.slow
@@ -177,7 +183,7 @@ EVERY_ROW = [
     ("version", "add_old", "add_new", "remove_healthy", "remove_dead"),
     rows_on_releases(EVERY_ROW, ADDITION_BESIDE_A_DEAD_VOTER, among=DIFFERING),
 )
-def test_what_connections_allow(
+def test_module_follows_the_table_of_connected_members(
     cluster: Cluster,
     version: str,
     add_old: str | None,
@@ -192,11 +198,11 @@ def test_what_connections_allow(
     add = add_old if needs_every_voter(version) else add_new
     for options, expected in (({"host": host}, add), ({"host": follower, "state": "absent"}, remove_healthy)):
         with untouched(cluster):
-            foreseen = ensure(cluster, check_mode=True, **options)
-        assert foreseen.refusal == expected, (options, foreseen)
-        assert foreseen.ok is (expected is None)
+            predicted = ensure(cluster, check_mode=True, **options)
+        assert predicted.refusal == expected, (options, predicted)
+        assert predicted.ok is (expected is None)
     if add is None:
-        _added_and_taken_back(cluster, host)
+        _add_and_remove(cluster, host)
     if dead:
         assert remove_dead is None
         assert ensure(cluster, dead[0], state="absent").done == ["remove"]
@@ -204,7 +210,7 @@ def test_what_connections_allow(
         assert ensure(cluster, follower, state="absent").done[-1] == "remove"
 
 
-def _added_and_taken_back(cluster: Cluster, host: Member) -> None:
+def _add_and_remove(cluster: Cluster, host: Member) -> None:
     added = ensure(cluster, host)
     assert added.done == ["add_learner"], added
     assert listed(cluster)[host.name] == "unstarted learner"
@@ -245,7 +251,7 @@ def test_a_removed_member_is_gone_for_every_operation(cluster: Cluster):
 
 
 @pytest.mark.etcd(size=1)
-def test_an_unknown_id_is_a_member_for_no_operation(cluster: Cluster):
+def test_unknown_id_matches_no_member_in_any_state(cluster: Cluster):
     """C6, C8, C13, I19, I22."""
     address = cluster.spare().peer_url
     with untouched(cluster):
@@ -261,7 +267,7 @@ def test_an_unknown_id_is_a_member_for_no_operation(cluster: Cluster):
 
 @pytest.mark.etcd(size=1)
 def test_a_single_voter_takes_a_learner_at_once(cluster: Cluster):
-    """I3: nobody's connection is too young."""
+    """I3: etcd has no peer connections to wait for."""
     run = ensure(cluster, cluster.spare())
     assert run.done == ["add_learner"]
     assert run.waited_for == []
@@ -313,14 +319,14 @@ def test_dead_members_can_be_removed_and_live_ones_only_then(cluster: Cluster):
 @pytest.mark.etcd(size=3, strict=False)
 def test_an_alarm_does_not_keep_a_member_from_being_removed(cluster: Cluster, alarm: str):
     """I59: etcd changes its membership under alarms, and so the one who raised it can go."""
-    ill = cluster.followers[0]
+    alarmed = cluster.followers[0]
     cluster.leader.gateway.call(
-        "/maintenance/alarm", {"action": "ACTIVATE", "memberID": str(ill.member_id), "alarm": alarm}
+        "/maintenance/alarm", {"action": "ACTIVATE", "memberID": str(alarmed.member_id), "alarm": alarm}
     )
 
     assert ensure(cluster, cluster.spare()).refusal == "would_lose_quorum"
     assert ensure(cluster, cluster.followers[1], state="absent").refusal == "would_lose_quorum"
-    run = ensure(cluster, ill, state="absent")
+    run = ensure(cluster, alarmed, state="absent")
 
     assert run.done == ["remove"], run
 
@@ -337,7 +343,7 @@ def test_the_requests_of_etcds_curl_test(cluster: Cluster):
 
 @pytest.mark.slow
 @pytest.mark.etcd(size=3, dead=2)
-def test_a_survivor_that_was_forced_to_be_a_cluster_grows_again(cluster: Cluster):
+def test_cluster_grows_after_force_new_cluster(cluster: Cluster):
     """I62, and the way back from a lost quorum."""
     (survivor,) = cluster.live
     assert ensure(cluster, cluster.spare(), request_timeout=3).refusal == "no_quorum"

@@ -3,13 +3,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Runs that are killed at any of their requests, and answers that are lost: the next run finishes the job, once.
 
-What is about the lock alone is the same on every release, and takes `etcd_cluster`: one of the newest here.
+The lock works the same on every release, so its tests use `etcd_cluster`, which runs only the newest.
 """
 
 from __future__ import annotations
 
 import contextlib
-import itertools
 import threading
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
@@ -28,8 +27,8 @@ from .recorded import Recording, recorded
 LEASE = int.from_bytes(b"qrm.etcd", "big")
 
 
-def the_lock_runs_out(cluster: Cluster) -> None:
-    """What some seconds do by themselves, at once: a killed run gave nothing back."""
+def expire_lock(cluster: Cluster) -> None:
+    """Revokes the lock that a killed run has left, instead of waiting for it to expire."""
     with contextlib.suppress(GatewayError):
         cluster.leader.gateway.call("/kv/lease/revoke", {"ID": str(LEASE)})
 
@@ -39,7 +38,7 @@ def the_lock_runs_out(cluster: Cluster) -> None:
 
 @dataclass(frozen=True)
 class Job:
-    """A change, what the cluster starts as, and what has to come of it however often the run is killed."""
+    """A change, the initial cluster, and the expected requests and members."""
 
     name: str
     state: dict[str, object]
@@ -79,8 +78,8 @@ MOMENTS = ["before etcd sees it", "before its answer arrives"]
 
 
 @contextlib.contextmanager
-def about_to(job: Job) -> Iterator[tuple[Cluster, Recording, Member, dict]]:
-    """The cluster, of the newest release here, and the arguments of the run."""
+def prepared_cluster(job: Job) -> Iterator[tuple[Cluster, Recording, Member, dict]]:
+    """Yields a cluster of the newest release, its request recording, the target, and the module arguments."""
     with Cluster(**job.state, strict=False) as cluster, recorded(cluster) as recording:  # type: ignore[arg-type]
         host, options = job.target(cluster)
         yield (
@@ -92,8 +91,8 @@ def about_to(job: Job) -> Iterator[tuple[Cluster, Recording, Member, dict]]:
 
 
 def paths_of_an_undisturbed_run(job: Job) -> dict[str, bool]:
-    """The kinds of its requests, and whether each changes something."""
-    with about_to(job) as (cluster, recording, host, arguments):
+    """Runs the job, and maps the path of each request to whether it is mutating."""
+    with prepared_cluster(job) as (cluster, recording, host, arguments):
         run = ModuleProcess("etcd_member", arguments).wait()
         assert run is not None
         assert run.changed, run
@@ -102,23 +101,24 @@ def paths_of_an_undisturbed_run(job: Job) -> dict[str, bool]:
         return {request.path: request.is_mutating for request in recording.requests}
 
 
-def killed_and_run_again(job: Job, path: str, number: int, forwarded: bool) -> bool:
-    """Whether the run came to its n-th request of that path, and so was killed at it; run again, it ends in any case as
-    it should.
+def kill_and_rerun(job: Job, path: str, number: int, forwarded: bool) -> bool:
+    """Kills a run at request `number` to the path, and asserts that a second run completes the job.
+
+    Returns whether the first run sent that many requests, and so was killed.
     """
-    with about_to(job) as (cluster, recording, host, arguments):
+    with prepared_cluster(job) as (cluster, recording, host, arguments):
         killed: list[int] = []
 
-        def kill(met: int, request: Recorded) -> None:
-            if met == number:
+        def kill(request_number: int, request: Recorded) -> None:
+            if request_number == number:
                 process.kill()
-                killed.append(met)
+                killed.append(request_number)
 
         recording.at_each(kill, path, forwarded)
         process = ModuleProcess("etcd_member", arguments)
         process.wait()
         assert len(cluster.member_list()) <= len(cluster.members), "a member was added twice"
-        the_lock_runs_out(cluster)
+        expire_lock(cluster)
         recording.forget()
 
         again = ensure(None, **arguments)
@@ -131,39 +131,38 @@ def killed_and_run_again(job: Job, path: str, number: int, forwarded: bool) -> b
         return bool(killed)
 
 
-def deaths(job: Job, paths: Mapping[str, bool], forwarded: bool) -> dict[str, int]:
-    """How many requests of each kind were a place to die: of those that change something the first, the second and so
-    on, until a run comes to its end, and of the questions the first.
+def kill_at_each_request(job: Job, paths: Mapping[str, bool], forwarded: bool) -> dict[str, int]:
+    """Kills a run at each mutating request, and at the first read of each path. Returns the number of kills by path.
 
-    What a killed run had read is gone with it. So the next one finds what the changes before made of the cluster, at
-    whichever question between two of them the run was killed.
+    One read is enough, because the next run sees only the changes that the killed run has made.
     """
-    died = {}
+    kills = dict.fromkeys(paths, 0)
     for path, is_mutating in paths.items():
-        numbers = itertools.count(1) if is_mutating else iter((1,))
-        survived = (number for number in numbers if not killed_and_run_again(job, path, number, forwarded))
-        died[path] = next(survived, 2) - 1
-    return died
+        while kill_and_rerun(job, path, kills[path] + 1, forwarded):
+            kills[path] += 1
+            if not is_mutating:
+                break
+    return kills
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("job", JOBS, ids=lambda job: job.name)
 @pytest.mark.expensive
 def test_a_run_that_is_killed_before_any_of_its_requests_is_finished_by_the_next(job: Job):
-    died = deaths(job, paths_of_an_undisturbed_run(job), forwarded=False)
-    assert min(died.values()) >= 1, died
-    assert [died[path] for path in job.changes] == [1] * len(job.changes)
-    assert {"/maintenance/status", "/cluster/member/list"} <= died.keys()
+    kills = kill_at_each_request(job, paths_of_an_undisturbed_run(job), forwarded=False)
+    assert min(kills.values()) >= 1, kills
+    assert [kills[path] for path in job.changes] == [1] * len(job.changes)
+    assert {"/maintenance/status", "/cluster/member/list"} <= kills.keys()
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("job", JOBS, ids=lambda job: job.name)
-def test_a_run_that_is_killed_before_it_hears_of_a_change_it_made_is_finished_by_the_next(job: Job):
-    """To die after the answer to a question is to die before the next request."""
+def test_run_killed_before_a_response_is_finished_by_the_next(job: Job):
+    """Reads are omitted: a kill after a read is equivalent to a kill before the next request."""
     changes = {path: True for path, is_mutating in paths_of_an_undisturbed_run(job).items() if is_mutating}
-    died = deaths(job, changes, forwarded=True)
-    assert {"/lease/grant", "/kv/lease/revoke", *job.changes} <= died.keys()
-    assert min(died.values()) >= 1, died
+    kills = kill_at_each_request(job, changes, forwarded=True)
+    assert {"/lease/grant", "/kv/lease/revoke", *job.changes} <= kills.keys()
+    assert min(kills.values()) >= 1, kills
 
 
 @pytest.mark.slow
@@ -208,7 +207,7 @@ LOSSES = ["cut off", "never answered"]
 
 
 def lose(recording: Recording, path: str, loss: str) -> None:
-    """etcd carries the request out, and its answer does not arrive."""
+    """Drops the response to the first request to the path, after etcd has applied it."""
     for proxy in recording.proxies.values():
         if loss == "cut off":
             proxy.cut_off(1, path, forwarded=True)
@@ -257,7 +256,7 @@ def test_a_removal_whose_answer_was_lost_is_found_in_the_list(cluster: Cluster, 
 
 @pytest.mark.parametrize("loss", LOSSES)
 @pytest.mark.etcd(size=3, strict=False, timing="default")
-def test_a_hand_over_whose_answer_was_lost_is_followed_by_the_removal(cluster: Cluster, loss: str):
+def test_leadership_transfer_with_a_lost_response_is_followed_by_the_removal(cluster: Cluster, loss: str):
     with recorded(cluster) as recording:
         leader = cluster.leader
         lose(recording, "/maintenance/transfer-leadership", loss)
@@ -268,7 +267,7 @@ def test_a_hand_over_whose_answer_was_lost_is_followed_by_the_removal(cluster: C
 
 
 @pytest.mark.etcd(size=1)
-def test_an_addition_that_never_reached_etcd_is_asked_for_again(cluster: Cluster):
+def test_undelivered_addition_is_retried(cluster: Cluster):
     host = cluster.spare()
     with recorded(cluster) as recording:
         for proxy in recording.proxies.values():
@@ -295,7 +294,7 @@ def test_an_addition_that_never_reaches_etcd_is_reported_as_not_done(cluster: Cl
 @pytest.mark.slow
 @pytest.mark.parametrize("loss", ["cut off", "late"])
 @pytest.mark.etcd(size=1)
-def test_a_lock_whose_answer_was_lost_is_waited_for_until_it_ends_and_taken_again(etcd_cluster: Cluster, loss: str):
+def test_lock_with_a_lost_response_is_acquired_after_it_expires(etcd_cluster: Cluster, loss: str):
     host = etcd_cluster.spare()
     timed_out = threading.Event()
     with on_first_wait(timed_out.set), recorded(etcd_cluster) as recording:
@@ -313,7 +312,7 @@ def test_a_lock_whose_answer_was_lost_is_waited_for_until_it_ends_and_taken_agai
 
 
 @pytest.mark.etcd(size=1)
-def test_a_lock_that_never_reached_etcd_is_asked_for_again(etcd_cluster: Cluster):
+def test_undelivered_lock_request_is_retried(etcd_cluster: Cluster):
     host = etcd_cluster.spare()
     with recorded(etcd_cluster) as recording:
         for proxy in recording.proxies.values():
@@ -324,7 +323,7 @@ def test_a_lock_that_never_reached_etcd_is_asked_for_again(etcd_cluster: Cluster
 
 
 @pytest.mark.etcd(size=1)
-def test_a_lock_that_never_reaches_etcd_is_given_up(etcd_cluster: Cluster):
+def test_lock_request_fails_after_three_attempts(etcd_cluster: Cluster):
     with recorded(etcd_cluster) as recording, untouched(etcd_cluster):
         for proxy in recording.proxies.values():
             for number in range(1, 10):
@@ -338,7 +337,7 @@ def test_a_lock_that_never_reaches_etcd_is_given_up(etcd_cluster: Cluster):
 @pytest.mark.slow
 @pytest.mark.parametrize("path", ["/lease/grant", "/cluster/member/add"])
 @pytest.mark.etcd(size=1)
-def test_a_cluster_that_falls_silent_in_the_middle_gets_the_time_to_answer_again(etcd_cluster: Cluster, path: str):
+def test_run_continues_after_the_cluster_pauses(etcd_cluster: Cluster, path: str):
     host = etcd_cluster.spare()
     with recorded(etcd_cluster) as recording:
         recording.proxies["etcd1"].call(1, lambda _: etcd_cluster["etcd1"].pause(), path, forwarded=True)
@@ -351,7 +350,7 @@ def test_a_cluster_that_falls_silent_in_the_middle_gets_the_time_to_answer_again
 
 @pytest.mark.slow
 @pytest.mark.etcd(size=1)
-def test_a_cluster_that_falls_silent_in_the_middle_for_good_is_an_error_in_bounded_time(etcd_cluster: Cluster):
+def test_run_times_out_if_the_cluster_stays_paused(etcd_cluster: Cluster):
     with recorded(etcd_cluster) as recording:
         recording.proxies["etcd1"].call(1, lambda _: etcd_cluster["etcd1"].pause(), "/lease/grant", forwarded=True)
         run = ensure(etcd_cluster, etcd_cluster.spare(), **recording.connection, request_timeout=3, wait_timeout=NEVER)
@@ -360,7 +359,7 @@ def test_a_cluster_that_falls_silent_in_the_middle_for_good_is_an_error_in_bound
     assert run["waits"][-1]["code"] == "no_quorum"
 
 
-# -- overtaken between looking and acting ------------------------------------------------------------------------------
+# -- concurrent changes between the observation and the request --------------------------------------------------------
 
 
 def just_before_the_addition(recording: Recording, action: Callable[[], object]) -> None:
@@ -372,10 +371,13 @@ def just_before_the_addition(recording: Recording, action: Callable[[], object])
 
 
 @pytest.mark.etcd(size=1, strict=False)
-def test_somebody_else_adds_another_learner_just_before_us(cluster: Cluster):
-    other, host = cluster.spare("other"), cluster.spare("ours")
+def test_concurrent_addition_of_another_learner_blocks_the_addition(cluster: Cluster):
+    other_host = cluster.spare("other")
+    host = cluster.spare("ours")
     with recorded(cluster) as recording:
-        just_before_the_addition(recording, lambda: cluster.leader.gateway.member_add([other.peer_url], learner=True))
+        just_before_the_addition(
+            recording, lambda: cluster.leader.gateway.member_add([other_host.peer_url], learner=True)
+        )
         run = ensure(cluster, host, **recording.connection, wait_timeout=1)
     assert run.refusal == "another_learner", run
     assert run["changed"] is False
@@ -383,7 +385,7 @@ def test_somebody_else_adds_another_learner_just_before_us(cluster: Cluster):
 
 
 @pytest.mark.etcd(size=1, strict=False)
-def test_somebody_else_adds_our_member_just_before_us(cluster: Cluster):
+def test_concurrent_addition_of_the_same_member_reports_no_change(cluster: Cluster):
     host = cluster.spare()
     with recorded(cluster) as recording:
         just_before_the_addition(recording, lambda: cluster.leader.gateway.member_add([host.peer_url], learner=True))
@@ -395,16 +397,16 @@ def test_somebody_else_adds_our_member_just_before_us(cluster: Cluster):
 
 
 @pytest.mark.etcd(size=3, strict=False)
-def test_somebody_else_removes_our_victim_just_before_us(cluster: Cluster):
+def test_concurrent_removal_of_the_same_member_reports_no_change(cluster: Cluster):
     with recorded(cluster) as recording:
         follower = cluster.followers[0]
-        victim = follower.member_id or 0
+        follower_id = follower.member_id or 0
         done: list[int] = []
 
         def overtake(_: object) -> None:
             if not done:
                 done.append(1)
-                cluster.leader.gateway.member_remove(victim)
+                cluster.leader.gateway.member_remove(follower_id)
 
         for proxy in recording.proxies.values():
             proxy.call(1, overtake, "/cluster/member/remove")
@@ -415,8 +417,8 @@ def test_somebody_else_removes_our_victim_just_before_us(cluster: Cluster):
 
 
 @pytest.mark.etcd(size=3, strict=False, timing="default")
-def test_a_voter_dies_between_the_hand_over_and_the_removal(cluster: Cluster):
-    """The arithmetic is done again before each step: what was safe to begin is not safe to end."""
+def test_removal_is_refused_if_a_voter_fails_after_the_leadership_transfer(cluster: Cluster):
+    """Quorum is checked again before each step."""
     with recorded(cluster) as recording:
         leader = cluster.leader
         bystander = cluster.followers[0]
@@ -430,14 +432,14 @@ def test_a_voter_dies_between_the_hand_over_and_the_removal(cluster: Cluster):
     assert leader.name in listed(cluster)
 
 
-# -- the leader goes in the middle -------------------------------------------------------------------------------------
+# -- leader failure during a change ------------------------------------------------------------------------------------
 
 
 @pytest.mark.parametrize("fault", ["kill", "pause"])
 @pytest.mark.parametrize("forwarded", [False, True], ids=MOMENTS)
 @pytest.mark.etcd(size=3, strict=False)
 @pytest.mark.slow
-def test_the_leader_goes_in_the_middle_of_an_addition(cluster: Cluster, fault: str, forwarded: bool):
+def test_addition_can_be_finished_after_a_leader_failure(cluster: Cluster, fault: str, forwarded: bool):
     cluster.put("kept", "through the fault")
     host = cluster.spare()
     with recorded(cluster) as recording:
@@ -452,7 +454,7 @@ def test_the_leader_goes_in_the_middle_of_an_addition(cluster: Cluster, fault: s
         else:
             leader.restart()
         cluster.wait_healthy()
-        the_lock_runs_out(cluster)
+        expire_lock(cluster)
         again = ensure(cluster, host, **recording.connection)
 
     assert again.ok, (first, again)
@@ -467,7 +469,7 @@ def test_the_leader_goes_in_the_middle_of_an_addition(cluster: Cluster, fault: s
 @pytest.mark.parametrize("forwarded", [False, True], ids=MOMENTS)
 @pytest.mark.etcd(size=3, learners=1, strict=False)
 @pytest.mark.slow
-def test_the_leader_goes_in_the_middle_of_a_promotion(cluster: Cluster, fault: str, forwarded: bool):
+def test_promotion_can_be_finished_after_a_leader_failure(cluster: Cluster, fault: str, forwarded: bool):
     (learner,) = cluster.learners
     with recorded(cluster) as recording:
         leader = cluster.leader
@@ -481,7 +483,7 @@ def test_the_leader_goes_in_the_middle_of_a_promotion(cluster: Cluster, fault: s
         else:
             leader.restart()
         cluster.wait_healthy()
-        the_lock_runs_out(cluster)
+        expire_lock(cluster)
         again = ensure(cluster, learner, state="promoted", **recording.connection)
 
     assert again.ok, (first, again)

@@ -27,7 +27,7 @@ def register_and_start(cluster: Cluster, url: str, host: Member, wait: bool = Tr
 
 
 def join_with_client_port(cluster: Cluster) -> Member:
-    """etcd itself promotes the member."""
+    """Adds a member with its client URL as peer URL, and promotes it without the module's checks."""
     host = cluster.spare()
     register_and_start(cluster, host.client_url, host)
     cluster.leader.gateway.member_promote(host.member_id)
@@ -39,7 +39,7 @@ def info(cluster: Cluster):
 
 
 def findings(run, code: str) -> dict[str, dict]:
-    return {one["member"]: one for one in run["findings"] if one["code"] == code}
+    return {finding["member"]: finding for finding in run["findings"] if finding["code"] == code}
 
 
 def may_stop(cluster: Cluster, member: Member):
@@ -97,7 +97,8 @@ def test_the_client_port_is_refused_on_each_minor_version(version: str, tls: boo
 @pytest.mark.etcd(size=2, learners=1, partitionable=True)
 def test_a_learner_is_promoted_only_while_each_voter_can_connect(cluster: Cluster, blocked: str):
     """The link breaks after it has worked, and this host can still connect."""
-    (learner,), voter = cluster.learners, cluster[blocked]
+    (learner,) = cluster.learners
+    voter = cluster[blocked]
     assert ensure(cluster, learner, state="promoted", check_mode=True).planned == ["promote"]
     learner.block_peer_port(voter)
 
@@ -105,7 +106,7 @@ def test_a_learner_is_promoted_only_while_each_voter_can_connect(cluster: Cluste
         run = ensure(cluster, learner, **REFUSED)
 
     assert run.refusal == "peer_url_unreachable", run
-    assert [one.name for one in cluster.members[:2] if one.name in run["refusal"]["message"]] == [voter.name]
+    assert [member.name for member in cluster.members[:2] if member.name in run["refusal"]["message"]] == [voter.name]
     learner.unblock_peer_port()
     assert ensure(cluster, learner, state="promoted").done == ["promote"]
 
@@ -172,7 +173,8 @@ def test_one_working_peer_url_is_enough(cluster: Cluster):
 def test_a_learner_is_promoted_with_a_warning_if_the_voters_serve_no_metrics(cluster: Cluster):
     if cluster.minor in ("3.3", "3.4"):
         pytest.skip("listen-client-http-urls needs a newer etcd")
-    (learner,), leader = cluster.learners, cluster.leader
+    (learner,) = cluster.learners
+    leader = cluster.leader
     leader.restart(wait=False, listen_client_http_urls=cluster.spare().client_url)
 
     waiting.until("the leader to serve", lambda: None if info(cluster).json.get("has_quorum") else "no quorum")
@@ -189,7 +191,8 @@ def test_a_learner_is_promoted_with_a_warning_if_the_voters_serve_no_metrics(clu
 @pytest.mark.etcd(size=1, strict=False, timing="default")
 def test_two_members_that_cannot_reach_each_other_are_no_quorum_until_their_urls_are_corrected(cluster: Cluster):
     first = cluster.leader
-    second, third = join_with_client_port(cluster), join_with_client_port(cluster)
+    second = join_with_client_port(cluster)
+    third = join_with_client_port(cluster)
 
     with untouched(cluster):
         state = info(cluster)
@@ -230,13 +233,14 @@ def test_one_unreachable_member_is_reported_but_still_counts(cluster: Cluster):
 @pytest.mark.parametrize("fault", ["reset", "dropped"])
 @pytest.mark.etcd(size=3, partitionable=True)
 def test_the_leader_is_not_stopped_after_the_link_between_the_followers_has_failed(cluster: Cluster, fault: str):
-    leader, (one, other) = cluster.leader, cluster.followers
-    assert may_stop(cluster, one)["quorum"]["fault_tolerance"] == 1
+    leader = cluster.leader
+    (first_follower, second_follower) = cluster.followers
+    assert may_stop(cluster, first_follower)["quorum"]["fault_tolerance"] == 1
     if fault == "reset":
-        one.block_peer_port(other)
-        other.block_peer_port(one)
+        first_follower.block_peer_port(second_follower)
+        second_follower.block_peer_port(first_follower)
     else:
-        cluster._set_link_faults({(one.name, other.name): CUT})
+        cluster._set_link_faults({(first_follower.name, second_follower.name): CUT})
 
     def tolerance() -> str | None:
         return "a fault tolerance" if ensure(cluster, leader)["quorum"]["fault_tolerance"] else None
@@ -245,8 +249,8 @@ def test_the_leader_is_not_stopped_after_the_link_between_the_followers_has_fail
     assert may_stop(cluster, leader).refusal == "would_lose_quorum"
 
     cluster.heal()
-    one.unblock_peer_port()
-    other.unblock_peer_port()
+    first_follower.unblock_peer_port()
+    second_follower.unblock_peer_port()
     waiting.until("the members to reconnect", lambda: None if tolerance() else "no fault tolerance")
     assert may_stop(cluster, leader).ok
 

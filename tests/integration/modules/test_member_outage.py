@@ -22,13 +22,13 @@ def test_returned_environment_ends_the_outage(cluster: Cluster):
     host = cluster.spare()
     cluster.leader.gateway.member_add([host.peer_url])
 
-    other = ensure(cluster, cluster.spare(), wait_timeout=0)
+    other_addition = ensure(cluster, cluster.spare(), wait_timeout=0)
     preview = ensure(cluster, host, check_mode=True)
     unnamed = ensure(cluster, host, name=None)
     present = ensure(cluster, host)
 
-    assert other.refusal == "no_quorum"
-    assert host.peer_url in other["refusal"]["next_step"]
+    assert other_addition.refusal == "no_quorum"
+    assert host.peer_url in other_addition["refusal"]["next_step"]
     assert [run.changed for run in (preview, unnamed, present)] == [False, False, False]
     assert present.warnings
     assert preview["environment"] == present["environment"]

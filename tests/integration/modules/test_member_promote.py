@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Promoting a learner: state promoted, which proves that it lives before it gets its vote."""
+"""Promoting a learner: state promoted, which first verifies that the learner is live."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from .spies import calls_of
 
 
 def write(cluster: Cluster, entries: int) -> None:
-    """So many raft entries, quickly."""
+    """Creates the given number of raft entries with concurrent writes."""
     leader = cluster.leader.gateway
     with ThreadPoolExecutor(30) as writers:
         list(writers.map(lambda number: leader.put(f"key{number}", "value"), range(entries)))
@@ -81,7 +81,7 @@ def test_a_promotion_goes_to_the_leader_also_when_only_a_follower_was_given(clus
 
 
 @pytest.mark.etcd(size=3, learners=1, dead=1, strict=False)
-def test_a_learner_that_lives_is_promoted_while_a_voter_is_down(cluster: Cluster):
+def test_live_learner_is_promoted_while_a_voter_is_down(cluster: Cluster):
     """Three of four would be healthy, and three are needed."""
     (learner,) = cluster.learners
 
@@ -126,7 +126,7 @@ def test_a_voter_that_is_down_is_promoted_already(cluster: Cluster):
     "identity", [{"name": "nobody"}, {"member_id": "8e9e05c52164694d"}, {"peer_urls": ["http://127.0.0.1:9"]}]
 )
 @pytest.mark.etcd(size=1)
-def test_who_is_no_member_cannot_be_promoted(cluster: Cluster, identity: dict):
+def test_unknown_member_cannot_be_promoted(cluster: Cluster, identity: dict):
     with untouched(cluster):
         run = ensure(cluster, state="promoted", **identity)
     assert run.refusal == "member_not_found"
@@ -134,7 +134,7 @@ def test_who_is_no_member_cannot_be_promoted(cluster: Cluster, identity: dict):
 
 
 @pytest.mark.etcd(size=3, unstarted=1)
-def test_a_voter_that_never_started_is_not_taken_for_promoted(cluster: Cluster):
+def test_unstarted_voter_is_not_reported_as_promoted(cluster: Cluster):
     with untouched(cluster):
         run = ensure(cluster, cluster.members[-1], state="promoted", wait_timeout=1)
     assert run.refusal == "member_unstarted"
@@ -171,7 +171,7 @@ def test_a_learner_that_was_in_sync_and_died_is_not_promoted_while_a_voter_is_do
 @pytest.mark.etcd(size=3, learners=1, strict=False, timing="default")
 @pytest.mark.expensive
 def test_etcd_itself_promotes_a_dead_learner_and_ends_the_cluster(cluster: Cluster):
-    """Why the test before this one matters."""
+    """Shows the outage that the module's liveness check prevents."""
     (learner,) = cluster.learners
     learner.kill()
     cluster.followers[0].kill()
@@ -213,7 +213,7 @@ def test_a_learner_that_is_cut_off_is_not_promoted_on_an_idle_cluster(cluster: C
 @pytest.mark.follows("learner_stalled")
 @pytest.mark.slow
 @pytest.mark.etcd(size=1, learners=1, partitionable=True, timing="default")
-def test_a_learner_that_stands_still_is_reported_as_stalled(cluster: Cluster):
+def test_learner_without_progress_is_reported_as_stalled(cluster: Cluster):
     (learner,) = cluster.learners
     learner.cut_off()
     write(cluster, 1500)
@@ -228,8 +228,8 @@ def test_a_learner_that_stands_still_is_reported_as_stalled(cluster: Cluster):
 
 
 @pytest.mark.etcd(size=3, learners=1)
-def test_no_vote_is_given_that_would_be_missing_at_once(cluster: Cluster):
-    """Three voters with one down, and a dead learner: also who accepts its death is kept from losing the quorum."""
+def test_accepting_a_dead_learner_still_checks_quorum(cluster: Cluster):
+    """With one of three voters down, promoting a dead learner would lose quorum."""
     (learner,) = cluster.learners
     learner.kill()
     cluster.followers[0].kill()

@@ -14,11 +14,11 @@ from .driver import ensure, ensure_without_waiting, join, listed, untouched, vot
 from .spies import calls_of
 
 
-def dead_of(cluster: Cluster) -> list[Member]:
+def dead_members(cluster: Cluster) -> list[Member]:
     return [member for member in cluster.members if member.was_started and not member.is_running]
 
 
-def others(cluster: Cluster, *gone: Member) -> dict[str, str]:
+def voters_except(cluster: Cluster, *gone: Member) -> dict[str, str]:
     return voters(*(member for member in cluster.members if member not in gone))
 
 
@@ -43,12 +43,12 @@ def test_a_follower_is_removed_once(cluster: Cluster):
     assert run["member"] is None
     assert run["environment"] == {}
     assert again.changed is False
-    assert listed(cluster) == others(cluster, follower)
+    assert listed(cluster) == voters_except(cluster, follower)
 
 
 @pytest.mark.slow
 @pytest.mark.etcd(size=3)
-def test_a_follower_of_a_cluster_that_has_just_started_is_removed_when_etcd_is_ready_to(cluster: Cluster):
+def test_removal_waits_for_a_newly_started_cluster(cluster: Cluster):
     follower = cluster.followers[0]
 
     with calls_of("member_remove") as calls:
@@ -57,67 +57,65 @@ def test_a_follower_of_a_cluster_that_has_just_started_is_removed_when_etcd_is_r
     assert run.done[-1] == "remove"
     # On a slow machine etcd's 5 s may have passed before the first request.
     assert "cluster_unsettled" in run.waited_for or [call.error for call in calls] == [None]
-    assert listed(cluster) == others(cluster, follower)
+    assert listed(cluster) == voters_except(cluster, follower)
 
 
 @pytest.mark.etcd(size=3, strict=False, timing="default")
-def test_the_leader_hands_over_before_it_is_removed(cluster: Cluster):
+def test_leadership_is_transferred_before_the_leader_is_removed(cluster: Cluster):
     leader = cluster.leader
 
     run = ensure(cluster, leader, state="absent")
 
     assert run.done == ["move_leader", "remove"]
-    assert listed(cluster) == others(cluster, leader)
+    assert listed(cluster) == voters_except(cluster, leader)
     assert cluster.leader is not leader
     assert writable(cluster)
 
 
 @pytest.mark.etcd(size=3, strict=False, timing="default")
-def test_the_leader_is_removed_as_it_is_where_that_was_asked_for(cluster: Cluster):
+def test_leader_is_removed_without_a_transfer_if_move_leader_is_false(cluster: Cluster):
     leader = cluster.leader
 
     run = ensure(cluster, leader, state="absent", move_leader=False)
 
     assert run.done == ["remove"], run
-    assert listed(cluster) == others(cluster, leader)
+    assert listed(cluster) == voters_except(cluster, leader)
     assert writable(cluster)
 
 
 @pytest.mark.etcd(size=3, strict=False, timing="default")
 def test_the_first_host_is_removed_though_it_is_the_only_endpoint_given(cluster: Cluster):
-    """The call goes to another member, since the removed one may stop before it answers; and what came of it is seen
-    through the others.
-    """
-    victim = cluster.leader
+    """The request and the next observation use other members, because the target may stop before it responds."""
+    target = cluster.leader
 
-    run = ensure(cluster, victim, state="absent", endpoints=[victim.client_url])
+    run = ensure(cluster, target, state="absent", endpoints=[target.client_url])
 
     assert run.done == ["move_leader", "remove"], run
-    assert listed(cluster) == others(cluster, victim)
+    assert listed(cluster) == voters_except(cluster, target)
 
 
 @pytest.mark.etcd(size=5, strict=False, timing="default")
-def test_who_is_removed_ends_well_since_nothing_is_asked_of_it_any_more(cluster: Cluster):
+def test_removed_member_exits_cleanly(cluster: Cluster):
     """Asked for its status in its last 10 ms etcd panics, and systemd would start it again."""
     for _ in range(4):
-        victim = cluster.followers[0]
-        assert ensure(cluster, victim, state="absent").done == ["remove"]
-        assert exit_code_of(victim) == 0
+        target = cluster.followers[0]
+        assert ensure(cluster, target, state="absent").done == ["remove"]
+        assert exit_code_of(target) == 0
 
 
 @pytest.mark.etcd(size=3, dead=1)
 def test_a_dead_member_is_removed_from_any_live_endpoint(cluster: Cluster):
-    (dead,) = dead_of(cluster)
+    (dead,) = dead_members(cluster)
 
     run = ensure_without_waiting(cluster, dead, state="absent", endpoints=[dead.client_url, cluster.live[0].client_url])
 
     assert run.done == ["remove"]
-    assert listed(cluster) == others(cluster, dead)
+    assert listed(cluster) == voters_except(cluster, dead)
 
 
 @pytest.mark.etcd(size=3, leader_dead=True)
 def test_a_dead_leader_is_removed_after_another_was_elected(cluster: Cluster):
-    (dead,) = dead_of(cluster)
+    (dead,) = dead_members(cluster)
 
     run = ensure(cluster, dead, state="absent")
 
@@ -136,7 +134,7 @@ def test_two_voters_become_one_with_a_warning(cluster: Cluster):
 
 
 @pytest.mark.etcd(size=2, strict=False, version="3.6")
-def test_who_is_left_alone_comes_back_from_a_crash(cluster: Cluster):
+def test_last_remaining_member_recovers_from_a_crash(cluster: Cluster):
     """Etcd's own removal does not guarantee that before 3.7: it forgets that the removal is committed."""
     leaving = cluster.followers[0]
     assert ensure(cluster, leaving, state="absent").changed
@@ -174,8 +172,8 @@ def test_the_last_voter_is_not_removed_although_a_learner_is_there(cluster: Clus
 
 
 @pytest.mark.etcd(size=3, dead=1)
-def test_with_one_of_three_dead_only_the_dead_one_can_go(cluster: Cluster):
-    (dead,) = dead_of(cluster)
+def test_only_the_dead_member_of_three_can_be_removed(cluster: Cluster):
+    (dead,) = dead_members(cluster)
     with untouched(cluster):
         run = ensure(cluster, cluster.followers[0], state="absent")
     assert run.refusal == "would_lose_quorum"
@@ -186,19 +184,19 @@ def test_with_one_of_three_dead_only_the_dead_one_can_go(cluster: Cluster):
 
 
 @pytest.mark.etcd(size=5, dead=2)
-def test_with_two_of_five_dead_the_dead_go_first(cluster: Cluster):
-    first, second = dead_of(cluster)
+def test_two_dead_members_of_five_must_be_removed_first(cluster: Cluster):
+    first, second = dead_members(cluster)
     with untouched(cluster):
         assert ensure(cluster, cluster.followers[0], state="absent").refusal == "would_lose_quorum"
 
     assert ensure(cluster, first, state="absent").done == ["remove"]
     assert ensure(cluster, second, state="absent").done == ["remove"]
-    assert listed(cluster) == others(cluster, first, second)
+    assert listed(cluster) == voters_except(cluster, first, second)
 
 
 @pytest.mark.slow
 @pytest.mark.etcd(size=5, dead=1)
-def test_with_one_of_five_dead_a_healthy_one_goes_if_the_tolerance_allows_it(cluster: Cluster):
+def test_removal_with_one_of_five_down_depends_on_min_fault_tolerance(cluster: Cluster):
     with untouched(cluster):
         run = ensure(cluster, cluster.followers[0], state="absent", min_fault_tolerance=1)
     assert run.refusal == "below_min_fault_tolerance"
@@ -210,7 +208,7 @@ def test_with_one_of_five_dead_a_healthy_one_goes_if_the_tolerance_allows_it(clu
 
 
 @pytest.mark.etcd(size=7, dead=3)
-def test_with_three_of_seven_dead_no_healthy_one_can_go(cluster: Cluster):
+def test_healthy_member_is_not_removed_with_three_of_seven_down(cluster: Cluster):
     with untouched(cluster):
         run = ensure(cluster, cluster.followers[0], state="absent")
     assert run.refusal == "would_lose_quorum"
@@ -218,7 +216,7 @@ def test_with_three_of_seven_dead_no_healthy_one_can_go(cluster: Cluster):
 
 
 @pytest.mark.etcd(size=3, strict=False)
-def test_a_minimum_of_tolerance_keeps_a_healthy_cluster_at_its_size(cluster: Cluster):
+def test_min_fault_tolerance_blocks_a_removal_unless_accepted(cluster: Cluster):
     with untouched(cluster):
         run = ensure(cluster, cluster.followers[0], state="absent", min_fault_tolerance=1)
     assert run.refusal == "below_min_fault_tolerance"
@@ -232,7 +230,7 @@ def test_a_minimum_of_tolerance_keeps_a_healthy_cluster_at_its_size(cluster: Clu
 @pytest.mark.parametrize("state", ["present", "promoted", "absent"])
 @pytest.mark.etcd(size=2, dead=1)
 def test_without_a_quorum_every_change_is_refused_in_bounded_time(cluster: Cluster, state: str):
-    (dead,) = dead_of(cluster)
+    (dead,) = dead_members(cluster)
     host = cluster.spare() if state == "present" else dead
 
     run = ensure(cluster, host, state=state, wait_timeout=NEVER)
@@ -245,9 +243,9 @@ def test_without_a_quorum_every_change_is_refused_in_bounded_time(cluster: Clust
 
 @pytest.mark.slow
 @pytest.mark.etcd(size=3, dead=2)
-def test_without_a_quorum_a_dead_member_is_not_removed_later_behind_our_back(cluster: Cluster):
+def test_refused_removal_is_not_applied_when_quorum_returns(cluster: Cluster):
     """etcd would let the call hang, and apply it once a quorum is back."""
-    first, second = dead_of(cluster)
+    first, second = dead_members(cluster)
     assert ensure(cluster, first, state="absent").refusal == "no_quorum"
 
     second.restart()
@@ -276,7 +274,7 @@ def test_a_voter_that_never_started_is_removed_by_its_peer_url(cluster: Cluster)
     run = ensure(cluster, peer_urls=[unstarted.peer_url], state="absent")
 
     assert run.done == ["remove"]
-    assert listed(cluster) == others(cluster, unstarted)
+    assert listed(cluster) == voters_except(cluster, unstarted)
 
 
 @pytest.mark.etcd(size=3, unstarted_learners=1)
@@ -287,7 +285,7 @@ def test_a_learner_that_never_started_is_removed_by_name_and_peer_url(cluster: C
     run = ensure(cluster, unstarted, state="absent")
 
     assert run.done == ["remove"]
-    assert listed(cluster) == others(cluster, unstarted)
+    assert listed(cluster) == voters_except(cluster, unstarted)
 
 
 @pytest.mark.etcd(size=3, unstarted=1)
@@ -307,7 +305,7 @@ def test_a_name_alone_does_not_prove_the_absence_of_a_member_that_never_started(
     ],
 )
 @pytest.mark.etcd(size=3)
-def test_no_voter_is_removed_before_a_newcomer_has_arrived(cluster: Cluster, pending: str, code: str):
+def test_pending_join_blocks_voter_removal(cluster: Cluster, pending: str, code: str):
     with untouched(cluster):
         run = ensure(cluster, cluster.followers[0], state="absent", wait_timeout=1)
     assert run.refusal == code
@@ -342,11 +340,11 @@ def test_rounded_id_is_refused(cluster: Cluster):
     assert f"{member_id:x}" in run["refusal"]["next_step"]
 
 
-# -- who is meant ------------------------------------------------------------------------------------------------------
+# -- identity ----------------------------------------------------------------------------------------------------------
 
 
 @pytest.mark.etcd(size=1)
-def test_who_is_no_member_is_absent_already(cluster: Cluster):
+def test_removing_an_unknown_member_changes_nothing(cluster: Cluster):
     with untouched(cluster):
         for identity in (
             {"name": "etcd"},
@@ -362,14 +360,14 @@ def test_a_member_is_removed_by_its_id_alone(cluster: Cluster):
     follower = cluster.followers[0]
     run = ensure(cluster, member_id=f"{follower.member_id:X}", state="absent")
     assert run.done == ["remove"]
-    assert listed(cluster) == others(cluster, follower)
+    assert listed(cluster) == voters_except(cluster, follower)
 
 
 # -- afterwards --------------------------------------------------------------------------------------------------------
 
 
 @pytest.mark.etcd(size=3, strict=False)
-def test_a_removed_member_that_is_started_again_ends_and_the_cluster_does_not_notice(cluster: Cluster):
+def test_restarted_removed_member_exits_without_affecting_the_cluster(cluster: Cluster):
     follower = cluster.followers[0]
     assert ensure(cluster, follower, state="absent").changed
     waiting.until("the removed member to end", lambda: "running" if follower.is_running else None)
@@ -377,7 +375,7 @@ def test_a_removed_member_that_is_started_again_ends_and_the_cluster_does_not_no
     follower.restart(wait=False)
 
     waiting.until("the removed member to end again", lambda: "running" if follower.is_running else None)
-    assert listed(cluster) == others(cluster, follower)
+    assert listed(cluster) == voters_except(cluster, follower)
     assert writable(cluster)
 
 
@@ -386,14 +384,14 @@ def test_a_removed_member_that_is_started_again_ends_and_the_cluster_does_not_no
 
 @pytest.mark.etcd(size=3, dead=1, strict=False)
 def test_a_dead_member_is_replaced_by_a_new_host(cluster: Cluster):
-    (dead,) = dead_of(cluster)
+    (dead,) = dead_members(cluster)
     host = cluster.spare()
     assert ensure(cluster, host).refusal == "would_lose_quorum"
 
     assert ensure(cluster, dead, state="absent").done == ["remove"]
     join(cluster, host)
 
-    assert listed(cluster) == others(cluster, dead)
+    assert listed(cluster) == voters_except(cluster, dead)
     assert writable(cluster)
 
 
@@ -408,7 +406,7 @@ def test_a_host_with_a_new_disk_gets_a_new_id(cluster: Cluster):
     assert ensure(cluster, host, state="absent").done == ["remove"]
     join(cluster, host)
 
-    assert listed(cluster) == others(cluster)
+    assert listed(cluster) == voters_except(cluster)
     assert host.member_id != old_id
     assert host.gateway.range("kept", serializable=True)[1]["kept"][0] == "through the replacement"
 
@@ -423,5 +421,5 @@ def test_all_members_are_replaced_one_by_one(cluster: Cluster):
         join(cluster)
         assert ensure(cluster, member, state="absent").ok
 
-    assert listed(cluster) == others(cluster, *old)
+    assert listed(cluster) == voters_except(cluster, *old)
     assert cluster.get("kept") == "through the rotation"

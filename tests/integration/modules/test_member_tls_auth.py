@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""TLS and authentication: what a wrong certificate or password looks like, and that nothing is taken for a dead
-member.
-"""
+"""A wrong certificate or password is reported as such, and never as a dead member."""
 
 from __future__ import annotations
 
@@ -28,8 +26,8 @@ from .recorded import recorded
 # -- TLS ---------------------------------------------------------------------------------------------------------------
 
 
-def written(folder: Path, leaf: trustme.LeafCert) -> dict[str, Any]:
-    """The options that name this client certificate."""
+def write_client_certificate(folder: Path, leaf: trustme.LeafCert) -> dict[str, Any]:
+    """Writes the certificate and its key, and returns the module options for them."""
     own = Path(tempfile.mkdtemp(dir=folder))
     leaf.cert_chain_pems[0].write_to_path(own / "client.pem")
     leaf.private_key_pem.write_to_path(own / "client-key.pem")
@@ -59,13 +57,13 @@ def test_a_server_of_an_unknown_ca_is_a_tls_error(cluster: Cluster, tmp_path: Pa
 @pytest.mark.parametrize("transport", ["gateway", "grpc"])
 @pytest.mark.parametrize("fault", ["expired", "of an unknown CA", "missing"])
 @pytest.mark.etcd(size=1, tls=True)
-def test_a_client_certificate_that_the_server_turns_down_is_a_tls_error(
-    cluster: Cluster, tmp_path: Path, transport: str, fault: str
-):
+def test_rejected_client_certificate_is_a_tls_error(cluster: Cluster, tmp_path: Path, transport: str, fault: str):
     yesterday = datetime.datetime.now(datetime.timezone.utc) - datetime.timedelta(days=1)
     options = {
-        "expired": written(tmp_path, certificates.ca_of_testbed().issue_cert("a@testbed.example", not_after=yesterday)),
-        "of an unknown CA": written(tmp_path, trustme.CA().issue_cert("a@testbed.example")),
+        "expired": write_client_certificate(
+            tmp_path, certificates.ca_of_testbed().issue_cert("a@testbed.example", not_after=yesterday)
+        ),
+        "of an unknown CA": write_client_certificate(tmp_path, trustme.CA().issue_cert("a@testbed.example")),
         "missing": {"client_cert": None, "client_key": None},
     }[fault]
     with untouched(cluster):
@@ -75,8 +73,8 @@ def test_a_client_certificate_that_the_server_turns_down_is_a_tls_error(
 
 @pytest.mark.parametrize("state", ["present", "absent"])
 @pytest.mark.etcd(size=3, tls=True)
-def test_nobody_is_taken_for_dead_because_of_our_own_certificate(cluster: Cluster, tmp_path: Path, state: str):
-    options = written(tmp_path, trustme.CA().issue_cert("a@testbed.example"))
+def test_rejected_client_certificate_is_not_reported_as_a_dead_member(cluster: Cluster, tmp_path: Path, state: str):
+    options = write_client_certificate(tmp_path, trustme.CA().issue_cert("a@testbed.example"))
     with untouched(cluster):
         run = ensure(cluster, cluster.members[0], state=state, **options)
     assert run.error == "tls_error"
@@ -84,9 +82,7 @@ def test_nobody_is_taken_for_dead_because_of_our_own_certificate(cluster: Cluste
 
 @pytest.mark.parametrize("transport", ["gateway", "grpc"])
 @pytest.mark.etcd(size=1, tls=True)
-def test_a_server_certificate_for_other_names_is_a_tls_error_unless_validation_is_off(
-    cluster: Cluster, tmp_path: Path, transport: str
-):
+def test_server_certificate_for_other_names_is_a_tls_error(cluster: Cluster, tmp_path: Path, transport: str):
     elsewhere = certificates.write(tmp_path / "elsewhere", ("elsewhere.example",))
     cluster.members[0].restart(
         wait=False, cert_file=elsewhere.server, key_file=elsewhere.server_key, client_cert_auth=False
@@ -111,7 +107,7 @@ def test_http_to_a_port_that_speaks_tls_is_a_tls_error(cluster: Cluster, transpo
 
 @pytest.mark.parametrize("transport", ["gateway", "grpc"])
 @pytest.mark.etcd(size=1)
-def test_https_to_a_port_that_does_not_is_a_tls_error(cluster: Cluster, transport: str):
+def test_https_to_a_plaintext_port_is_a_tls_error(cluster: Cluster, transport: str):
     secured = [url.replace("http://", "https://") for url in cluster.endpoints]
     with untouched(cluster):
         run = ensure(cluster, cluster.spare(), endpoints=secured, transport=transport)
@@ -120,7 +116,7 @@ def test_https_to_a_port_that_does_not_is_a_tls_error(cluster: Cluster, transpor
 
 @pytest.mark.parametrize("option", ["ca_cert", "client_cert"])
 @pytest.mark.etcd(size=1, tls=True)
-def test_a_file_that_is_not_there_is_named(cluster: Cluster, option: str):
+def test_missing_tls_file_is_named(cluster: Cluster, option: str):
     elsewhere: dict[str, Any] = {option: "/nowhere/file.pem"}
     with untouched(cluster):
         run = ensure(cluster, cluster.spare(), **elsewhere)
@@ -144,7 +140,7 @@ def test_without_a_user_nothing_is_changed(cluster: Cluster, state: str):
 
 @pytest.mark.parametrize("transport", ["gateway", "grpc"])
 @pytest.mark.etcd(size=1, auth=True)
-def test_a_wrong_password_is_said_to_be_wrong(cluster: Cluster, transport: str):
+def test_wrong_password_is_reported_as_auth_failed(cluster: Cluster, transport: str):
     with untouched(cluster):
         run = ensure(cluster, cluster.spare(), password="not-the-password", transport=transport)
     assert run.error == "auth_failed", run
@@ -152,7 +148,7 @@ def test_a_wrong_password_is_said_to_be_wrong(cluster: Cluster, transport: str):
 
 
 @pytest.mark.etcd(size=1, auth=True)
-def test_an_unknown_user_is_said_to_be_wrong(cluster: Cluster):
+def test_unknown_user_is_reported_as_auth_failed(cluster: Cluster):
     with untouched(cluster):
         run = ensure(cluster, cluster.spare(), username="nobody")
     assert run.error == "auth_failed", run
@@ -169,14 +165,14 @@ def test_a_user_without_the_root_role_changes_nothing(cluster: Cluster, transpor
 
 
 @pytest.mark.etcd(size=1)
-def test_a_user_is_given_and_authentication_is_off(cluster: Cluster):
+def test_credentials_are_ignored_if_authentication_is_disabled(cluster: Cluster):
     run = ensure(cluster, cluster.spare(), username="root", password=PASSWORD)
     assert run.done == ["add_learner"], run
 
 
 @pytest.mark.parametrize("version", on_releases([ETCD_3_6, ETCD_3_7]))
 @pytest.mark.etcd(size=1, unstarted_learners=1, auth=True, strict=False, flags=CATCH_UP_BY_SNAPSHOT)
-def test_a_learner_that_came_by_snapshot_gets_its_vote(cluster: Cluster):
+def test_learner_is_promoted_after_catching_up_from_a_snapshot(cluster: Cluster):
     """A snapshot holds no tokens: the learner starts, and is brought up to date by one, once this run has its token."""
     learner = cluster.members[-1]
     environment = ensure(cluster, learner)["environment"]
@@ -198,9 +194,7 @@ def test_a_learner_that_came_by_snapshot_gets_its_vote(cluster: Cluster):
 
 @pytest.mark.etcd(size=3, strict=False, auth=True)
 def test_a_token_that_a_restarted_member_has_forgotten_is_fetched_again(cluster: Cluster):
-    """Members of 3.5 forget their tokens; the first call of the run and its change may well be answered by different
-    lives.
-    """
+    """An etcd 3.5 member loses its tokens when it restarts."""
     for member in cluster.members:
         member.restart()
     cluster.wait_healthy()

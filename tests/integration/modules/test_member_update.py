@@ -23,17 +23,17 @@ from tests.support.tested_releases import ETCD_3_5, ETCD_3_6, ETCD_3_7
 from ..client import servers
 from .driver import ensure, peer_urls, run_main, untouched, wait_listening, writable
 
-NOBODY_LISTENS = "http://127.0.0.1:9"
+CLOSED_URL = "http://127.0.0.1:9"
 
 
 def free_port() -> int:
-    """A port of ::1 on which nobody listens."""
+    """Returns a port of ::1 on which nobody listens."""
     with socket.create_server(("::1", 0), family=socket.AF_INET6) as listener:
         return listener.getsockname()[1]
 
 
-def listens_also_on(cluster: Cluster, member: Member, scheme: str = "http", **flags: Any) -> str:
-    """The member listens on a second peer address; returns that."""
+def add_peer_listener(cluster: Cluster, member: Member, scheme: str = "http", **flags: Any) -> str:
+    """Restarts the member with a second peer listener, and returns its URL."""
     address = cluster.spare().peer_url.replace("http://", f"{scheme}://")
     member.restart(listen_peer_urls=f"{member.peer_url},{address}", **flags)
     return address
@@ -41,7 +41,7 @@ def listens_also_on(cluster: Cluster, member: Member, scheme: str = "http", **fl
 
 @pytest.fixture
 def web_server() -> Iterator[str]:
-    """An HTTP server that is no etcd."""
+    """Yields the URL of an HTTP server that is not etcd."""
     server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), http.server.SimpleHTTPRequestHandler)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     yield f"http://127.0.0.1:{server.server_port}"
@@ -49,13 +49,13 @@ def web_server() -> Iterator[str]:
     server.server_close()
 
 
-# -- to an address that is proven --------------------------------------------------------------------------------------
+# -- verified addresses ------------------------------------------------------------------------------------------------
 
 
 @pytest.mark.etcd(size=3)
 def test_a_member_that_listens_on_its_new_address_gets_it(cluster: Cluster):
     member = cluster.followers[0]
-    address = listens_also_on(cluster, member)
+    address = add_peer_listener(cluster, member)
 
     run = ensure(cluster, name=member.name, peer_urls=[address])
     again = ensure(cluster, name=member.name, peer_urls=[address])
@@ -70,7 +70,8 @@ def test_a_member_that_listens_on_its_new_address_gets_it(cluster: Cluster):
 @pytest.mark.etcd(size=3)
 def test_a_member_moves_to_ipv6(cluster: Cluster):
     member = cluster.followers[0]
-    peer, client = f"http://[::1]:{free_port()}", f"http://[::1]:{free_port()}"
+    peer = f"http://[::1]:{free_port()}"
+    client = f"http://[::1]:{free_port()}"
     member.restart(
         listen_peer_urls=f"{member.peer_url},{peer}",
         listen_client_urls=f"{member.client_url},{client}",
@@ -88,9 +89,9 @@ def test_a_member_moves_to_ipv6(cluster: Cluster):
 
 
 @pytest.mark.etcd(size=3)
-def test_a_member_is_told_by_its_id_when_its_address_changes(cluster: Cluster):
+def test_member_is_updated_by_its_id(cluster: Cluster):
     member = cluster.leader
-    address = listens_also_on(cluster, member)
+    address = add_peer_listener(cluster, member)
 
     run = ensure(cluster, member_id=f"{member.member_id:x}", peer_urls=[address, member.peer_url])
 
@@ -123,7 +124,7 @@ def test_peer_urls_move_from_http_to_https_one_member_at_a_time(cluster: Cluster
         "peer_client_cert_auth": True,
     }
     members = list(cluster.members)
-    new = {member.name: listens_also_on(cluster, member, "https", **tls) for member in members}
+    new = {member.name: add_peer_listener(cluster, member, "https", **tls) for member in members}
 
     for member in members:
         run = ensure(cluster, name=member.name, peer_urls=[new[member.name]])
@@ -156,7 +157,7 @@ def test_a_member_that_never_started_may_get_any_valid_address(cluster: Cluster)
     assert address in [url for record in cluster.member_list() for url in record["peerURLs"]]
 
 
-# -- to an address that is not -----------------------------------------------------------------------------------------
+# -- unverified addresses ----------------------------------------------------------------------------------------------
 
 
 @pytest.mark.etcd(size=3)
@@ -164,9 +165,9 @@ def test_an_address_that_nobody_listens_on_is_refused(cluster: Cluster):
     """etcd accepts it and stays green until the next failure."""
     member = cluster.followers[0]
     with untouched(cluster):
-        run = ensure(cluster, name=member.name, peer_urls=[NOBODY_LISTENS])
+        run = ensure(cluster, name=member.name, peer_urls=[CLOSED_URL])
     assert run.refusal == "peer_url_unreachable"
-    assert NOBODY_LISTENS in run.message
+    assert CLOSED_URL in run.message
     assert member.name in run["refusal"]["next_step"]
 
 
@@ -174,33 +175,31 @@ def test_an_address_that_nobody_listens_on_is_refused(cluster: Cluster):
 def test_one_dead_address_among_several_is_refused(cluster: Cluster):
     member = cluster.followers[0]
     with untouched(cluster):
-        run = ensure(cluster, name=member.name, peer_urls=[member.peer_url, NOBODY_LISTENS])
+        run = ensure(cluster, name=member.name, peer_urls=[member.peer_url, CLOSED_URL])
     assert run.refusal == "peer_url_unreachable"
 
 
 @pytest.mark.etcd(size=3)
-def test_an_unproven_address_may_be_accepted_while_the_quorum_holds_without_it(cluster: Cluster):
+def test_unverified_address_can_be_accepted_if_quorum_holds(cluster: Cluster):
     member = cluster.followers[0]
 
-    run = ensure(cluster, name=member.name, peer_urls=[NOBODY_LISTENS], accept=["peer_url_unreachable"])
+    run = ensure(cluster, name=member.name, peer_urls=[CLOSED_URL], accept=["peer_url_unreachable"])
 
     assert run.done == ["update_peer_urls"], run
     assert "peer_url_unreachable" in run.warnings
-    assert peer_urls(cluster)[member.name] == [NOBODY_LISTENS]
+    assert peer_urls(cluster)[member.name] == [CLOSED_URL]
 
 
 @pytest.mark.etcd(size=3, dead=1)
-def test_an_unproven_address_is_refused_where_the_quorum_would_hang_on_it(cluster: Cluster):
+def test_unverified_address_is_refused_if_quorum_depends_on_it(cluster: Cluster):
     with untouched(cluster):
-        run = ensure(
-            cluster, name=cluster.followers[0].name, peer_urls=[NOBODY_LISTENS], accept=["peer_url_unreachable"]
-        )
+        run = ensure(cluster, name=cluster.followers[0].name, peer_urls=[CLOSED_URL], accept=["peer_url_unreachable"])
     assert run.refusal == "would_lose_quorum"
     assert run.arithmetic == ((2, 2), (1, 2))
 
 
 @pytest.mark.etcd(size=3)
-def test_a_web_server_is_no_peer(cluster: Cluster, web_server: str):
+def test_web_server_is_refused_as_a_peer_url(cluster: Cluster, web_server: str):
     with untouched(cluster):
         run = ensure(cluster, name=cluster.followers[0].name, peer_urls=[web_server])
     assert run.refusal == "peer_url_unreachable"
@@ -208,7 +207,7 @@ def test_a_web_server_is_no_peer(cluster: Cluster, web_server: str):
 
 
 @pytest.mark.etcd(size=3, tls=True)
-def test_a_server_with_a_certificate_of_others_is_no_peer_where_members_prove_themselves(cluster: Cluster):
+def test_untrusted_server_is_refused_if_the_members_have_trusted_certificates(cluster: Cluster):
     """As if somebody had written the port of the API server of Kubernetes."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     trustme.CA().issue_cert("127.0.0.1").configure_cert(context)
@@ -219,7 +218,7 @@ def test_a_server_with_a_certificate_of_others_is_no_peer_where_members_prove_th
 
 
 @pytest.mark.etcd(size=3)
-def test_a_client_url_is_no_peer_url(cluster: Cluster):
+def test_client_url_is_refused_as_a_peer_url(cluster: Cluster):
     member = cluster.followers[0]
     with untouched(cluster):
         run = ensure(cluster, name=member.name, peer_urls=[member.client_url])
@@ -228,8 +227,8 @@ def test_a_client_url_is_no_peer_url(cluster: Cluster):
 
 @pytest.mark.etcd(size=1)
 def test_a_peer_of_another_cluster_is_refused_by_its_cluster_id(cluster: Cluster, version: str):
-    with Cluster(size=1, version=version) as other, untouched(cluster), untouched(other):
-        run = ensure(cluster, name="etcd1", peer_urls=[other.members[0].peer_url])
+    with Cluster(size=1, version=version) as other_cluster, untouched(cluster), untouched(other_cluster):
+        run = ensure(cluster, name="etcd1", peer_urls=[other_cluster.members[0].peer_url])
     assert run.refusal == "peer_url_unreachable"
     assert "another cluster" in run.message
 
@@ -245,12 +244,12 @@ def test_the_address_of_another_member_is_refused(cluster: Cluster):
 
 @pytest.mark.etcd(size=3)
 def test_the_address_of_another_member_is_recognised_under_another_name(cluster: Cluster):
-    """A peer tells its cluster, and not who it is."""
-    member, other = cluster.followers
+    """A peer port reports its cluster ID, but not its member ID."""
+    member, owner = cluster.followers
     with untouched(cluster):
-        run = ensure(cluster, name=member.name, peer_urls=[other.peer_url.replace("127.0.0.1", "localhost")])
+        run = ensure(cluster, name=member.name, peer_urls=[owner.peer_url.replace("127.0.0.1", "localhost")])
     assert run.refusal == "peer_url_unreachable"
-    assert f"{other.name} uses this address under another host name" in run.message
+    assert f"{owner.name} uses this address under another host name" in run.message
 
 
 # -- learners ----------------------------------------------------------------------------------------------------------
@@ -258,9 +257,9 @@ def test_the_address_of_another_member_is_recognised_under_another_name(cluster:
 
 @pytest.mark.differs(UPDATE_OF_A_LEARNER)
 @pytest.mark.etcd(size=1, learners=1)
-def test_a_learner_is_updated_unless_its_release_would_make_it_a_voter_in_name_only(cluster: Cluster, version: str):
+def test_learner_is_updated_only_on_unaffected_versions(cluster: Cluster, version: str):
     (learner,) = cluster.learners
-    address = listens_also_on(cluster, learner)
+    address = add_peer_listener(cluster, learner)
 
     run = ensure(cluster, name=learner.name, peer_urls=[address])
 
@@ -278,8 +277,9 @@ def test_a_learner_is_updated_unless_its_release_would_make_it_a_voter_in_name_o
 @pytest.mark.parametrize("version", on_releases([ETCD_3_5, ETCD_3_6, ETCD_3_7]))
 @pytest.mark.etcd(size=1, learners=1)
 def test_only_3_6_takes_the_vote_of_an_updated_learner_away_at_a_restart(cluster: Cluster):
-    (learner,), first = cluster.learners, cluster.leader
-    address = listens_also_on(cluster, learner)
+    (learner,) = cluster.learners
+    first = cluster.leader
+    address = add_peer_listener(cluster, learner)
     assert ensure(cluster, name=learner.name, peer_urls=[address, learner.peer_url], accept=["version_bug"]).changed
     assert ensure(cluster, name=learner.name, state="promoted").changed
 

@@ -35,7 +35,7 @@ def test_growing_from_one_voter_to_three_stops_no_write(cluster: Cluster, capsys
 @pytest.mark.slow
 @pytest.mark.etcd(size=3, timing="default")
 def test_removing_the_leader_stops_no_write(cluster: Cluster, capsys):
-    """Removed as it is, it would take an election of one to two seconds."""
+    """Without a leadership transfer, writes would stop for an election of one to two seconds."""
     leader = cluster.leader
     with under_writes(cluster, capsys, "removing the leader"):
         assert ensure(cluster, leader, state="absent").done == ["move_leader", "remove"]
@@ -82,7 +82,7 @@ def test_growing_to_five_and_shrinking_to_one_stops_no_write(etcd_cluster: Clust
 @pytest.mark.slow
 @pytest.mark.expensive
 def test_the_writer_sees_an_addition_that_does_stop_writes(etcd_cluster: Cluster):
-    """The same measurement convicts what our default avoids: a voter that is added and never starts."""
+    """Validates the measurement with a change that must stop writes: a second voter that never starts."""
     host = etcd_cluster.spare()
     with Writer(etcd_cluster, rate=RATE) as writer:
         writer.wait_acknowledged(20)
