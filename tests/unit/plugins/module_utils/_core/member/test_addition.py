@@ -37,10 +37,12 @@ def test_single_member_cluster_grows_through_a_learner():
 
 
 def test_adding_a_second_voter_directly_needs_accept():
-    one = cluster(healthy("m1"))
-    assert verdict(one, present("m2", [url(2)], learner=False)) == "would_lose_quorum"
-    assert "learner: true" in module_step(refusal(one, present("m2", [url(2)], learner=False)))
-    assert verdict(one, present("m2", [url(2)], learner=False, accept=("would_lose_quorum",))) == "add_voter m2"
+    single_member = cluster(healthy("m1"))
+    assert verdict(single_member, present("m2", [url(2)], learner=False)) == "would_lose_quorum"
+    assert "learner: true" in module_step(refusal(single_member, present("m2", [url(2)], learner=False)))
+    assert (
+        verdict(single_member, present("m2", [url(2)], learner=False, accept=("would_lose_quorum",))) == "add_voter m2"
+    )
 
 
 def test_add_to_three_healthy_voters():

@@ -20,11 +20,11 @@ from tests.unit.plugins.module_utils._core.clusters import (
 )
 
 
-def named(*names, others=(), **facts):
-    return cluster(*(healthy(name, [url(n)], n) for n, name in enumerate(names, 1)), *others, **facts)
+def cluster_with_names(*names, others=(), **facts):
+    return cluster(*(healthy(name, [url(number)], number) for number, name in enumerate(names, 1)), *others, **facts)
 
 
-NOTHING = verdict(named("m1"), absent("m9"))
+NOTHING = verdict(cluster_with_names("m1"), absent("m9"))
 
 
 @pytest.mark.parametrize("goal", [{"peer_urls": [url(9)]}, {"member_id": "ab"}])
@@ -32,11 +32,11 @@ NOTHING = verdict(named("m1"), absent("m9"))
     "names", [("default",) * 3, ("default",), ("default", "m2"), ("etcd", "etcd", "m3"), ("etcd",)], ids="+".join
 )
 def test_a_repeated_removal_changes_nothing(names, goal):
-    assert verdict(named(*names), absent(names[0], **goal)) == NOTHING
+    assert verdict(cluster_with_names(*names), absent(names[0], **goal)) == NOTHING
 
 
 def test_a_unique_name_with_other_peer_urls_is_still_a_contradiction():
-    assert verdict(named("m1", "m2"), absent("m1", [url(9)])) == "ambiguous_identity"
+    assert verdict(cluster_with_names("m1", "m2"), absent("m1", [url(9)])) == "ambiguous_identity"
 
 
 @pytest.mark.parametrize(
@@ -52,11 +52,14 @@ def test_a_unique_name_with_other_peer_urls_is_still_a_contradiction():
     ],
 )
 def test_a_shared_name_selects_nothing(goal, expected):
-    assert verdict(named(*["default"] * 3, probes=reached(url(9))), goal) == expected
+    assert verdict(cluster_with_names(*["default"] * 3, probes=reached(url(9))), goal) == expected
 
 
 def test_the_only_member_named_default_is_updated_by_name_but_does_not_hide_a_learner():
-    assert verdict(named("default", probes=reached(url(9))), present("default", [url(9)])) == "update_peer_urls default"
-    joining = named("default", others=[unstarted_learner(9)])
+    assert (
+        verdict(cluster_with_names("default", probes=reached(url(9))), present("default", [url(9)]))
+        == "update_peer_urls default"
+    )
+    joining = cluster_with_names("default", others=[unstarted_learner(9)])
     assert verdict(joining, present("default", [url(9)])) == NOTHING
     assert verdict(joining, promoted("default", [url(9)])) == "learner_not_started"

@@ -44,7 +44,7 @@ def test_a_duplicate_refuses_every_goal_at_once(goal):
 @pytest.mark.parametrize("facts", [{"duplicates": (Duplicate(1, ("a", "b")),)}, {"rival_leader_ids": (1, 2)}])
 def test_a_split_cluster_is_not_healthy(facts):
     split = replace(BEFORE, **facts)
-    assert (is_healthy_cluster(split), [one.code for one in concerns(split)]) == (False, ["split_brain"])
+    assert (is_healthy_cluster(split), [finding.code for finding in concerns(split)]) == (False, ["split_brain"])
 
 
 def test_a_copy_that_has_not_published_its_name_is_not_added():

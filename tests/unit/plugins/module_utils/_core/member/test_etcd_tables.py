@@ -28,16 +28,17 @@ from tests.unit.plugins.module_utils._core.clusters import (
     voters,
 )
 
-STARTED, OK = "E_STARTED", "ok"
+STARTED = "E_STARTED"
+OK = "ok"
 
 
-def state(started, unstarted_ones, started_learners=0, unstarted_learners=0):
-    """v1, v2… started voters, then unstarted ones, then learners l1…"""
+def cluster_with(started, unstarted_voters, started_learners=0, unstarted_learners=0):
+    """Returns a cluster with the started voters v1, v2 and so on, then unstarted voters, then the learners l1, l2."""
     return cluster(
-        *(healthy(f"v{n}", [url(n)]) for n in range(1, started + 1)),
-        *(unstarted(n) for n in range(20, 20 + unstarted_ones)),
-        *(learner(f"l{n}", peer_urls=[url(40 + n)]) for n in range(1, started_learners + 1)),
-        *(unstarted_learner(n) for n in range(60, 60 + unstarted_learners)),
+        *(healthy(f"v{number}", [url(number)]) for number in range(1, started + 1)),
+        *(unstarted(number) for number in range(20, 20 + unstarted_voters)),
+        *(learner(f"l{number}", peer_urls=[url(40 + number)]) for number in range(1, started_learners + 1)),
+        *(unstarted_learner(number) for number in range(60, 60 + unstarted_learners)),
     )
 
 
@@ -81,15 +82,21 @@ STARTED_ARITHMETIC = {
 
 
 def test_all_28_rows_of_the_started_arithmetic_are_here():
-    names = [f"A{n}" for n in range(1, 11)] + [f"R{n}" for n in range(1, 12)] + [f"P{n}" for n in range(1, 8)]
+    names = (
+        [f"A{number}" for number in range(1, 11)]
+        + [f"R{number}" for number in range(1, 12)]
+        + [f"P{number}" for number in range(1, 8)]
+    )
     assert list(STARTED_ARITHMETIC) == names
 
 
 @pytest.mark.parametrize("row", STARTED_ARITHMETIC)
 def test_started_arithmetic(row):
     (started, waiting), learners, goal, etcd_says, expected = STARTED_ARITHMETIC[row]
-    found = verdict(state(started, waiting, *learners), goal)
-    assert ("remove unstarted" if found.startswith("remove ") and goal is REMOVE_UNSTARTED else found) == expected
+    found = verdict(cluster_with(started, waiting, *learners), goal)
+    if goal is REMOVE_UNSTARTED and found.startswith("remove "):
+        found = "remove unstarted"
+    assert found == expected
     if etcd_says == STARTED:
         assert found in ("no_quorum", "member_unstarted", "last_member")
 
@@ -122,20 +129,28 @@ CONNECTIONS = {
 def test_connectivity_rules_match_etcd(count, connected):
     old, new, remove_connected, remove_disconnected = CONNECTIONS[count, connected]
     down = count - connected
-    add, victim = present("new", [url(99)]), f"m{connected}"
-    etcd_results = {"add_learner new": OK, f"remove {victim}": OK, f"remove m{count}": OK, "last_member": STARTED}
+    add = present("new", [url(99)])
+    connected_name = f"m{connected}"
+    etcd_results = {
+        "add_learner new": OK,
+        f"remove {connected_name}": OK,
+        f"remove m{count}": OK,
+        "last_member": STARTED,
+    }
 
-    def ours(version, goal):
+    def as_etcd_result(version, goal):
         found = verdict(cluster(*voters(count, down), version=version), goal)
-        return etcd_results.get(found, UNHEALTHY if found in ("would_lose_quorum", "remove_unhealthy_first") else found)
+        if found in ("would_lose_quorum", "remove_unhealthy_first"):
+            return UNHEALTHY
+        return etcd_results.get(found, found)
 
     for version in ("3.4.45", "3.5.29", "3.6.10"):
-        assert ours(version, add) == old
+        assert as_etcd_result(version, add) == old
     for version in ("3.5.30", "3.6.11", "3.7.0"):
-        assert ours(version, add) == new
-    assert ours("3.5.30", absent(victim, move_leader=False)) == remove_connected
+        assert as_etcd_result(version, add) == new
+    assert as_etcd_result("3.5.30", absent(connected_name, move_leader=False)) == remove_connected
     if remove_disconnected:
-        assert ours("3.5.30", absent(f"m{count}")) == remove_disconnected
+        assert as_etcd_result("3.5.30", absent(f"m{count}")) == remove_disconnected
 
 
 # From etcd's ctl_v3_member_test.go TestCtlV3MemberAddAsLearnerWithOneMemberDown.
@@ -148,102 +163,102 @@ def test_adding_a_learner_with_members_down_as_upstream_tests_it(size, down, agr
 
 
 # cluster_test.go TestClusterValidateConfigurationChangeV3: learner 1, voters 2 and 3, member 4 was removed.
-def place(number):
+def urls_of(number):
     return [f"http://h:{number}"]
 
 
-def validated(version="3.6.14", **facts):
-    one = learner("m1", peer_urls=place(1))
-    return cluster(one, healthy("m2", place(2)), healthy("m3", place(3)), version=version, **facts)
+def with_learner(version="3.6.14", **facts):
+    pending_learner = learner("m1", peer_urls=urls_of(1))
+    return cluster(pending_learner, healthy("m2", urls_of(2)), healthy("m3", urls_of(3)), version=version, **facts)
 
 
-def settled(**facts):
-    """The same cluster with the learner promoted."""
-    return cluster(healthy("m1", place(1)), healthy("m2", place(2)), healthy("m3", place(3)), **facts)
+def without_learner(**facts):
+    """Returns the same cluster with the learner promoted."""
+    return cluster(healthy("m1", urls_of(1)), healthy("m2", urls_of(2)), healthy("m3", urls_of(3)), **facts)
 
 
 def test_c1_removing_a_voter_waits_for_the_learner_and_is_fine_without_it():
-    assert verdict(validated(), absent("m3")) == "another_learner"
-    assert verdict(settled(), absent("m3")) == "remove m3"
+    assert verdict(with_learner(), absent("m3")) == "another_learner"
+    assert verdict(without_learner(), absent("m3")) == "remove m3"
 
 
 def test_c2_a_removed_id_cannot_be_added_again():
-    assert verdict(settled(), present(peer_urls=place(4), member_id="4")) == "member_not_found"
+    assert verdict(without_learner(), present(peer_urls=urls_of(4), member_id="4")) == "member_not_found"
 
 
 def test_c3_removing_a_removed_member_changes_nothing():
-    assert verdict(settled(), absent(member_id="4")) == "nothing to do"
+    assert verdict(without_learner(), absent(member_id="4")) == "nothing to do"
 
 
 def test_c4_adding_an_existing_member_changes_nothing():
-    assert verdict(validated(), present("m1", place(1))) == "nothing to do"
-    assert verdict(validated(), present(peer_urls=place(1))) == "nothing to do"
+    assert verdict(with_learner(), present("m1", urls_of(1))) == "nothing to do"
+    assert verdict(with_learner(), present(peer_urls=urls_of(1))) == "nothing to do"
 
 
 def test_c5_adding_with_a_used_address_is_refused():
-    assert verdict(validated(), present("m5", place(1))) == "ambiguous_identity"
-    assert verdict(settled(), present("m5", [*place(1), *place(5)])) == "peer_url_in_use"
+    assert verdict(with_learner(), present("m5", urls_of(1))) == "ambiguous_identity"
+    assert verdict(without_learner(), present("m5", [*urls_of(1), *urls_of(5)])) == "peer_url_in_use"
 
 
 def test_c6_removing_an_unknown_member_changes_nothing():
-    assert verdict(settled(), absent(member_id="5")) == "nothing to do"
+    assert verdict(without_learner(), absent(member_id="5")) == "nothing to do"
 
 
 def test_c7_adding_with_a_free_address_waits_for_the_learner_and_is_fine_without_it():
-    assert verdict(validated(), present("m5", place(5), learner=False)) == "another_learner"
-    assert verdict(settled(), present("m5", place(5), learner=False)) == "add_voter m5"
+    assert verdict(with_learner(), present("m5", urls_of(5), learner=False)) == "another_learner"
+    assert verdict(without_learner(), present("m5", urls_of(5), learner=False)) == "add_voter m5"
 
 
 def test_c8_updating_an_unknown_member():
-    assert verdict(settled(), present(peer_urls=place(5), member_id="5")) == "member_not_found"
+    assert verdict(without_learner(), present(peer_urls=urls_of(5), member_id="5")) == "member_not_found"
 
 
 def test_c9_updating_to_the_address_of_another():
-    assert verdict(settled(), present("m2", place(3))) == "peer_url_in_use"
+    assert verdict(without_learner(), present("m2", urls_of(3))) == "peer_url_in_use"
 
 
 def test_c10_updating_to_a_free_address():
-    assert verdict(settled(probes=reached(*place(5))), present("m2", place(5))) == "update_peer_urls m2"
+    assert verdict(without_learner(probes=reached(*urls_of(5))), present("m2", urls_of(5))) == "update_peer_urls m2"
 
 
 def test_c11_updating_to_its_own_address_changes_nothing():
-    assert verdict(settled(), present("m2", place(2))) == "nothing to do"
+    assert verdict(without_learner(), present("m2", urls_of(2))) == "nothing to do"
 
 
 def test_c12_promoting_a_voter_changes_nothing():
-    assert verdict(settled(), promoted("m3")) == "nothing to do"
+    assert verdict(without_learner(), promoted("m3")) == "nothing to do"
 
 
 def test_c13_promoting_an_unknown_member():
-    assert verdict(settled(), promoted(member_id="6")) == "member_not_found"
+    assert verdict(without_learner(), promoted(member_id="6")) == "member_not_found"
 
 
 def test_c14_promoting_a_removed_member():
-    assert verdict(settled(), promoted(member_id="4")) == "member_not_found"
+    assert verdict(without_learner(), promoted(member_id="4")) == "member_not_found"
 
 
 def test_c15_a_second_learner():
-    assert verdict(validated(), present("m7", place(7))) == "another_learner"
+    assert verdict(with_learner(), present("m7", urls_of(7))) == "another_learner"
 
 
 def test_c16_promoting_a_learner_in_sync():
-    assert verdict(validated(), promoted("m1")) == "promote m1"
+    assert verdict(with_learner(), promoted("m1")) == "promote m1"
 
 
 def test_c17_updating_a_removed_member():
-    assert verdict(settled(), present(peer_urls=place(9), member_id="4")) == "member_not_found"
+    assert verdict(without_learner(), present(peer_urls=urls_of(9), member_id="4")) == "member_not_found"
 
 
 @pytest.mark.parametrize("version", ["3.4.23", "3.4.45", "3.5.0", "3.5.16", "3.5.30", "3.6.0", "3.6.11", "3.6.12"])
 def test_c18_updating_a_learner_is_refused_on_older_versions(version):
-    observed = validated(version, probes=reached(*place(8)))
-    assert verdict(observed, present("m1", place(8))) == "version_bug"
+    observed = with_learner(version, probes=reached(*urls_of(8)))
+    assert verdict(observed, present("m1", urls_of(8))) == "version_bug"
 
 
 @pytest.mark.parametrize("version", ["3.5.31", "3.5.33", "3.7.0"])
 def test_c18_updating_a_learner_is_fixed(version):
-    observed = validated(version, probes=reached(*place(8)))
-    assert verdict(observed, present("m1", place(8))) == "update_peer_urls m1"
+    observed = with_learner(version, probes=reached(*urls_of(8)))
+    assert verdict(observed, present("m1", urls_of(8))) == "update_peer_urls m1"
 
 
 @pytest.mark.parametrize("version", ["3.4.23", "3.5.30", "3.7.0"])

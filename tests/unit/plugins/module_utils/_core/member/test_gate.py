@@ -61,17 +61,18 @@ def test_member_can_stop_if_the_others_keep_quorum(observed, name, expected):
 
 
 @pytest.mark.parametrize(
-    ("local_member_id", "says"),
+    ("local_member_id", "expected_message"),
     [
         ("m2", ""),
         ("m3", "cannot restart m2 on this host, which runs m3"),
         ("m9", f"which runs a member that is not in this cluster ({id_of('m9'):x})"),
     ],
 )
-def test_restart_requires_the_members_own_host(local_member_id, says):
+def test_restart_requires_the_members_own_host(local_member_id, expected_message):
     found = plan(cluster(*voters(3)), replace(stoppable("m2"), local_member_id=id_of(local_member_id)))
-    assert says in (found.message if isinstance(found, Refusal) else "")
-    assert isinstance(found, Refusal) == bool(says)
+    assert isinstance(found, Refusal) == bool(expected_message)
+    if expected_message:
+        assert expected_message in found.message
 
 
 def test_stop_waits_for_recovering_members_except_in_a_cluster_of_two():

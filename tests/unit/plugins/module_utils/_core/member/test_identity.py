@@ -32,11 +32,13 @@ from tests.unit.plugins.module_utils._core.clusters import (
 
 
 def lookup(observed, updates_urls=False, **goal):
-    """The matching member's name (its first peer URL if unstarted), a refusal code, or None."""
+    """Returns the matching member's name (its first peer URL if unstarted), a refusal code, or None."""
     found = find(observed, identity(**goal), updates_urls)
     if isinstance(found, Refusal):
         return found.code
-    return (found.name or found.peer_urls[0]) if found else None
+    if found is None:
+        return None
+    return found.name or found.peer_urls[0]
 
 
 THREE = cluster(healthy("m1"), healthy("m2"), healthy("m3"))
@@ -51,10 +53,10 @@ def test_lookup_by_name(name):
     ("name", "others"),
     [("pg1", ["pg10", "pg11"]), ("pg10", ["pg1", "pg100"]), ("etcd", ["etcd-1", "my-etcd"]), ("m", ["m1", "mm"])],
 )
-def test_a_name_that_is_part_of_others(name, others):
-    assert lookup(cluster(*(healthy(other, [url(n)]) for n, other in enumerate(others, 1))), name=name) is None
-    with_it = cluster(*(healthy(other, [url(n)]) for n, other in enumerate([*others, name], 1)))
-    assert lookup(with_it, name=name) == name
+def test_partial_name_does_not_match(name, others):
+    similar = [healthy(similar_name, [url(number)]) for number, similar_name in enumerate(others, 1)]
+    assert lookup(cluster(*similar), name=name) is None
+    assert lookup(cluster(*similar, healthy(name, [url(9)])), name=name) == name
 
 
 @pytest.mark.parametrize("name", ["M1", " m1", "m1 ", "m1."])
@@ -63,7 +65,7 @@ def test_name_comparison_is_exact(name):
 
 
 @pytest.mark.parametrize(
-    ("mine", "other"),
+    ("wanted", "similar"),
     [
         ("http://10.0.0.2:2380", "http://10.0.0.21:2380"),
         ("http://10.0.0.21:2380", "http://10.0.0.2:2380"),
@@ -75,9 +77,9 @@ def test_name_comparison_is_exact(name):
         ("http://db:2380", "http://testdb:2380"),
     ],
 )
-def test_an_address_that_is_part_of_another(mine, other):
-    assert lookup(cluster(healthy("other", [other])), peer_urls=[mine]) is None
-    assert lookup(cluster(healthy("other", [other]), healthy("mine", [mine])), peer_urls=[mine]) == "mine"
+def test_partial_address_does_not_match(wanted, similar):
+    assert lookup(cluster(healthy("other", [similar])), peer_urls=[wanted]) is None
+    assert lookup(cluster(healthy("other", [similar]), healthy("wanted", [wanted])), peer_urls=[wanted]) == "wanted"
 
 
 @pytest.mark.parametrize(
@@ -90,29 +92,29 @@ def test_an_address_that_is_part_of_another(mine, other):
         ("http://10.0.0.1:2380 ", "http://10.0.0.1:2380"),
     ],
 )
-def test_two_spellings_of_one_address(stored, given):
+def test_equivalent_spellings_of_an_address_match(stored, given):
     assert lookup(cluster(healthy("m1", [stored]), healthy("m2")), peer_urls=[given]) == "m1"
 
 
 def test_several_peer_urls_are_a_set():
-    two = cluster(healthy("m1", [url(1), url(11)]), healthy("m2", [url(2), url(22)]))
-    assert lookup(two, peer_urls=[url(11), url(1)]) == "m1"
-    assert lookup(two, peer_urls=[url(22), url(2)]) == "m2"
+    observed = cluster(healthy("m1", [url(1), url(11)]), healthy("m2", [url(2), url(22)]))
+    assert lookup(observed, peer_urls=[url(11), url(1)]) == "m1"
+    assert lookup(observed, peer_urls=[url(22), url(2)]) == "m2"
 
 
 @pytest.mark.parametrize("state", [absent, promoted])
 @pytest.mark.parametrize("urls", [[url(1)], [url(1), url(11), url(111)], ["https://10.0.0.1:2380"], [url(9), url(11)]])
 def test_partial_peer_url_match_is_ambiguous(urls, state):
     """Reporting the member as absent would be misleading while one has that address."""
-    two = cluster(healthy("m1", [url(1), url(11)]), healthy("m2"))
-    assert verdict(two, state(peer_urls=urls)) == "ambiguous_identity"
-    assert "m1" in refusal(two, state(peer_urls=urls)).message
+    observed = cluster(healthy("m1", [url(1), url(11)]), healthy("m2"))
+    assert verdict(observed, state(peer_urls=urls)) == "ambiguous_identity"
+    assert "m1" in refusal(observed, state(peer_urls=urls)).message
 
 
 def test_new_member_cannot_share_a_peer_address():
-    two = cluster(healthy("m1", [url(1), url(11)]), healthy("m2"))
-    assert verdict(two, present("m3", [url(11), url(3)])) == "peer_url_in_use"
-    assert verdict(two, present("m3", ["https://10.0.0.11:2380"])) == "peer_url_in_use"
+    observed = cluster(healthy("m1", [url(1), url(11)]), healthy("m2"))
+    assert verdict(observed, present("m3", [url(11), url(3)])) == "peer_url_in_use"
+    assert verdict(observed, present("m3", ["https://10.0.0.11:2380"])) == "peer_url_in_use"
 
 
 def test_peer_urls_of_two_members_are_refused():
@@ -176,7 +178,7 @@ def test_duplicate_name_with_another_members_id_is_ambiguous():
     ],
 )
 @pytest.mark.parametrize("updates_urls", [False, True])
-def test_parts_that_agree(agreeing, updates_urls):
+def test_consistent_name_urls_and_id_match(agreeing, updates_urls):
     assert lookup(THREE, updates_urls, **agreeing) == "m2"
 
 
@@ -192,7 +194,7 @@ def test_parts_that_agree(agreeing, updates_urls):
     ],
 )
 @pytest.mark.parametrize("state", [absent, promoted, present])
-def test_parts_that_contradict_each_other(contradiction, state):
+def test_contradictory_name_urls_and_id_are_ambiguous(contradiction, state):
     assert verdict(THREE, state(**contradiction)) == "ambiguous_identity"
 
 
@@ -211,9 +213,9 @@ def test_peer_urls_must_match_for_absent_and_promoted(contradiction, state):
 
 
 def test_started_name_with_an_unstarted_id_is_ambiguous():
-    both = cluster(healthy("m1"), healthy("m2"), unstarted(3))
-    (number,) = (member.member_id for member in both.members if not member.name)
-    assert lookup(both, name="m1", member_id=f"{number:x}") == "ambiguous_identity"
+    observed = cluster(healthy("m1"), healthy("m2"), unstarted(3))
+    (number,) = (member.member_id for member in observed.members if not member.name)
+    assert lookup(observed, name="m1", member_id=f"{number:x}") == "ambiguous_identity"
 
 
 def test_duplicate_peer_urls_are_ambiguous():
@@ -221,9 +223,9 @@ def test_duplicate_peer_urls_are_ambiguous():
 
 
 def test_hex_prefix_resolves_an_ambiguous_id():
-    both = cluster(healthy("m1", member_id=12345), healthy("m2", member_id=0x12345), healthy("m3"))
-    assert lookup(both, member_id="12345") == "ambiguous_identity"
-    assert lookup(both, member_id="0x12345") == "m2"
+    observed = cluster(healthy("m1", member_id=12345), healthy("m2", member_id=0x12345), healthy("m3"))
+    assert lookup(observed, member_id="12345") == "ambiguous_identity"
+    assert lookup(observed, member_id="0x12345") == "m2"
 
 
 def test_present_allows_new_peer_urls():
@@ -237,9 +239,9 @@ def test_old_id_does_not_match_a_replacement_member():
 
 
 def test_dead_members_name_with_its_replacements_url_is_ambiguous():
-    both = cluster(healthy("m1"), healthy("m2"), healthy("m4"), dead("m3"), unstarted_learner(9))
-    assert lookup(both, name="m3", peer_urls=[url(9)]) == "ambiguous_identity"
-    assert lookup(both, peer_urls=[url(9)]) == url(9)
+    observed = cluster(healthy("m1"), healthy("m2"), healthy("m4"), dead("m3"), unstarted_learner(9))
+    assert lookup(observed, name="m3", peer_urls=[url(9)]) == "ambiguous_identity"
+    assert lookup(observed, peer_urls=[url(9)]) == url(9)
 
 
 @pytest.mark.parametrize(

@@ -24,13 +24,13 @@ from tests.unit.plugins.module_utils._core.clusters import (
 )
 
 
-def joining(observed, place, name):
-    """The environment for the member at `url(place)`, started as `name`."""
-    joiner = next(member for member in observed.members if url(place) in member.peer_urls)
+def joining(observed, host_number, name):
+    """Returns the environment for the member at `url(host_number)`, started as `name`."""
+    joiner = next(member for member in observed.members if url(host_number) in member.peer_urls)
     return environment(observed, joiner, name)
 
 
-def test_a_learner_that_joins_three_voters():
+def test_environment_lists_every_member():
     observed = cluster(healthy("m1"), healthy("m2"), dead("m3"), unstarted_learner(4))
     assert joining(observed, 4, "m4") == {
         "ETCD_NAME": "m4",
@@ -52,8 +52,11 @@ def test_joiner_advertises_all_its_peer_urls():
 
 def test_another_member_that_has_not_started_is_named_after_its_id():
     observed = cluster(healthy("m1"), healthy("m2"), unstarted(3), unstarted_learner(4))
-    other = f"member-{id_of('unstarted 3'):x}"
-    assert joining(observed, 4, "m4")["ETCD_INITIAL_CLUSTER"] == f"m1={url(1)},m2={url(2)},m4={url(4)},{other}={url(3)}"
+    generated_name = f"member-{id_of('unstarted 3'):x}"
+    assert (
+        joining(observed, 4, "m4")["ETCD_INITIAL_CLUSTER"]
+        == f"m1={url(1)},m2={url(2)},m4={url(4)},{generated_name}={url(3)}"
+    )
 
 
 def test_unnamed_joiner_is_named_after_its_id():
@@ -83,11 +86,12 @@ def test_duplicate_names_are_made_unique():
 
 @pytest.mark.parametrize("swapped", [False, True])
 def test_generated_name_avoids_existing_names(swapped):
-    one, other = (
-        unstarted(3),
-        healthy(f"member-{id_of('unstarted 3'):x}", [url(2)], member_id=1 if swapped else 1 << 63),
-    )
-    observed = cluster(healthy("m1"), healthy("m4"), *((other, one) if swapped else (one, other)))
+    unnamed = unstarted(3)
+    same_name = healthy(f"member-{id_of('unstarted 3'):x}", [url(2)], member_id=1 if swapped else 1 << 63)
+    members = [unnamed, same_name]
+    if swapped:
+        members.reverse()
+    observed = cluster(healthy("m1"), healthy("m4"), *members)
     names = list(initial_cluster_names(observed).values())
     assert len(set(names)) == len(names) == 4
 
@@ -106,7 +110,8 @@ def test_unparsable_name_is_replaced(name):
 
 def test_the_order_of_the_list_does_not_matter():
     hosts = [healthy("m2"), healthy("m1"), healthy("m1", [url(7)], member_id=0xB2), unstarted_learner(4)]
-    observed, turned = cluster(*hosts), cluster(*reversed(hosts))
+    observed = cluster(*hosts)
+    reordered = cluster(*reversed(hosts))
     assert initial_cluster(observed, initial_cluster_names(observed)) == initial_cluster(
-        turned, initial_cluster_names(turned)
+        reordered, initial_cluster_names(reordered)
     )

@@ -45,7 +45,7 @@ from tests.unit.plugins.module_utils._core.clusters import (
 )
 
 
-def of(version: str, *, size: int = 3) -> Cluster:
+def cluster_on(version: str, *, size: int = 3) -> Cluster:
     return cluster(*voters(size), version=version)
 
 
@@ -62,7 +62,7 @@ def of(version: str, *, size: int = 3) -> Cluster:
     ],
 )
 def test_incompatible_version_is_refused_before_adding(running, release, words):
-    found = refusal(of(running), present("m4", [url(4)], release=release))
+    found = refusal(cluster_on(running), present("m4", [url(4)], release=release))
     assert found.code == "version_unsupported"
     assert words in found.message
 
@@ -79,7 +79,7 @@ def test_incompatible_version_is_refused_before_adding(running, release, words):
     ],
 )
 def test_a_joiner_of_the_same_minor_or_the_next_is_added(running, release):
-    assert verdict(of(running), present("m4", [url(4)], release=release)) == "add_learner m4"
+    assert verdict(cluster_on(running), present("m4", [url(4)], release=release)) == "add_learner m4"
 
 
 def test_in_a_mixed_cluster_the_oldest_member_counts():
@@ -93,7 +93,9 @@ def test_in_a_mixed_cluster_the_oldest_member_counts():
     [(None, "raft_files_unread"), (False, "v2_requests_in_log"), (True, "add_learner m4")],
 )
 def test_3_7_joins_3_6_only_where_the_logs_are_known_to_be_clean(is_log_clean, expected):
-    assert verdict(of("3.6.16"), present("m4", [url(4)], release="3.7.3", is_log_clean=is_log_clean)) == expected
+    assert (
+        verdict(cluster_on("3.6.16"), present("m4", [url(4)], release="3.7.3", is_log_clean=is_log_clean)) == expected
+    )
 
 
 @pytest.mark.parametrize(
@@ -101,30 +103,32 @@ def test_3_7_joins_3_6_only_where_the_logs_are_known_to_be_clean(is_log_clean, e
     [(None, "raft_files_unread"), (False, "v2_requests_in_log"), (True, "add_learner m4")],
 )
 def test_3_6_joins_3_5_only_where_the_logs_are_known_to_be_clean(is_log_clean, expected):
-    assert verdict(of("3.5.34"), present("m4", [url(4)], release="3.6.16", is_log_clean=is_log_clean)) == expected
+    assert (
+        verdict(cluster_on("3.5.34"), present("m4", [url(4)], release="3.6.16", is_log_clean=is_log_clean)) == expected
+    )
 
 
 def test_critical_bug_is_refused_unless_the_cluster_runs_that_version():
-    assert refusal(of("3.6.16"), present("m4", [url(4)], release="3.6.2")).code == "version_bug"
+    assert refusal(cluster_on("3.6.16"), present("m4", [url(4)], release="3.6.2")).code == "version_bug"
     accepted = present("m4", [url(4)], release="3.6.2", accept=("version_bug",))
-    assert verdict(of("3.6.16"), accepted) == "add_learner m4"
-    assert verdict(of("3.6.2"), present("m4", [url(4)], release="3.6.2")) == "add_learner m4"
+    assert verdict(cluster_on("3.6.16"), accepted) == "add_learner m4"
+    assert verdict(cluster_on("3.6.2"), present("m4", [url(4)], release="3.6.2")) == "add_learner m4"
 
 
 def test_untested_minor_version_warns():
-    (warning,) = warnings(of("3.7.3"), present("m4", [url(4)], release="3.8.0"))
+    (warning,) = warnings(cluster_on("3.7.3"), present("m4", [url(4)], release="3.8.0"))
     assert "etcd 3.8.0 is untested" in warning
-    assert "etcd 3.8.1 is untested" in warnings(of("3.8.1"), present("m4", [url(4)]))[0]
+    assert "etcd 3.8.1 is untested" in warnings(cluster_on("3.8.1"), present("m4", [url(4)]))[0]
 
 
 def test_join_warns_against_defragmenting_on_affected_versions():
-    (warning,) = warnings(of("3.5.16"), present("m4", [url(4)]))
+    (warning,) = warnings(cluster_on("3.5.16"), present("m4", [url(4)]))
     assert "do not defragment until the new member is promoted" in warning
 
 
 @pytest.mark.parametrize("release", ["", "3.6.16", "3.5.34", "3.7.3"])
 def test_downgrade_blocks_adding(release):
-    found = refusal(downgrading(of("3.6.16")), present("m4", [url(4)], release=release))
+    found = refusal(downgrading(cluster_on("3.6.16")), present("m4", [url(4)], release=release))
     assert found.code == "downgrade_in_progress"
     assert "a downgrade to 3.5.0 is in progress" in found.message
 
@@ -150,34 +154,39 @@ def planned(observed: Cluster, *hosts: Host, **consents: Any) -> Deployment | Re
 
 
 def moves(observed: Cluster, *hosts: Host, **consents: Any) -> str:
-    """The moves, or the code of the refusal."""
+    """Returns the moves, or the code of the refusal."""
     found = planned(observed, *hosts, **consents)
-    return found.code if isinstance(found, Refusal) else ", ".join(f"{one.action} {one.name}" for one in found.moves)
+    if isinstance(found, Refusal):
+        return found.code
+    return ", ".join(f"{move.action} {move.name}" for move in found.moves)
 
 
-CLEAN, DIRTY = RaftFiles(last_index=9), RaftFiles(last_v2_request_index=8, last_index=9)
+CLEAN = RaftFiles(last_index=9)
+DIRTY = RaftFiles(last_v2_request_index=8, last_index=9)
 JOINS = "add_learner m4, start m4, promote m4"
 
 
-def three(*files: RaftFiles | None) -> list[Host]:
-    return [member(f"m{number}", raft_files=one) for number, one in enumerate(files or (None,) * 3, 1)]
+def three_hosts(*files: RaftFiles | None) -> list[Host]:
+    if not files:
+        files = (None, None, None)
+    return [member(f"m{number}", raft_files=raft_files) for number, raft_files in enumerate(files, 1)]
 
 
 def test_old_binary_is_refused_and_listed_in_the_checks():
-    found = planned(of("3.6.16"), *three(), newcomer("3.5.34"))
+    found = planned(cluster_on("3.6.16"), *three_hosts(), newcomer("3.5.34"))
     assert isinstance(found, Refusal)
     assert found.findings == (CheckResult("m4", "joins with etcd 3.5.34", BLOCKING, "version_unsupported"),)
 
 
 def test_compatible_binary_is_listed_in_the_checks():
-    found = planned(of("3.6.16"), *three(), newcomer("3.6.16"))
+    found = planned(cluster_on("3.6.16"), *three_hosts(), newcomer("3.6.16"))
     assert isinstance(found, Deployment)
     assert found.findings == (CheckResult("m4", "joins with etcd 3.6.16", PASSES),)
 
 
 def test_dead_member_is_kept_if_its_replacement_is_incompatible():
     observed = cluster(healthy("m1"), healthy("m2"), dead("m3"), version="3.6.16")
-    hosts = [*three()[:2], Host("m3", (url(3),), release="3.5.34")]
+    hosts = [*three_hosts()[:2], Host("m3", (url(3),), release="3.5.34")]
     assert moves(observed, *hosts) == "version_unsupported"
 
 
@@ -193,7 +202,7 @@ def test_dead_member_is_kept_if_its_replacement_is_incompatible():
     ],
 )
 def test_raft_files_decide_whether_3_7_joins_3_6(files, expected):
-    assert moves(of("3.6.16"), *three(*files), newcomer("3.7.3")) == expected
+    assert moves(cluster_on("3.6.16"), *three_hosts(*files), newcomer("3.7.3")) == expected
 
 
 @pytest.mark.parametrize(
@@ -206,24 +215,27 @@ def test_raft_files_decide_whether_3_7_joins_3_6(files, expected):
     ],
 )
 def test_raft_files_decide_whether_3_6_joins_3_5(second, expected):
-    assert moves(of("3.5.34"), *three(CLEAN, second, CLEAN), newcomer("3.6.16")) == expected
+    assert moves(cluster_on("3.5.34"), *three_hosts(CLEAN, second, CLEAN), newcomer("3.6.16")) == expected
 
 
 def test_unread_raft_files_can_be_accepted():
-    assert moves(of("3.6.16"), *three(), newcomer("3.7.3"), accept=frozenset(("raft_files_unread",))) == JOINS
+    assert (
+        moves(cluster_on("3.6.16"), *three_hosts(), newcomer("3.7.3"), accept=frozenset(("raft_files_unread",)))
+        == JOINS
+    )
 
 
 def test_unstarted_member_is_checked_before_it_starts():
     observed = cluster(*voters(3), unstarted_learner(4), version="3.6.16")
-    assert moves(observed, *three(), newcomer("3.6.16")) == "start m4, promote m4"
-    assert moves(observed, *three(), newcomer("3.5.34")) == "version_unsupported"
+    assert moves(observed, *three_hosts(), newcomer("3.6.16")) == "start m4, promote m4"
+    assert moves(observed, *three_hosts(), newcomer("3.5.34")) == "version_unsupported"
     voter = cluster(*voters(3), unstarted(4), version="3.6.16")
-    assert moves(downgrading(voter), *three(), newcomer("3.6.16")) == "downgrade_in_progress"
+    assert moves(downgrading(voter), *three_hosts(), newcomer("3.6.16")) == "downgrade_in_progress"
 
 
 def test_restart_with_a_newer_minor_binary_suggests_the_upgrade():
     hosts = [member("m1"), member("m2", outdated=("ETCD_NAME",), release="3.7.3+vendor"), member("m3")]
-    found = planned(of("3.6.16"), *hosts)
+    found = planned(cluster_on("3.6.16"), *hosts)
     assert isinstance(found, Refusal)
     assert found.code == "version_unsupported"
     assert found.message.index("3.6.16") < found.message.index("3.7.3+vendor")
@@ -234,11 +246,11 @@ def test_restart_with_a_newer_minor_binary_suggests_the_upgrade():
 @pytest.mark.parametrize("release", ["3.6.16", "3.6.12", ""])
 def test_restart_with_the_same_minor_is_allowed(release):
     hosts = [member("m1"), member("m2", outdated=("ETCD_NAME",), release=release), member("m3")]
-    assert moves(of("3.6.16"), *hosts) == "restart m2"
+    assert moves(cluster_on("3.6.16"), *hosts) == "restart m2"
 
 
 def test_deployment_warns_about_an_untested_version():
-    found = planned(of("3.8.0"), *three())
+    found = planned(cluster_on("3.8.0"), *three_hosts())
     assert isinstance(found, Deployment)
     assert "etcd 3.8.0 is untested" in found.warnings[0]
 

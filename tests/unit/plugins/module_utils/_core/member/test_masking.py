@@ -30,6 +30,21 @@ def test_masking_matches_ansible(value, secret):
     assert is_masked(value, secret) == (remove_values(value, {secret} if secret else set()) != value)
 
 
+@pytest.mark.parametrize(
+    ("value", "secret", "expected"),
+    [
+        (["m1", "m2"], "2", True),
+        ({"port": 2380}, "23", True),
+        ({"port": 2380}, "port", False),
+        (True, "True", False),
+        (None, "None", False),
+        ("m1", "", False),
+    ],
+)
+def test_only_strings_and_numbers_in_values_are_masked(value, secret, expected):
+    assert is_masked(value, secret) is expected
+
+
 MASKED = [
     (present("m4", [url(4)], password="m4"), "m4"),  # its name
     (present("m4", [url(4)], password="m"), "m"),  # a part of every name
@@ -70,6 +85,11 @@ def test_masking_is_checked_for_an_unstarted_member():
     assert isinstance(found, Refusal)
     assert found.code == codes.MASKED_RESULT
     assert isinstance(plan(observed, present("m4", [url(4)], password="other")), Plan)
+
+
+def test_previous_password_is_also_checked():
+    goal = present("m4", [url(4)], password="unrelated", previous_password="m4")
+    assert plan(cluster(*voters(3)), goal).code == codes.MASKED_RESULT
 
 
 def test_goal_repr_omits_the_password():

@@ -96,7 +96,7 @@ LOOK_ALIKES = {
 
 @pytest.mark.parametrize("state", LOOK_ALIKES)
 @pytest.mark.parametrize("goal", [JOIN, promoted("m9", [url(9)]), replace(promoted("m9", [url(9)]), assumes_join=True)])
-def test_look_alike_has_no_quorum(state, goal):
+def test_similar_outage_is_refused_as_no_quorum(state, goal):
     found = refusal(LOOK_ALIKES[state], goal)
     assert (found.code, found.retry_policy, found.next_step) == ("no_quorum", ELECTION, terms.RESTORE_QUORUM)
 

@@ -56,27 +56,31 @@ NEW_ID = 0xABCDEF
 
 def steps_of(observed: Cluster, goal) -> tuple[Step, ...]:
     found = plan(observed, goal)
-    event(
-        found.code if isinstance(found, Refusal) else ", ".join(step.action for step in found.steps) or "nothing to do"
-    )
-    return () if isinstance(found, Refusal) else found.steps
+    if isinstance(found, Refusal):
+        event(found.code)
+        return ()
+    event(", ".join(step.action for step in found.steps) or "nothing to do")
+    return found.steps
 
 
 def each_step(observed: Cluster, steps: tuple[Step, ...]):
-    """Each step with the cluster before and after it; a new member gets NEW_ID."""
+    """Yields each step with the cluster before and after it; a new member gets NEW_ID."""
     for step in steps:
-        before, observed = observed, project(observed, step._replace(member_id=step.member_id or NEW_ID))
+        before = observed
+        observed = project(observed, step._replace(member_id=step.member_id or NEW_ID))
         yield step, before, observed
 
 
 def projected_quorum(step: Step, after: Cluster) -> Quorum:
-    """The quorum after a step, counting a new learner as a voting member."""
+    """Returns the quorum after a step, counting a new learner as a voting member."""
     quorum = quorum_of(after)
     return Quorum(quorum.voters + 1, quorum.healthy) if step.action == ADD_LEARNER else quorum
 
 
 def leaves_enough_healthy_voters(step: Step, before: Cluster, after: Cluster) -> bool:
-    """Exempts adding a learner to a single member, removing a learner and transferring leadership: no vote changes.
+    """Returns whether the healthy voting members are a quorum after the step.
+
+    Exempts adding a learner to a single member, removing a learner and transferring leadership: no vote changes.
 
     When an unreachable member is removed, a member with a NOSPACE alarm counts as healthy because it still votes.
     """
@@ -260,7 +264,7 @@ def matches(member: Member, identity: Identity) -> bool:
     st.sets(st.integers(1, 0x1111), max_size=2),
     st.booleans(),
 )
-@example(cluster(*(healthy("pg", [f"http://10.0.0.{n}:2380"], n) for n in (2, 3))), "pg", [], {1}, False)
+@example(cluster(*(healthy("pg", [f"http://10.0.0.{number}:2380"], number) for number in (2, 3))), "pg", [], {1}, False)
 def test_lookup_never_matches_partially(observed, name, urls, ids, updates_urls):
     identity = Identity(name, tuple(sorted({normalise_one(url) for url in urls})), tuple(sorted(ids)))
     found = find(observed, identity, updates_urls)

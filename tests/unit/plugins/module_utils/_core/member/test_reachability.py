@@ -65,7 +65,7 @@ LISTENERS = (
 
 
 def joining(*states, joiner=None, has_connected=False, **facts):
-    """Three voters, whose links to m4 have these states."""
+    """Returns a cluster of three voters, whose links to m4 have these states."""
     joiner = joiner or learner("m4")
     links = tuple(
         Link(id_of(f"m{number}"), joiner.record.member_id, state, has_connected=has_connected)
@@ -74,12 +74,12 @@ def joining(*states, joiner=None, has_connected=False, **facts):
     return cluster(*voters(3), joiner, links=links, **facts)
 
 
-def split(size, *pairs, **facts):
+def with_disconnected(size, *pairs, **facts):
     numbered = tuple(tuple(sorted(id_of(f"m{number}") for number in pair)) for pair in pairs)
     return cluster(*voters(size), disconnected_pairs=numbered, **facts)
 
 
-def step(observed, goal):
+def next_step(observed, goal):
     return wording(refusal(observed, goal).next_step, MODULE)
 
 
@@ -108,7 +108,7 @@ def test_every_voter_must_be_able_to_connect(states, expected):
 def test_the_refusal_names_the_voters_and_the_url_and_can_be_accepted():
     observed = joining(BROKEN, WORKING, BROKEN)
     message = refusal(observed, promoted("m4")).message
-    assert [one for one in ("m1", "m2", "m3", url(4)) if one in message] == ["m1", "m3", url(4)]
+    assert [text for text in ("m1", "m2", "m3", url(4)) if text in message] == ["m1", "m3", url(4)]
     assert verdict(observed, promoted("m4", accept=("peer_url_unreachable",))) == "promote m4"
 
 
@@ -140,7 +140,7 @@ def test_a_silent_learner_is_unreachable_only_if_the_leader_has_never_connected(
     assert verdict(joining(BROKEN, joiner=joiner), goal) == "peer_url_unreachable"
     assert verdict(joining(BROKEN, joiner=joiner, has_connected=True), goal) == otherwise
     assert verdict(joining(SUSPECT, joiner=joiner), goal) == otherwise
-    assert "state: absent" in step(joining(BROKEN, joiner=joiner), goal)
+    assert "state: absent" in next_step(joining(BROKEN, joiner=joiner), goal)
 
 
 def test_a_silent_learner_at_its_client_url_is_unreachable_unless_a_voter_has_connected():
@@ -164,31 +164,33 @@ def test_a_plan_leaves_the_links_of_a_learner_to_its_promotion(state):
 
 
 def test_the_only_link_between_two_members_is_neither_removed_nor_stopped():
-    observed = split(3, (2, 3))
+    observed = with_disconnected(3, (2, 3))
     assert quorum_of(observed).fault_tolerance == 0
     for goal in (absent("m1"), absent("m1", move_leader=False), Goal(STOPPABLE, identity("m1"))):
         found = refusal(observed, goal)
         assert (found.code, found.after.healthy, found.after.size) == ("would_lose_quorum", 1, 2)
-        assert url(2) in step(observed, goal)
-        assert url(3) in step(observed, goal)
+        assert url(2) in next_step(observed, goal)
+        assert url(3) in next_step(observed, goal)
 
 
 def test_the_disconnected_members_can_be_stopped_removed_and_corrected():
-    observed = split(3, (2, 3), probes=(Probe(url(9), True),))
+    observed = with_disconnected(3, (2, 3), probes=(Probe(url(9), True),))
     assert verdict(observed, Goal(STOPPABLE, identity("m2"))) == "nothing to do"
     assert verdict(observed, absent("m2")) == "remove m2"
     assert verdict(observed, present("m2", [url(9)])) == "update_peer_urls m2"
 
 
 def test_a_star_without_any_connected_quorum_can_be_corrected():
-    observed = split(5, *itertools.combinations((2, 3, 4, 5), 2), probes=(Probe(url(9), True),))
+    observed = with_disconnected(5, *itertools.combinations((2, 3, 4, 5), 2), probes=(Probe(url(9), True),))
     assert verdict(observed, present("m2", [url(9)])) == "update_peer_urls m2"
 
 
 def test_a_plan_removes_the_first_member_only_after_a_correction():
     def planned(second_url):
         wanted = [DesiredMember("m2", (second_url,), True), DesiredMember("m3", (url(3),), True)]
-        return [move.refusal.code if move.refusal else move.action for move in moves(split(3, (2, 3)), wanted)]
+        return [
+            move.refusal.code if move.refusal else move.action for move in moves(with_disconnected(3, (2, 3)), wanted)
+        ]
 
     assert planned(url(2)) == ["would_lose_quorum"]
     assert planned(url(9)) == ["update_peer_urls", "move_leader", "remove"]
@@ -197,38 +199,42 @@ def test_a_plan_removes_the_first_member_only_after_a_correction():
 @pytest.mark.parametrize(("action", "is_conditional"), [("restart", True), ("update_peer_urls", False)])
 def test_a_plan_promises_no_fault_tolerance_that_depends_on_a_broken_link(action, is_conditional):
     hosts = [Host(f"m{number}", (url(number),)) for number in (1, 2, 3)]
-    text = plan_text(split(3, (2, 3)), hosts, Deployment((Move(action, id_of("m2"), "m2", (url(2),)),)))
+    text = plan_text(with_disconnected(3, (2, 3)), hosts, Deployment((Move(action, id_of("m2"), "m2", (url(2),)),)))
     assert text.endswith("tolerates 1\n") != is_conditional
 
 
 @pytest.mark.parametrize("pair", [(2, 3), (2, 4), (3, 4)])
 def test_leadership_moves_to_a_member_that_reaches_all(pair):
     (free,) = {2, 3, 4} - set(pair)
-    observed = split(4, pair)
+    observed = with_disconnected(4, pair)
     assert verdict(observed, absent("m1")) == f"move_leader m{free}, remove m1"
     assert verdict(observed, Goal(FOLLOWER, identity("m1"))) == f"move_leader m{free}"
     assert verdict(observed, Goal(LEADER, identity(f"m{pair[0]}"))) == "member_unhealthy"
 
 
 def test_the_minimum_fault_tolerance_counts_links():
-    assert verdict(split(5, (2, 3)), absent("m5", min_fault_tolerance=1)) == "below_min_fault_tolerance"
-    assert verdict(split(5, (2, 3)), absent("m2", min_fault_tolerance=1)) == "remove m2"
+    assert verdict(with_disconnected(5, (2, 3)), absent("m5", min_fault_tolerance=1)) == "below_min_fault_tolerance"
+    assert verdict(with_disconnected(5, (2, 3)), absent("m2", min_fault_tolerance=1)) == "remove m2"
 
 
 @given(st.data(), st.integers(3, 7))
 def test_the_fault_tolerance_is_the_most_failures_that_always_leave_a_connected_quorum(data, size):
     cut = data.draw(st.sets(st.sampled_from(list(itertools.combinations(range(2, size + 1), 2)))))
     members = frozenset(range(1, size + 1))
-    subsets = [frozenset(some) for count in range(size + 1) for some in itertools.combinations(members, count)]
-    quorums = [one for one in subsets if 2 * len(one) > size and not any(one >= set(pair) for pair in cut)]
-    fatal = min(len(lost) for lost in subsets if not any(one <= members - lost for one in quorums))
-    assert quorum_of(split(size, *cut)).fault_tolerance == max(fatal - 1, 0)
+    subsets = []
+    for count in range(size + 1):
+        subsets.extend(map(frozenset, itertools.combinations(members, count)))
+    majorities = [subset for subset in subsets if 2 * len(subset) > size]
+    quorums = [majority for majority in majorities if not any(majority.issuperset(pair) for pair in cut)]
+    fatal_losses = [lost for lost in subsets if all(lost & quorum for quorum in quorums)]
+    fatal = min(len(lost) for lost in fatal_losses)
+    assert quorum_of(with_disconnected(size, *cut)).fault_tolerance == max(fatal - 1, 0)
 
 
 def test_each_unreachable_member_is_a_finding():
     links = tuple(Link(id_of(source), id_of(target), BROKEN) for source, target in (("m2", "m3"), ("m3", "m2")))
-    found = concerns(split(3, (2, 3), links=(*links, Link(id_of("m2"), id_of("m1"), SUSPECT))))
-    assert [(one.code, one.member) for one in found] == [
+    found = concerns(with_disconnected(3, (2, 3), links=(*links, Link(id_of("m2"), id_of("m1"), SUSPECT))))
+    assert [(finding.code, finding.member) for finding in found] == [
         ("peer_url_unreachable", "m2"),
         ("peer_url_unreachable", "m3"),
         ("no_fault_tolerance", ""),
@@ -237,11 +243,11 @@ def test_each_unreachable_member_is_a_finding():
 
 
 @pytest.mark.parametrize(("reverse_is_written", "members"), [(False, ["m3"]), (True, ["m2", "m3"])])
-def test_a_closed_port_is_not_also_blamed_on_the_member_that_lost_its_caller(reverse_is_written, members):
+def test_closed_port_is_reported_only_for_its_own_member(reverse_is_written, members):
     inactive = Link(id_of("m3"), id_of("m2"), BROKEN, has_connected=True, loses_messages=True)
     reverse = Link(id_of("m2"), id_of("m3"), BROKEN, has_connected=True, loses_messages=reverse_is_written)
     found = concerns(cluster(*voters(3), links=(inactive, reverse)))
-    assert [one.member for one in found] == members
+    assert [finding.member for finding in found] == members
 
 
 # Next steps
@@ -249,7 +255,7 @@ def test_a_closed_port_is_not_also_blamed_on_the_member_that_lost_its_caller(rev
 
 @pytest.mark.parametrize("listener", LISTENERS)
 def test_a_running_learner_joins_again_unless_its_url_is_right(listener):
-    advice = step(joining(BROKEN, probes=found_at(url(4), listener)), promoted("m4"))
+    advice = next_step(joining(BROKEN, probes=found_at(url(4), listener)), promoted("m4"))
     assert ("state: absent" in advice) == (listener != model.PEER_PORT)
     assert ("firewalls" in advice) == (listener in ("", model.PEER_PORT, model.UNIDENTIFIED))
     assert ("client port" in advice) == (listener == model.CLIENT_PORT)
@@ -258,21 +264,23 @@ def test_a_running_learner_joins_again_unless_its_url_is_right(listener):
 @pytest.mark.parametrize(("version", "name", "count"), [("3.5.34", "m4", 1), ("3.5.34", "m3", 0), ("3.7.0", "m4", 0)])
 def test_the_update_of_a_learner_on_3_5_warns_about_the_upgrade(version, name, count):
     observed = cluster(*voters(3), learner("m4"), version=version, probes=(Probe(url(9), True),))
-    observed = observed if name == "m4" else replace(observed, members=observed.members[:3])
+    if name != "m4":
+        observed = replace(observed, members=observed.members[:3])
     assert len(warnings(observed, present(name, [url(9)]))) == count
 
 
 def test_peer_certificates_are_suspected_only_with_tls():
     secure = learner("m4", peer_urls=["https://10.0.0.4:2380"])
-    assert "certificates" in step(joining(BROKEN, joiner=secure), promoted("m4"))
-    assert "certificates" not in step(joining(BROKEN), promoted("m4"))
+    assert "certificates" in next_step(joining(BROKEN, joiner=secure), promoted("m4"))
+    assert "certificates" not in next_step(joining(BROKEN), promoted("m4"))
 
 
 @pytest.mark.parametrize("listener", LISTENERS)
 @pytest.mark.parametrize("joiner", [unstarted_learner(4), unstarted(4)], ids=["learner", "voter"])
 def test_a_member_is_not_simply_told_to_start_on_an_address_that_is_taken(listener, joiner):
-    observed, goal = joining(joiner=joiner, probes=found_at(url(4), listener)), promoted(peer_urls=[url(4)])
-    advice = step(observed, goal)
+    observed = joining(joiner=joiner, probes=found_at(url(4), listener))
+    goal = promoted(peer_urls=[url(4)])
+    advice = next_step(observed, goal)
     assert advice.startswith("Start etcd") == (not listener)
     assert advice.startswith("Another cluster") == (listener == model.OTHER_CLUSTER)
     assert ("move its data" in advice) == (listener not in (model.CLIENT_PORT, model.OTHER_MEMBER))
@@ -282,7 +290,7 @@ def test_a_member_is_not_simply_told_to_start_on_an_address_that_is_taken(listen
 @pytest.mark.parametrize("listener", LISTENERS)
 def test_a_silent_learner_is_removed_only_if_another_cluster_has_its_address(listener):
     observed = joining(joiner=dead_learner("m4"), probes=found_at(url(4), listener))
-    assert ("state: absent" in step(observed, promoted("m4"))) == (listener == model.OTHER_CLUSTER)
+    assert ("state: absent" in next_step(observed, promoted("m4"))) == (listener == model.OTHER_CLUSTER)
 
 
 def test_other_refusals_need_no_probe():

@@ -59,9 +59,10 @@ def test_leadership_never_goes_to_a_learner():
 
 
 def test_lower_id_wins_a_leadership_tie():
-    a, b = healthy("m2", member_id=7), healthy("m3", member_id=8)
-    for others in ((a, b), (b, a)):
-        assert verdict(cluster(healthy("m1"), *others, leader="m1"), absent("m1")) == "move_leader m2, remove m1"
+    lower = healthy("m2", member_id=7)
+    higher = healthy("m3", member_id=8)
+    for followers in ((lower, higher), (higher, lower)):
+        assert verdict(cluster(healthy("m1"), *followers, leader="m1"), absent("m1")) == "move_leader m2, remove m1"
 
 
 def test_unreachable_leader_is_removed_without_a_transfer():

@@ -31,10 +31,10 @@ from tests.unit.plugins.module_utils._core.clusters import (
 )
 
 
-@pytest.mark.parametrize(("of_another", "expected"), [("", "peer_url_unreachable"), ("so", "update_peer_urls m2")])
-def test_new_address_is_verified_as_fully_as_existing_ones(of_another, expected):
-    """`of_another` is the reason why m1 was only partly verified."""
-    probes = (Probe(url(22), True, "its certificate is not known"), Probe(url(1), True, of_another))
+@pytest.mark.parametrize(("baseline_reason", "expected"), [("", "peer_url_unreachable"), ("so", "update_peer_urls m2")])
+def test_new_address_is_verified_as_fully_as_existing_ones(baseline_reason, expected):
+    """`baseline_reason` is the reason why m1 was only partly verified."""
+    probes = (Probe(url(22), True, "its certificate is not known"), Probe(url(1), True, baseline_reason))
     assert verdict(cluster(*voters(3), probes=probes), present("m2", [url(22)])) == expected
 
 

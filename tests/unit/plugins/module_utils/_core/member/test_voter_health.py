@@ -51,8 +51,10 @@ def test_refusal_asks_for_the_endpoints_of_members_that_advertise_no_address(hos
         members=tuple(replace(member, client_urls=urls) for member in observed.members),
         unclaimed_endpoints=tuple(url(2 + number) for number in range(dead_endpoints)),
     )
-    gates = [replace(absent("m2"), state=state) for state in ("stoppable", "running", "leader")]
-    for goal in (JOIN_M4, absent("m2"), *gates) if not dead_endpoints else (JOIN_M4,):
+    goals = [JOIN_M4]
+    if not dead_endpoints:
+        goals += [replace(absent("m2"), state=state) for state in ("absent", "stoppable", "running", "leader")]
+    for goal in goals:
         assert ("advertise-client-urls" in module_step(refusal(observed, goal))) is is_hidden
 
 

@@ -91,10 +91,6 @@ class Case:
         return cluster
 
 
-def repeated(code: str, *after: str) -> tuple[str, ...]:
-    return (code, *after)
-
-
 UNCERTAIN = sorted(errors.UNCERTAIN)
 CONFLICT_ERRORS = sorted(retries.CONFLICT_ERRORS - {errors.MEMBER_NOT_FOUND, errors.MEMBER_ID_EXISTS})
 ID_TAKEN = (errors.MEMBER_NOT_FOUND, errors.MEMBER_ID_EXISTS)
@@ -184,10 +180,16 @@ def check(case: Case) -> None:
     result = run(cluster, case.goal)
     done = case.done if case.done is not None else (ACTIONS[case.call],)
     assert result.end == case.end, result
-    assert result.done == (done if case.end == "done" else ())
+    if case.end == "done":
+        assert result.done == done
+    else:
+        assert result.done == ()
     assert cluster.count(case.call) == case.requests
-    link_evidence = ("cluster_unsettled",) if case.goal == PROMOTE else ()
-    assert result.waits == (*link_evidence, *case.waits)
+    if case.goal == PROMOTE:
+        # A promotion first waits for the evidence that the voting members can connect to the learner.
+        assert result.waits == ("cluster_unsettled", *case.waits)
+    else:
+        assert result.waits == case.waits
     if not case.waits:
         assert [pause for pause in cluster.clock.pauses if pause != 0.02] == list(case.pauses)
     if case.end != "done":
@@ -196,11 +198,13 @@ def check(case: Case) -> None:
 
 
 def check_lock(cluster: ScriptedCluster) -> None:
-    """Each change and its preceding observation happen under the lock, which is released at the end."""
-    is_held = has_observed = False
+    """Asserts that each change and the observation before it hold the lock, and that the lock is released."""
+    is_held = False
+    has_observed = False
     for call in cluster.calls:
         if call in LOCKING:
-            is_held, has_observed = call == "lock", False
+            is_held = call == "lock"
+            has_observed = False
         elif call == "status":
             has_observed = is_held
         else:
@@ -254,11 +258,11 @@ def test_no_lock_is_acquired_without_changes():
 def test_concurrent_addition_is_not_reported_as_done():
     cluster = ScriptedCluster(1)
 
-    def overtaken() -> str:
+    def add_concurrently() -> str:
         cluster.add(NEW)
         return errors.PEER_URL_EXISTS
 
-    cluster.script("add", overtaken)
+    cluster.script("add", add_concurrently)
     assert run(cluster, ADD) == Result("done", (), ())
     assert cluster.count("add") == 1
 
@@ -267,11 +271,11 @@ def test_conflict_on_retry_is_reported_as_done():
     """The first request got no response, so it may have added the member."""
     cluster = ScriptedCluster(1)
 
-    def overtaken() -> str:
+    def add_concurrently() -> str:
         cluster.add(NEW)
         return errors.PEER_URL_EXISTS
 
-    cluster.script("add", errors.TIMEOUT, overtaken)
+    cluster.script("add", errors.TIMEOUT, add_concurrently)
     assert run(cluster, ADD).done == ("add_learner",)
 
 
@@ -415,15 +419,16 @@ def test_unresponsive_cluster_gets_time_for_an_election():
 def test_login_failure_gets_time_for_an_election(times, end, monkeypatch):
     """This also applies to the first observation."""
     leaderless = EndpointHealth("http://10.0.0.1:2379", unhealthy_reason="RAFT NO LEADER")
-    cluster, refused = ScriptedCluster(1), [login_unavailable((leaderless,))] * times
+    cluster = ScriptedCluster(1)
+    refused = [login_unavailable((leaderless,))] * times
     observe = apply_module.observe
 
-    def look(pool, on_wait):
+    def observe_after_refusals(pool, on_wait):
         if refused:
             raise Refused(refused.pop())
         return observe(pool)
 
-    monkeypatch.setattr(apply_module, "observe", look)
+    monkeypatch.setattr(apply_module, "observe", observe_after_refusals)
     result = run(cluster, ADD)
     assert (result.end, result.waits[0]) == (end, "no_quorum")
     assert cluster.clock.now < 107
@@ -437,7 +442,7 @@ def test_stalled_learner_fails_before_the_wait_timeout():
     assert 130 < cluster.clock.now < 135
 
 
-def test_a_learner_has_as_long_as_its_snapshot_takes():
+def test_promotion_waits_for_a_long_snapshot_transfer():
     cluster = ScriptedCluster(3, 1)
     cluster.snapshot_until = {4: cluster.clock.now + 100}
     assert run(cluster, PROMOTE, wait_timeout=900.0).done == ("promote",)
@@ -491,12 +496,12 @@ def test_repeated_lock_expiry_fails_the_run():
     """An observation that outlasts the lock must not be acted on."""
     cluster = ScriptedCluster(1)
 
-    def run_out() -> None:
+    def expire_lock() -> None:
         cluster.clock.now += 1000
 
     cluster.script("unlock", *[OK] * 20)
     for _ in range(20):
-        cluster.script("lock", run_out)
+        cluster.script("lock", expire_lock)
     found = run(cluster, ADD)
     assert found.end == errors.TIMEOUT
     assert "lock expired" in found.message

@@ -13,7 +13,7 @@ from tests.unit.plugins.module_utils._operations.scripted_cluster import Scripte
 
 @pytest.fixture(autouse=True)
 def no_background_requests(monkeypatch):
-    """The thread that advances the log would open real connections."""
+    """Returns the thread that advances the log would open real connections."""
     monkeypatch.setattr(restart, "_ADVANCE_SECONDS", 3600)
 
 

@@ -26,7 +26,7 @@ from tests.unit.plugins.module_utils._core.clusters import (
 OK = "ok"
 LOSES = "would_lose_quorum"
 FIRST = "remove_unhealthy_first"
-NONE = "no_quorum"
+NO_QUORUM = "no_quorum"
 LAST = "last_member"
 
 # Old rule (3.4, and up to 3.5.29 and 3.6.10): no member can be added while a voting member is down. New rule: a quorum
@@ -34,157 +34,176 @@ LAST = "last_member"
 OLD = ("3.4.0", "3.4.23", "3.4.45", "3.5.0", "3.5.16", "3.5.29", "3.6.0", "3.6.10")
 NEW = ("3.5.30", "3.5.33", "3.6.11", "3.6.14", "3.7.0", "3.7.1")
 
-# voters, dead: add a learner (old, new), add a voter (old, new), promote, remove a healthy one, remove a dead one,
-# update
-PERMISSIONS = {
+# The columns of EXPECTED.
+ADD_LEARNER_OLD = 0
+ADD_LEARNER_NEW = 1
+ADD_VOTER_OLD = 2
+ADD_VOTER_NEW = 3
+PROMOTE = 4
+REMOVE_HEALTHY = 5
+REMOVE_DEAD = 6
+UPDATE = 7
+
+# The key is the number of voting members, and how many of them are down. None means that no such member exists.
+EXPECTED = {
     (1, 0): (OK, OK, LOSES, LOSES, OK, LAST, None, OK),
-    (1, 1): (NONE, NONE, NONE, NONE, NONE, None, NONE, None),
+    (1, 1): (NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, None, NO_QUORUM, None),
     (2, 0): (OK, OK, OK, OK, OK, OK, None, OK),
-    (2, 1): (NONE, NONE, NONE, NONE, NONE, NONE, NONE, NONE),
-    (2, 2): (NONE, NONE, NONE, NONE, NONE, None, NONE, None),
+    (2, 1): (NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM),
+    (2, 2): (NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, None, NO_QUORUM, None),
     (3, 0): (OK, OK, OK, OK, OK, OK, None, OK),
     (3, 1): (LOSES, LOSES, LOSES, LOSES, OK, LOSES, OK, OK),
-    (3, 2): (NONE, NONE, NONE, NONE, NONE, NONE, NONE, NONE),
-    (3, 3): (NONE, NONE, NONE, NONE, NONE, None, NONE, None),
+    (3, 2): (NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM),
+    (3, 3): (NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, None, NO_QUORUM, None),
     (4, 0): (OK, OK, OK, OK, OK, OK, None, OK),
     (4, 1): (FIRST, OK, FIRST, OK, OK, OK, OK, OK),
-    (4, 2): (NONE, NONE, NONE, NONE, NONE, NONE, NONE, NONE),
-    (4, 3): (NONE, NONE, NONE, NONE, NONE, NONE, NONE, NONE),
-    (4, 4): (NONE, NONE, NONE, NONE, NONE, None, NONE, None),
+    (4, 2): (NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM),
+    (4, 3): (NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM),
+    (4, 4): (NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, None, NO_QUORUM, None),
     (5, 0): (OK, OK, OK, OK, OK, OK, None, OK),
     (5, 1): (FIRST, OK, FIRST, OK, OK, OK, OK, OK),
     (5, 2): (LOSES, LOSES, LOSES, LOSES, OK, LOSES, OK, OK),
-    (5, 3): (NONE, NONE, NONE, NONE, NONE, NONE, NONE, NONE),
-    (5, 4): (NONE, NONE, NONE, NONE, NONE, NONE, NONE, NONE),
-    (5, 5): (NONE, NONE, NONE, NONE, NONE, None, NONE, None),
+    (5, 3): (NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM),
+    (5, 4): (NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM),
+    (5, 5): (NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, None, NO_QUORUM, None),
     (6, 0): (OK, OK, OK, OK, OK, OK, None, OK),
     (6, 1): (FIRST, OK, FIRST, OK, OK, OK, OK, OK),
     (6, 2): (FIRST, OK, FIRST, OK, OK, OK, OK, OK),
-    (6, 3): (NONE, NONE, NONE, NONE, NONE, NONE, NONE, NONE),
-    (6, 4): (NONE, NONE, NONE, NONE, NONE, NONE, NONE, NONE),
-    (6, 5): (NONE, NONE, NONE, NONE, NONE, NONE, NONE, NONE),
-    (6, 6): (NONE, NONE, NONE, NONE, NONE, None, NONE, None),
+    (6, 3): (NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM),
+    (6, 4): (NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM),
+    (6, 5): (NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM),
+    (6, 6): (NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, None, NO_QUORUM, None),
     (7, 0): (OK, OK, OK, OK, OK, OK, None, OK),
     (7, 1): (FIRST, OK, FIRST, OK, OK, OK, OK, OK),
     (7, 2): (FIRST, OK, FIRST, OK, OK, OK, OK, OK),
     (7, 3): (LOSES, LOSES, LOSES, LOSES, OK, LOSES, OK, OK),
-    (7, 4): (NONE, NONE, NONE, NONE, NONE, NONE, NONE, NONE),
-    (7, 5): (NONE, NONE, NONE, NONE, NONE, NONE, NONE, NONE),
-    (7, 6): (NONE, NONE, NONE, NONE, NONE, NONE, NONE, NONE),
-    (7, 7): (NONE, NONE, NONE, NONE, NONE, None, NONE, None),
+    (7, 4): (NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM),
+    (7, 5): (NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM),
+    (7, 6): (NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM),
+    (7, 7): (NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, NO_QUORUM, None, NO_QUORUM, None),
 }
 NEWCOMER = url(9)
 
 
-def column(number):
-    return {key: row[number] for key, row in PERMISSIONS.items() if row[number] is not None}
+def column(change):
+    return {key: row[change] for key, row in EXPECTED.items() if row[change] is not None}
 
 
 def outcome(found, step):
     return OK if found == step else found
 
 
-def outcomes(number, start, goal, step):
-    """The planner's result for each table row. `start`, `goal` and `step` are functions of (size, down)."""
+def outcomes(change, start, goal, step):
+    """Returns the planner's result for each table row. `start`, `goal` and `step` are functions of (size, down)."""
     return {
         (size, down): outcome(verdict(start(size, down), goal(size, down)), step(size, down))
-        for size, down in column(number)
+        for size, down in column(change)
     }
 
 
 def test_the_table_has_every_number_of_failures():
-    assert list(PERMISSIONS) == [(size, down) for size in range(1, 8) for down in range(size + 1)]
+    assert list(EXPECTED) == [(size, down) for size in range(1, 8) for down in range(size + 1)]
 
 
 @pytest.mark.parametrize(
-    ("number", "version"), [*((0, version) for version in OLD), *((1, version) for version in NEW)]
+    ("change", "version"),
+    [*((ADD_LEARNER_OLD, version) for version in OLD), *((ADD_LEARNER_NEW, version) for version in NEW)],
 )
-def test_adding_a_learner(number, version):
+def test_adding_a_learner(change, version):
     found = outcomes(
-        number,
+        change,
         start=lambda size, down: cluster(*voters(size, down), version=version),
         goal=lambda size, down: present("m9", [NEWCOMER]),
         step=lambda size, down: "add_learner m9",
     )
-    assert found == column(number)
+    assert found == column(change)
 
 
 @pytest.mark.parametrize(
-    ("number", "version"), [(2, "3.3.25"), *((2, version) for version in OLD), *((3, version) for version in NEW)]
+    ("change", "version"),
+    [
+        (ADD_VOTER_OLD, "3.3.25"),
+        *((ADD_VOTER_OLD, version) for version in OLD),
+        *((ADD_VOTER_NEW, version) for version in NEW),
+    ],
 )
-def test_adding_a_voter(number, version):
+def test_adding_a_voter(change, version):
     found = outcomes(
-        number,
+        change,
         start=lambda size, down: cluster(*voters(size, down), version=version),
         goal=lambda size, down: present("m9", [NEWCOMER], learner=False),
         step=lambda size, down: "add_voter m9",
     )
-    assert found == column(number)
+    assert found == column(change)
 
 
 @pytest.mark.parametrize("version", [*OLD, *NEW])
 def test_promoting_a_live_learner(version):
     found = outcomes(
-        4,
+        PROMOTE,
         start=lambda size, down: cluster(*voters(size, down), learner("m9"), version=version),
         goal=lambda size, down: promoted("m9"),
         step=lambda size, down: "promote m9",
     )
-    assert found == column(4)
+    assert found == column(PROMOTE)
 
 
 def test_promoting_a_learner_that_died():
     found = outcomes(
-        4,
+        PROMOTE,
         start=lambda size, down: cluster(*voters(size, down), dead_learner("m9")),
         goal=lambda size, down: promoted("m9"),
         step=lambda size, down: "promote m9",
     )
-    assert found == {key: NONE if expected == NONE else "learner_not_live" for key, expected in column(4).items()}
+    assert found == {
+        key: NO_QUORUM if expected == NO_QUORUM else "learner_not_live" for key, expected in column(PROMOTE).items()
+    }
 
 
 @pytest.mark.parametrize("version", ["3.3.25", *OLD, *NEW])
 def test_removing_a_healthy_voter(version):
     """Removes the last healthy member, which is the leader only in a single-member cluster."""
     found = outcomes(
-        5,
+        REMOVE_HEALTHY,
         start=lambda size, down: cluster(*voters(size, down), version=version),
         goal=lambda size, down: absent(f"m{size - down}"),
         step=lambda size, down: f"remove m{size - down}",
     )
-    assert found == column(5)
+    assert found == column(REMOVE_HEALTHY)
 
 
 @pytest.mark.parametrize("version", ["3.3.25", *OLD, *NEW])
 def test_removing_a_dead_voter(version):
     found = outcomes(
-        6,
+        REMOVE_DEAD,
         start=lambda size, down: cluster(*voters(size, down), version=version),
         goal=lambda size, down: absent(f"m{size}"),
         step=lambda size, down: f"remove m{size}",
     )
-    assert found == column(6)
+    assert found == column(REMOVE_DEAD)
 
 
 @pytest.mark.parametrize("version", ["3.3.25", *OLD, *NEW])
 def test_updating_a_healthy_voter_that_listens_on_its_new_address(version):
     found = outcomes(
-        7,
+        UPDATE,
         start=lambda size, down: cluster(*voters(size, down), version=version, probes=reached(NEWCOMER)),
         goal=lambda size, down: present("m1", [NEWCOMER]),
         step=lambda size, down: "update_peer_urls m1",
     )
-    assert found == column(7)
+    assert found == column(UPDATE)
 
 
 def test_updating_a_healthy_voter_that_does_not_listen_there():
     found = outcomes(
-        7,
+        UPDATE,
         start=lambda size, down: cluster(*voters(size, down), probes=unreached(NEWCOMER)),
         goal=lambda size, down: present("m1", [NEWCOMER]),
         step=lambda size, down: "update_peer_urls m1",
     )
-    assert found == {key: NONE if expected == NONE else "peer_url_unreachable" for key, expected in column(7).items()}
+    assert found == {
+        key: NO_QUORUM if expected == NO_QUORUM else "peer_url_unreachable" for key, expected in column(UPDATE).items()
+    }
 
 
 # After an unreachable address is accepted, the voting member counts as down, unless it is the only one.
@@ -203,10 +222,10 @@ UPDATE_UNVERIFIED = {
 
 def test_unverified_address_counts_as_down():
     goal = present("m1", [NEWCOMER], accept=("peer_url_unreachable",))
-    found = {
-        (n, down): outcome(verdict(cluster(*voters(n, down), probes=unreached(NEWCOMER)), goal), "update_peer_urls m1")
-        for n, down in UPDATE_UNVERIFIED
-    }
+    found = {}
+    for size, down in UPDATE_UNVERIFIED:
+        observed = cluster(*voters(size, down), probes=unreached(NEWCOMER))
+        found[size, down] = outcome(verdict(observed, goal), "update_peer_urls m1")
     assert found == UPDATE_UNVERIFIED
 
 
