@@ -42,13 +42,13 @@ DATA = (
     ),
     in_step("restore", "a restore kills no member", "stop_calls(step.run, kill=True)", "stop_calls(step.run)"),
     in_step(
-        "restore",
+        "recover",
         "check mode deletes the snapshot of a recovery",
         "if step.may_write and not is_trial:",
         "if not is_trial:",
     ),
     in_step(
-        "restore",
+        "recover",
         "a recovery ignores the survivor that the user has named",
         '"survivor": options["recover_from"] or None,',
         '"survivor": None,',

@@ -30,7 +30,7 @@ VALUE_FAULTS = (
         'name=step.run.move["name"], state',
     ),
     in_step(
-        "restore", "the survivor is saved from another host's directory", "**data_paths(survivor)", "**data_paths(run)"
+        "recover", "the survivor is saved from another host's directory", "**data_paths(survivor)", "**data_paths(run)"
     ),
     in_step(
         "backup",

@@ -34,7 +34,7 @@ from .._action import Result
 from .._observation import all_backups
 from .._scope import CONTROLLER, QUERY_HOST, reads
 from .._step import Call, End, Step, tolerated
-from . import copies, lease, restore
+from . import copies, lease, recover
 from .hosts import brief_inspection, with_evidence
 
 # The steps that start, await or query members.
@@ -60,7 +60,7 @@ def _planners(step: Step) -> offers.Planners:
         return step.probe(Call(module, {**connection(run, host), **args}, required=False, host=host))
 
     def read_data(host: str) -> Result:
-        return step.probe(restore.read_call(run.of(host))._replace(required=False, host=host))
+        return step.probe(recover.read_call(run.of(host))._replace(required=False, host=host))
 
     return offers.Planners(ask, read_data)
 

@@ -3,36 +3,30 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The steps of `restore` and `recover`. No member is stopped until all hosts have the new data beside the old."""
+"""The steps that replace the data of all members with a snapshot. `recover` runs them with that of its survivor.
+
+They stop no member until all hosts have the new data beside the old.
+"""
 
 from __future__ import annotations
 
 import typing as t
 from pathlib import Path
 
-from ...module_utils._core.backup.recovery import START
-from ...module_utils._core.records.cluster import Membership
 from ...module_utils._core.records.snapshots import Restored
-from ...module_utils._core.refusals.refusal import INVALID_VARIABLE, QUORUM_ALIVE, Refusal
 from ...module_utils._core.role.clients.root_password import is_reset_confirmed
-from ...module_utils._core.role.data import disposal, earlier_restores, restoration, revision
+from ...module_utils._core.role.data import earlier_restores, restoration, revision
 from ...module_utils._core.role.install.files import recovery_marker
-from ...module_utils._core.role.run import conditions, host_prerequisites
+from ...module_utils._core.role.run import host_prerequisites
 from ...module_utils._core.role.run.group import first_host
-from ...module_utils._core.role.run.requests import recovery_hosts
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.service.jobs import STATE_DIR
-from ...module_utils._operations.backup import snapshot_records
-from ...module_utils._operations.backup.encrypted import store_encrypted
-from ...module_utils._operations.backup.verification import path_error, read_snapshot
 from ...module_utils._operations.host.atomic import replace_file
-from ...module_utils._operations.restore.contents import read_contents
 from ...module_utils._operations.restore.restore_records import record_file
-from .. import _plaintext
 from .._action import Result
-from .._scope import CLIENT, EACH_HOST, QUERY_HOST, SURVIVOR, reads, writes
+from .._scope import CLIENT, EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, Step
-from . import discard, drift, members, plan, protections, replay, restore_plan
+from . import drift, members, plan, replay
 from .change import data_paths
 from .snapshot_files import copy_call, limits
 
@@ -77,7 +71,7 @@ def _activation_call(run: Run, staged: Restored) -> Call:
     return members.service(run, "restored", **identity, **data_paths(run), marker=run.desired["unfinished_marker"])
 
 
-def _require_space(step: Step, needed: int) -> None:
+def require_space(step: Step, needed: int) -> None:
     directory = step.run.options["data_dir"]
     step.require(host_prerequisites.disk_space(step.run, directory, needed, step.free_bytes(directory)))
 
@@ -86,7 +80,7 @@ def _require_space(step: Step, needed: int) -> None:
 def stage(step: Step) -> Result:
     run, path = step.run, step.run.desired["snapshot_copy"]
     copy = step.call(Call("ansible.legacy.stat", {"path": path, "get_checksum": False}))["stat"]
-    _require_space(step, host_prerequisites.restore_bytes(run, copy.get("size")))
+    require_space(step, host_prerequisites.restore_bytes(run, copy.get("size")))
     with step.secret():
         step.call(copy_call(run))
     staged = step.call(_stage_call(run))
@@ -183,112 +177,3 @@ def finish_foreign(step: Step) -> Result:
     _api_servers(step, "started")
     step.remove(desired["snapshot_copy"], desired["unfinished_file"])
     return {}
-
-
-def read_call(run: Run) -> Call:
-    """A member with one damaged page cannot return."""
-    return Call("etcd_data_dir_info", {**data_paths(run), "count_keys": True})
-
-
-@reads(EACH_HOST)
-def read_data_dir(step: Step) -> Result:
-    return step.call(read_call(step.run))
-
-
-@reads(QUERY_HOST)
-def plan_recovery(step: Step, after_stop: bool = False) -> Result:
-    run, options = step.run, step.run.options
-    args = {
-        "hosts": recovery_hosts(run),
-        "unreachable": run.unreachable,
-        "survivor": options["recover_from"] or None,
-        "database_only": options["recover_database_only"],
-        "accept": options["accept"],
-    }
-    result = step.call(step.etcd("etcd_recovery_plan", **args))
-    if after_stop and result["action"] != "recover":
-        message = "lost members have returned, and the cluster has quorum again. No data was replaced"
-        step.refuse(Refusal(QUORUM_ALIVE, message, "Run the playbook again to start the members that it stopped."))
-    # A real run names the data in the plan of the new cluster, but must get any consent before its trial.
-    if result["action"] == "recover" and not after_stop:
-        planned = discard.assess(step, list(run.reachable), responds=False)
-        text = disposal.plan_text(planned) if run.check_mode else ""
-        step.extend_plan(text)
-        result["text"] += text
-    remaining = "" if result["action"] == "recover" else restoration.remaining_work_text(run)
-    if not result["changed"]:
-        text = "The cluster has quorum and a healthy member on every reachable host."
-        result.update(step.show(f"{text} {remaining or 'There is nothing to recover.'}"))
-    elif remaining:
-        step.extend_plan(f"\n{remaining}\n")
-        result["text"] += f"\n{remaining}\n"
-    if not after_stop and (result["action"] == "recover" or remaining):
-        result.update(protections.review(step, stores_backup=result["action"] == "recover"))
-    return result
-
-
-@reads(QUERY_HOST)
-def resume_recovery(step: Step) -> Result:
-    """Returns a plan without moves, with which the run sets up the files, the history, the clients and the timers."""
-    run, no_work = step.run, {"needs_staging": False, "needs_completion": False}
-    step.when(restoration.is_resumed(run), "the data is already recovered", keep=no_work)
-    query = step.etcd("etcd_cluster_info", expires_within_days=0)
-    status = step.probe(query._replace(required=run.recovery["action"] != START))
-    planned = restoration.plan_without_moves(run, t.cast(Membership, status))
-    return {**planned, **conditions.conditions(run.updated(plan=planned))}
-
-
-@writes(EACH_HOST)
-def end_recovery(step: Step) -> Result:
-    step.when(step.run.maybe_plan and not step.run.check_mode, "the run has finished a recovery")
-    step.remove(recovery_marker(step.run))
-    return {}
-
-
-@writes(SURVIVOR)
-def save_survivor(step: Step, is_trial: bool = False) -> Result:
-    run, survivor = step.run, step.run.of(step.host)
-    if not run.options["backup_dir"]:
-        next_step = f"Set it to a directory on the controller in which to save the data of {survivor.member_name}."
-        step.refuse(Refusal(INVALID_VARIABLE, "etcd_cluster_backup_dir is empty", next_step))
-    # First, so that the final snapshot needs no more disk space than the trial.
-    if step.may_write and not is_trial:
-        snapshot_records.remove(run.snapshot["snapshot"]["path"])
-    _plaintext.remove()
-    binary, encrypts = survivor.desired["binary"], step.may_write and run.options["backup_recipients"]
-    # The run keeps the plaintext until it ends, so a recovery needs no private key.
-    directory = _plaintext.new_directory() if encrypts else run.options["backup_dir"]
-    args = {"dest": directory, "database_only": run.recovery["database_only"], **data_paths(survivor)}
-    # The run needs the plain file, and its plan has verified the recipients.
-    args["recipients"] = []
-    result = step.call(step.etcd("etcd_backup", **args, program=binary, rehearse_with=binary if is_trial else None))
-    file = result["snapshot"]["path"]
-    if encrypts:
-        result["snapshot"]["path"] = _store_encrypted(run, file)
-    # The members are stopped for the final one, so only the trial is read for the plan.
-    if is_trial:
-        contents = restore_plan.contents(step, result["snapshot"], read_contents(file, file), file)
-    else:
-        contents = run.snapshot_contents
-    return {**contents, **result, "file": file}
-
-
-def _store_encrypted(run: Run, file: str) -> str:
-    try:
-        return store_encrypted(read_snapshot(file), run.options["backup_dir"], run.options["backup_recipients"]).path
-    except OSError as error:
-        raise path_error(run.options["backup_dir"], error) from error
-
-
-@reads(EACH_HOST)
-def require_recovery_space(step: Step) -> Result:
-    """`stage` checks the space only after the members are stopped."""
-    step.when(any(host["running"] for host in step.run.hosts), "a member is still running")
-    _require_space(step, host_prerequisites.restore_bytes(step.run))
-    return {}
-
-
-@writes(EACH_HOST)
-def stop_and_read(step: Step) -> Result:
-    """The members may have received more entries before they stopped."""
-    return step.calls(*members.stop_calls(step.run), read_call(step.run))[-1]

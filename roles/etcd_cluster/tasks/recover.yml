@@ -41,17 +41,17 @@
       ansible.builtin.import_tasks: phases/preflight.yml
 
     - name: Read the data directory
-      quorum.etcd.role_step: {name: restore.read_data_dir}
+      quorum.etcd.role_step: {name: recover.read_data_dir}
       register: etcd_cluster__data_dir
 
     - name: Plan the recovery
-      quorum.etcd.role_step: {name: restore.plan_recovery}
+      quorum.etcd.role_step: {name: recover.plan_recovery}
       register: etcd_cluster__recovery
       diff: true
       run_once: true
 
     - name: Plan the rest of an interrupted recovery
-      quorum.etcd.role_step: {name: restore.resume_recovery}
+      quorum.etcd.role_step: {name: recover.resume_recovery}
       register: etcd_cluster__plan
       run_once: true
 
@@ -87,7 +87,7 @@
       run_once: true
 
     - name: Mark the recovery as finished
-      quorum.etcd.role_step: {name: restore.end_recovery}
+      quorum.etcd.role_step: {name: recover.end_recovery}
   always:
     - name: Delete the temporary snapshots on the controller
       quorum.etcd.role_step: {name: snapshot_files.clean_up}

@@ -1,7 +1,7 @@
 ---
 # Plans, installs and stages with a trial snapshot. Only then does moves/save_survivor.yml stop the members.
 - name: Take and rehearse a trial snapshot of {{ etcd_cluster__recovery.survivor }}
-  quorum.etcd.role_step: {name: restore.save_survivor, options: {is_trial: true}}
+  quorum.etcd.role_step: {name: recover.save_survivor, options: {is_trial: true}}
   register: etcd_cluster__snapshot
   run_once: true
 

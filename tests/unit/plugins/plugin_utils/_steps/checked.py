@@ -36,7 +36,7 @@ TOLERATED = {
     ),
     "hosts.select_address": ("getent",),
     # Data that cannot be compared is kept.
-    **dict.fromkeys(("uninstall.check", "restore.resume_recovery"), (INFO,)),
+    **dict.fromkeys(("uninstall.check", "recover.resume_recovery"), (INFO,)),
     "removal.plan_wipe": (INFO, "member_data"),
     # Only a rejected password matters.
     "plan.cluster": (INFO, "etcd_authentication"),

@@ -19,7 +19,7 @@ from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, member, 
 from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.states import restoring, upgrading
 from tests.unit.plugins.plugin_utils._steps.test_plan import RESTORE, planning
-from tests.unit.plugins.plugin_utils._steps.test_restore import recovering
+from tests.unit.plugins.plugin_utils._steps.test_recover import recovering
 
 REFUSED = "recipients_missing"
 KEYS = ["age1a", "age1b"]
@@ -225,7 +225,7 @@ def test_a_ca_rotation_is_refused_before_it_repairs_certificates(monkeypatch, ro
 @pytest.mark.parametrize(("action", "outcome"), [("recover", REFUSED), ("none", "ok")])
 def test_a_recovery_is_refused_before_its_trial_snapshot(action, outcome):
     state = marked(recovering(backup_before_change=False)).context()
-    assert play("restore.plan_recovery", state, etcd_recovery_plan={"action": action}).outcome == outcome
+    assert play("recover.plan_recovery", state, etcd_recovery_plan={"action": action}).outcome == outcome
 
 
 @pytest.mark.parametrize(

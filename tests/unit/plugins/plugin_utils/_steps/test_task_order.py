@@ -43,8 +43,8 @@ def assert_in_order(steps, expected):
         ),
         ("restore/cluster.yml", ["plan.cluster", "snapshot_files.fetch", "change.stage"]),
         ("restore/keys.yml", ["lease.take", "restore_keys.plan", "backup.take", "restore_keys.write", "lease.release"]),
-        ("recover.yml", ["restore.plan_recovery", "restore.save_survivor", MOVES, "restore.end_recovery"]),
-        ("phases/rebuild.yml", ["restore.save_survivor", "plan.cluster", "change.stage", MOVES]),
+        ("recover.yml", ["recover.plan_recovery", "recover.save_survivor", MOVES, "recover.end_recovery"]),
+        ("phases/rebuild.yml", ["recover.save_survivor", "plan.cluster", "change.stage", MOVES]),
         (
             "remove.yml",
             ["removal.plan_wipe", "clients.update", "removal.stop_first", "removal.remove", "removal.decommission"],
@@ -67,7 +67,7 @@ def test_what_can_fail_or_saves_data_precedes_what_stops_or_deletes(name, expect
     ("entry_point", "first"),
     [
         ("restore", []),
-        ("recover", ["restore.require_recovery_space", "restore.stop_and_read", "restore.save_survivor"]),
+        ("recover", ["recover.require_recovery_space", "recover.stop_and_read", "recover.save_survivor"]),
     ],
 )
 def test_the_old_data_is_replaced_only_when_all_hosts_have_the_new_and_have_stopped(entry_point, first):

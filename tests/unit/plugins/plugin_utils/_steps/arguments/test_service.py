@@ -84,7 +84,7 @@ def test_member_with_data_starts_without_bootstrap_settings(name, action, expect
         ("members.wipe", "remove", "disabled", {}),
         ("removal.decommission", "remove", "disabled", {}),
         ("restore.stop", "restore", "stopped", {"kill": True}),
-        ("restore.stop_and_read", "recover", "stopped", {}),
+        ("recover.stop_and_read", "recover", "stopped", {}),
     ],
 )
 def test_static_pod_is_controlled_through_its_manifest(name, entry_point, state, more):

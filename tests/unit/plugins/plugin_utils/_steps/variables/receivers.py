@@ -146,7 +146,7 @@ RESTORE_PLAN = Receiver("restore", "plan.cluster", module("etcd_cluster_plan"), 
 RESTORE = Receiver(
     "restore", "restore.stage", module("etcd_snapshot_restore"), _snapshot, answers={"df": output("Avail\n999999999")}
 )
-RECOVERY_PLAN = Receiver("recover", "restore.plan_recovery", module("etcd_recovery_plan"), _data_read)
+RECOVERY_PLAN = Receiver("recover", "recover.plan_recovery", module("etcd_recovery_plan"), _data_read)
 ALARMS = Receiver("maintain", "maintenance.disarm_alarms", module("etcd_alarm"))
 DEFRAG = Receiver("maintain", "maintenance.defragment", module("etcd_defrag"))
 CHECK = Receiver("check", "reports.compare", module("etcd_cluster_info", -1))
