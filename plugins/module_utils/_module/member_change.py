@@ -15,7 +15,8 @@ from .._operations.cluster.exceptions import Refused
 from .._operations.discovery.schedule import is_role_file
 from .._operations.host.history import completed
 from .._operations.host.host_files import HostFileProblem
-from .._operations.host.service import find_service, replaced_binary
+from .._operations.host.proc import replaced_binary
+from .._operations.host.service import find_service
 from .._operations.service.activation import ALWAYS, IF_CHANGED, UNLESS_READY, Activation
 from .._operations.service.staged_files import Change
 from . import change_checks, etcd_host_files

@@ -28,7 +28,8 @@ from .._operations.discovery.scripts import find_script
 from .._operations.host.interfaces import describe_interfaces
 from .._operations.host.local_address import is_local
 from .._operations.host.programs import Runner
-from .._operations.host.service import find_service, read_environment_file
+from .._operations.host.service import find_service
+from .._operations.host.service_environment import read_environment_file
 from .._operations.host.system_facts import describe_system
 from .._operations.lease import lease_file
 from .._operations.service.dependencies import STARTED_BY, follow

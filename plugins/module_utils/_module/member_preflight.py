@@ -17,7 +17,8 @@ from .._core.config.environment import text_of
 from .._core.service.preflight import PreflightFailed
 from .._core.service.unit_check import service_values
 from .._operations.host.programs import Runner
-from .._operations.host.service import find_service, read_environment_file
+from .._operations.host.service import find_service
+from .._operations.host.service_environment import read_environment_file
 from .._operations.service.preflight_ports import check_ports
 from .._operations.service.preflight_quota import check_changed_quota
 from .._operations.service.preflight_systemd import check_calendar, check_unit, live_unit

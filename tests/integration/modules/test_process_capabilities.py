@@ -11,7 +11,10 @@ import time
 from pathlib import Path
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service import marker_variables, outdated
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service_environment import (
+    marker_variables,
+    outdated,
+)
 
 SETTINGS = {"ETCD_NAME": "n1", "QUORUM_ETCD_UNIT": "abc"}
 

@@ -23,8 +23,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.job_s
     read_last_run,
     write_last_run,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service import (
-    configured_data_paths,
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service import configured_data_paths
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service_environment import (
     read_environment_file,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.lease import lease_file

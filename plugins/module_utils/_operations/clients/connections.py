@@ -15,7 +15,7 @@ import struct
 import time
 import typing as t
 
-from ..host.service import open_files, read_proc
+from ..host.proc import open_files, read_proc
 
 _ESTABLISHED = "01"
 _POLL_SECONDS = 0.002

@@ -14,7 +14,7 @@ import typing as t
 from dataclasses import replace
 
 from ..._core.config.client_processes import Process
-from ..host.service import command_line, environment, proc_text
+from ..host.proc import command_line, environment, proc_text
 from .connections import pids, watch
 
 # Fields of /proc/PID/stat, counted from the one after the name (proc_pid_stat(5)).

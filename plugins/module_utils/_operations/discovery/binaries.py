@@ -18,8 +18,8 @@ from ..._core.discovery.files import Files
 from ..._core.discovery.instance import Instance
 from ..._core.discovery.launch import is_etcd, normal_path
 from ..._core.discovery.units import Unit
+from ..host.proc import command_line
 from ..host.programs import search_path
-from ..host.service import command_line
 
 
 def unit_programs(unit: Unit, files: Files) -> list[str]:

@@ -13,7 +13,7 @@ import re
 import time
 
 from ..data.data_dir import wal_directory
-from ..host.service import read_proc
+from ..host.proc import read_proc
 
 _DATA_FILE = re.compile(r".*/(db|[0-9a-f]{16}-[0-9a-f]{16}[.]wal)( [(]deleted[)])?")
 # etcd itself replaces the database for a defragmentation or a snapshot, and purges the WAL.

@@ -17,8 +17,8 @@ from ..._core.discovery.containers import ENGINES, Container, is_engine
 from ..._core.discovery.evidence import Neighbor, Process, service_of
 from ..._core.discovery.launch import Launch, is_server
 from ..._core.discovery.mounts import host_directories
+from ..host.proc import command_line, environment, proc_text, read_proc
 from ..host.programs import Runner
-from ..host.service import command_line, environment, proc_text, read_proc
 from ..host.throwaway import UNREACHABLE_URL
 
 _ENGINE_SECONDS = "10"

@@ -14,7 +14,7 @@ import time
 
 from ..._core.records.evidence import OpenFiles
 from ..discovery.host_files import read_text
-from ..host.service import read_proc
+from ..host.proc import read_proc
 
 _POLL_SECONDS = 0.2
 

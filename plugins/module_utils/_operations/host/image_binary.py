@@ -16,9 +16,9 @@ from ..._client.errors import PREFLIGHT_FAILED, EtcdError
 from ..._core.discovery.containers import ENGINES
 from ..discovery.processes import database_holder
 from .atomic import replacing
+from .proc import open_binary
 from .programs import Runner
 from .scratch import PARENTS, NoSpace, scratch_directory
-from .service import open_binary
 
 _SEARCH_PATH = ("usr/local/bin", "usr/bin", "bin")
 _BINARY_BYTES = 64 * 1024 * 1024

@@ -3,39 +3,21 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Inspects the local etcd service: its unit, process and startup settings."""
+"""Queries systemd for the state of a unit, and finds the data directories of its process."""
 
 from __future__ import annotations
 
-import contextlib
-import functools
 import os
-import time
 import typing as t
 from dataclasses import dataclass, field
 
-from ..._core.config.architecture import UNSUPPORTED_ARCH
 from ..._core.config.environment import environment_of
-from ..._core.config.sources import parse_environment_file, process_settings
+from ..._core.config.sources import process_settings
 from ..data.data_dir import wal_directory
+from .proc import command_line, environment, read_proc
 from .programs import Runner
 
-# The environment variables that concern etcd. Bootstrap variables apply only to the first start, so they never require
-# a restart.
-_MARKER_PREFIX = "QUORUM_ETCD_"
-PREFIXES = ("ETCD_", _MARKER_PREFIX)
-_FIRST_START_ONLY = frozenset(
-    (
-        "ETCD_INITIAL_CLUSTER",
-        "ETCD_INITIAL_CLUSTER_STATE",
-        "ETCD_INITIAL_CLUSTER_TOKEN",
-        "ETCD_INITIAL_ADVERTISE_PEER_URLS",
-    )
-)
-Value = t.TypeVar("Value")
 _DATA_DIR, _WAL_DIR = "ETCD_DATA_DIR", "ETCD_WAL_DIR"
-# The kernel appends this to the path of a running binary that was replaced.
-_REPLACED = " (deleted)"
 # systemctl fetches all properties anyway, so those that only unchanged.py reads cost nothing.
 _PROPERTIES = (
     "LoadState,ActiveState,SubState,UnitFileState,MainPID,NeedDaemonReload,Type,FragmentPath,DropInPaths,ExecStart,"
@@ -45,9 +27,6 @@ _PROPERTIES = (
 
 # Linux's CAP_SYS_ADMIN (include/uapi/linux/capability.h).
 _SYS_ADMIN = 1 << 21
-
-_EXEC_SECONDS = 2.0
-_POLL_SECONDS = 0.01
 
 
 @dataclass(frozen=True)
@@ -100,56 +79,6 @@ def can_sandbox() -> bool:
     return bool(int(effective.split()[1], 16) & _SYS_ADMIN)
 
 
-def outdated(pid: int, wanted: t.Mapping[str, str]) -> list[str]:
-    """The names of the settings that a restart would change, plus `etcd` if the binary was replaced."""
-    try:
-        entries = environment(pid)
-    except FileNotFoundError:
-        return []  # the process has exited, and will start with the current settings
-    current = {name: value for name, value in entries.items() if name.startswith(PREFIXES)}
-    names = {
-        name
-        for name in {*current, *wanted} - _FIRST_START_ONLY - {UNSUPPORTED_ARCH}
-        if current.get(name) != wanted.get(name)
-    }
-    return sorted(names) + (["etcd"] if replaced_binary(pid) else [])
-
-
-def replaced_binary(pid: int) -> str:
-    """The path of a process's binary if the file there is missing or has other contents now; otherwise empty."""
-    try:
-        link = read_proc(pid, lambda: os.readlink(f"/proc/{pid}/exe"))
-        if not link.endswith(_REPLACED):
-            return ""
-        path = link[: -len(_REPLACED)]
-        with open_binary(pid) as running:
-            return "" if os.path.exists(path) and running.read() == _content(path) else path
-    except FileNotFoundError:
-        return ""
-
-
-def is_executed(path: str) -> bool:
-    """Whether a process runs the file that is at this path now."""
-    for pid in map(int, filter(str.isdecimal, os.listdir("/proc"))):
-        with contextlib.suppress(OSError):
-            if read_proc(pid, functools.partial(os.readlink, f"/proc/{pid}/exe")) == path:
-                return True
-    return False
-
-
-def open_binary(pid: int) -> t.BinaryIO:
-    """The binary that a process runs, even if its file was deleted."""
-    return read_proc(pid, lambda: open(f"/proc/{pid}/exe", "rb"))
-
-
-def marker_variables(pid: int) -> dict[str, str]:
-    """The marker variables that the role set in the process environment; empty if the process has exited."""
-    try:
-        return {name: value for name, value in environment(pid).items() if name.startswith(_MARKER_PREFIX)}
-    except FileNotFoundError:
-        return {}
-
-
 @dataclass(frozen=True)
 class DataPaths:
     """The data directory and the WAL directory; empty if not configured."""
@@ -177,100 +106,3 @@ def configured_data_paths(settings: t.Mapping[str, str]) -> DataPaths:
         os.path.normpath(data_dir) if data_dir else "",
         wal_directory(data_dir, wal_dir) if data_dir or wal_dir else "",
     )
-
-
-def command_line(pid: int) -> list[str]:
-    """Empty for a process that is exiting. Raises FileNotFoundError."""
-    return read_proc(pid, lambda: _content(f"/proc/{pid}/cmdline")).decode("utf-8", "replace").split("\0")[:-1]
-
-
-def environment(pid: int) -> dict[str, str]:
-    entries = read_proc(pid, lambda: _content(f"/proc/{pid}/environ")).decode("utf-8", "replace").split("\0")
-    return {name: value for name, _equals, value in (entry.partition("=") for entry in entries)}
-
-
-def proc_text(pid: int, name: str) -> str:
-    with open(f"/proc/{pid}/{name}", encoding="utf-8", errors="replace") as file:
-        return file.read()
-
-
-def open_files(pid: int) -> set[str]:
-    def read() -> set[str]:
-        links = set()
-        for descriptor in os.listdir(f"/proc/{pid}/fd"):
-            with contextlib.suppress(FileNotFoundError):
-                links.add(os.readlink(f"/proc/{pid}/fd/{descriptor}"))
-        return links
-
-    return read_proc(pid, read)
-
-
-def _content(path: str) -> bytes:
-    with open(path, "rb") as file:
-        return file.read()
-
-
-def read_proc(pid: int, read: t.Callable[[], Value]) -> Value:
-    """Calls `read` as the current user, then as the process owner if permission is denied.
-
-    In a container, even root cannot read another user's process environment. If a process has capabilities, its owner
-    cannot. Raises FileNotFoundError if the process has exited, whichever error the kernel reports for that.
-    """
-    try:
-        try:
-            return read()
-        except PermissionError:
-            _wait_for_exec(pid)
-            with _as_process_owner(pid):
-                return read()
-    except (PermissionError, ProcessLookupError) as error:
-        if _has_exited(pid):
-            raise FileNotFoundError(f"process {pid} has exited") from error
-        raise
-
-
-def _wait_for_exec(pid: int) -> None:
-    """Waits until a process that systemd is starting executes its program; before that, its owner cannot read it.
-
-    systemd puts the name of such a process in parentheses. Its own helpers, such as (sd-pam), keep that form.
-    """
-    deadline = time.monotonic() + _EXEC_SECONDS
-    while time.monotonic() < deadline:
-        name = _content(f"/proc/{pid}/comm")
-        if not name.startswith(b"(") or name.startswith(b"(sd-"):
-            return
-        time.sleep(_POLL_SECONDS)
-
-
-def _has_exited(pid: int) -> bool:
-    """An exiting process stays in /proc for a moment, with an empty command line."""
-    try:
-        return not _content(f"/proc/{pid}/cmdline")
-    except (FileNotFoundError, ProcessLookupError):
-        return True
-
-
-@contextlib.contextmanager
-def _as_process_owner(pid: int) -> t.Iterator[None]:
-    """If running as root, temporarily switches to the user and group of the process."""
-    owner = os.stat(f"/proc/{pid}")
-    user, group = os.geteuid(), os.getegid()
-    if user != 0:
-        yield
-        return
-    os.setegid(owner.st_gid)
-    os.seteuid(owner.st_uid)
-    try:
-        yield
-    finally:
-        os.seteuid(user)
-        os.setegid(group)
-
-
-def read_environment_file(path: str) -> dict[str, str]:
-    """Parses a systemd environment file; empty if it does not exist."""
-    try:
-        with open(path, encoding="utf-8") as file:
-            return parse_environment_file(file.read())
-    except FileNotFoundError:
-        return {}

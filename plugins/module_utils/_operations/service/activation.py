@@ -18,16 +18,10 @@ from ..._client.net.tcp import open_tcp
 from ..._core.config.sources import settings_not_in_effect
 from ..._core.rollout import rollback
 from ..._core.service.etcd_log import failure_cause
+from ..host.proc import command_line, environment, is_executed, open_binary, replaced_binary
 from ..host.programs import Runner, binary_version
-from ..host.service import (
-    command_line,
-    environment,
-    find_service,
-    is_executed,
-    open_binary,
-    read_environment_file,
-    replaced_binary,
-)
+from ..host.service import find_service
+from ..host.service_environment import read_environment_file
 from .dependents import record_dependents
 from .staged_files import ACTIVATED, ROLLING_BACK, STAGED, STARTING, Change, previous_path, rejected_path
 from .unit_control import NotReady, log_since, restart_unit, run_job, systemctl

@@ -18,7 +18,7 @@ import typing as t
 from ..._core.service.listen_addresses import ListenAddress, bind_ip, listen_addresses
 from ..._core.service.preflight import PreflightFailed, correction
 from ..discovery.processes import with_servers
-from ..host.service import open_files
+from ..host.proc import open_files
 
 _TCP_LISTEN = "0A"
 # A service in a restart loop may open or close a socket between the bind and the inspection of its process.

@@ -12,7 +12,7 @@ import typing as t
 
 from ..._core.service.preflight import QUOTA, check_quota
 from ..._formats.bbolt.database import InvalidDatabase, newest_meta
-from ..host.service import outdated, read_environment_file
+from ..host.service_environment import outdated, read_environment_file
 
 
 def check_changed_quota(settings: t.Mapping[str, str], pid: int, live_files: t.Sequence[str]) -> None:

@@ -23,8 +23,10 @@ from ..._core.service.listen_addresses import listen_addresses
 from ..._core.service.preflight import TLS_FILES, PreflightFailed, check_quota
 from ..._formats.pki.x509 import read_certificates
 from ..host.file_facts import read_bytes
+from ..host.proc import command_line, environment, read_proc
 from ..host.programs import search_path
-from ..host.service import PREFIXES, Service, command_line, environment, outdated, read_environment_file, read_proc
+from ..host.service import Service
+from ..host.service_environment import PREFIXES, outdated, read_environment_file
 
 _MAX_LINKS = 40
 

@@ -9,7 +9,7 @@ import subprocess
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.units import Unit
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.discovery import binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.discovery.host_files import HostFiles
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service import is_executed
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.proc import is_executed
 
 
 def test_only_the_links_on_the_way_to_a_binary_count(tmp_path):

@@ -1,0 +1,136 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Reads the binary, arguments, environment and open files of a process from /proc."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import os
+import time
+import typing as t
+
+Value = t.TypeVar("Value")
+# The kernel appends this to the path of a running binary that was replaced.
+_REPLACED = " (deleted)"
+
+_EXEC_SECONDS = 2.0
+_POLL_SECONDS = 0.01
+
+
+def replaced_binary(pid: int) -> str:
+    """The path of a process's binary if the file there is missing or has other contents now; otherwise empty."""
+    try:
+        link = read_proc(pid, lambda: os.readlink(f"/proc/{pid}/exe"))
+        if not link.endswith(_REPLACED):
+            return ""
+        path = link[: -len(_REPLACED)]
+        with open_binary(pid) as running:
+            return "" if os.path.exists(path) and running.read() == _content(path) else path
+    except FileNotFoundError:
+        return ""
+
+
+def is_executed(path: str) -> bool:
+    """Whether a process runs the file that is at this path now."""
+    for pid in map(int, filter(str.isdecimal, os.listdir("/proc"))):
+        with contextlib.suppress(OSError):
+            if read_proc(pid, functools.partial(os.readlink, f"/proc/{pid}/exe")) == path:
+                return True
+    return False
+
+
+def open_binary(pid: int) -> t.BinaryIO:
+    """The binary that a process runs, even if its file was deleted."""
+    return read_proc(pid, lambda: open(f"/proc/{pid}/exe", "rb"))
+
+
+def command_line(pid: int) -> list[str]:
+    """Empty for a process that is exiting. Raises FileNotFoundError."""
+    return read_proc(pid, lambda: _content(f"/proc/{pid}/cmdline")).decode("utf-8", "replace").split("\0")[:-1]
+
+
+def environment(pid: int) -> dict[str, str]:
+    entries = read_proc(pid, lambda: _content(f"/proc/{pid}/environ")).decode("utf-8", "replace").split("\0")
+    return {name: value for name, _equals, value in (entry.partition("=") for entry in entries)}
+
+
+def proc_text(pid: int, name: str) -> str:
+    with open(f"/proc/{pid}/{name}", encoding="utf-8", errors="replace") as file:
+        return file.read()
+
+
+def open_files(pid: int) -> set[str]:
+    def read() -> set[str]:
+        links = set()
+        for descriptor in os.listdir(f"/proc/{pid}/fd"):
+            with contextlib.suppress(FileNotFoundError):
+                links.add(os.readlink(f"/proc/{pid}/fd/{descriptor}"))
+        return links
+
+    return read_proc(pid, read)
+
+
+def _content(path: str) -> bytes:
+    with open(path, "rb") as file:
+        return file.read()
+
+
+def read_proc(pid: int, read: t.Callable[[], Value]) -> Value:
+    """Calls `read` as the current user, then as the process owner if permission is denied.
+
+    In a container, even root cannot read another user's process environment. If a process has capabilities, its owner
+    cannot. Raises FileNotFoundError if the process has exited, whichever error the kernel reports for that.
+    """
+    try:
+        try:
+            return read()
+        except PermissionError:
+            _wait_for_exec(pid)
+            with _as_process_owner(pid):
+                return read()
+    except (PermissionError, ProcessLookupError) as error:
+        if _has_exited(pid):
+            raise FileNotFoundError(f"process {pid} has exited") from error
+        raise
+
+
+def _wait_for_exec(pid: int) -> None:
+    """Waits until a process that systemd is starting executes its program; before that, its owner cannot read it.
+
+    systemd puts the name of such a process in parentheses. Its own helpers, such as (sd-pam), keep that form.
+    """
+    deadline = time.monotonic() + _EXEC_SECONDS
+    while time.monotonic() < deadline:
+        name = _content(f"/proc/{pid}/comm")
+        if not name.startswith(b"(") or name.startswith(b"(sd-"):
+            return
+        time.sleep(_POLL_SECONDS)
+
+
+def _has_exited(pid: int) -> bool:
+    """An exiting process stays in /proc for a moment, with an empty command line."""
+    try:
+        return not _content(f"/proc/{pid}/cmdline")
+    except (FileNotFoundError, ProcessLookupError):
+        return True
+
+
+@contextlib.contextmanager
+def _as_process_owner(pid: int) -> t.Iterator[None]:
+    """If running as root, temporarily switches to the user and group of the process."""
+    owner = os.stat(f"/proc/{pid}")
+    user, group = os.geteuid(), os.getegid()
+    if user != 0:
+        yield
+        return
+    os.setegid(owner.st_gid)
+    os.seteuid(owner.st_uid)
+    try:
+        yield
+    finally:
+        os.seteuid(user)
+        os.setegid(group)
