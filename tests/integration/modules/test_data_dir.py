@@ -81,7 +81,7 @@ def test_etcd_creates_its_log_in_a_directory_on_its_disk_with_its_database(versi
         assert cluster_id
 
 
-def test_no_directory_and_an_empty_one_hold_nothing(tmp_path):
+def test_missing_or_empty_directory_has_no_data(tmp_path):
     assert inspect_data_dir(str(tmp_path / "nowhere")) == DataDir(ABSENT)
     assert inspect_data_dir(str(tmp_path)) == DataDir(EMPTY)
 

@@ -21,7 +21,7 @@ from .selection import describe, is_unit
 
 
 def check_understood(options: Options, unknown: t.Iterable[InstanceData]) -> Refusal | None:
-    """Refuses a run that writes or stops anything while such an etcd may be the one that it is about."""
+    """Refuses a run that writes or stops anything if an unrecognized etcd may be its target."""
     operation = operation_of(options)
     if operation.only_reads and not managed_jobs(options, operation, is_foreign=True):
         return None
