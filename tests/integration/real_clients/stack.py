@@ -32,13 +32,9 @@ from tests.integration.real_clients.config_map_load import ConfigMapLoad
 from tests.integration.real_clients.image import clients_image
 from tests.integration.real_clients.insert_load import InsertLoad
 from tests.integration.real_clients.report import Report
+from tests.integration.real_clients.tls_errors import unexpected_tls_errors
 from tests.support.site import Site
 
-TLS_ERROR = re.compile(r"x509: |tls: |\[X509|\[SSL(?!: UNEXPECTED_EOF)")
-"""Go's and OpenSSL's errors, except that for a connection which a stopping member closed."""
-PLAINTEXT = "first record does not look like a TLS handshake"
-REPLAYED_MEMBER = "skipped attributes update of removed member"
-"""A starting member replays old membership changes, and briefly connects to the http URLs of former members."""
 DEMOTION = re.compile(r"demot(ing|ed) self", re.IGNORECASE)
 
 
@@ -102,17 +98,12 @@ class Stack(Site):
         kubernetes, postgres = self._config_maps.report(), self._inserts.report()
         units = f"-u etcd -u {kube_apiserver.UNIT} -u {patroni.UNIT}"
         command = f"journalctl --sync; journalctl --quiet --cursor-file=/run/reported {units}"
-        lines = [line for host in self._machines for line in host.shell(command).splitlines()]
+        journals = {host.address: host.shell(command).splitlines() for host in self._machines}
+        lines = [line for journal in journals.values() for line in journal]
         with (self.folder / "journal.log").open("a") as log:
             log.writelines(f"{line}\n" for line in lines)
-        tls_errors = [line for line in lines if TLS_ERROR.search(line) and not self._is_plaintext_client(line)]
-        if any(REPLAYED_MEMBER in line for line in lines):
-            tls_errors = [line for line in tls_errors if not (PLAINTEXT in line and "peer endpoint" in line)]
+        tls_errors = unexpected_tls_errors(journals, [host.address for host in self.client_hosts])
         return Report(kubernetes, postgres, tuple(filter(DEMOTION.search, lines)), tuple(tls_errors))
-
-    def _is_plaintext_client(self, line: str) -> bool:
-        """Patroni caches the members' URLs, so it can try an http URL for minutes after a migration to TLS."""
-        return PLAINTEXT in line and any(f'"{host.address}:' in line for host in self.client_hosts)
 
 
 @contextmanager
