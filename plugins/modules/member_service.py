@@ -104,7 +104,7 @@ kept:
 diff:
   description: The state before and after the task.
   type: dict
-  returned: success
+  returned: success, except with O(state=dependents_recorded) or if the data is already restored
   sample: {before: "etcd: started", after: "etcd: stopped"}
 """
 
