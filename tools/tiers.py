@@ -48,6 +48,7 @@ INTEGRATION = {
     "adoption": ("existing/adoption",),
     "repairs": ("existing/repairs",),
     "next-steps": ("next_steps",),
+    "recording": ("recording",),
     "clients": ("real_clients",),
     "robustness": ("robustness",),
     "life-cycles": ("life_cycles",),
@@ -147,6 +148,7 @@ TIERS = {
             for part in ("origins", "adoption", "repairs")
         ),
         _integration("next-steps", ONE_RELEASE, "ARGS=-n 2", optional=True),
+        _integration("recording", ONE_RELEASE, "ARGS=-n 0", optional=True),
         _integration("robustness"),
         _integration("life-cycles", "ARGS=-n 0", optional=True),
         _integration("docs", ONE_RELEASE, "IMAGES="),

@@ -36,6 +36,7 @@ jobs:
           - adoption
           - repairs
           - next-steps
+          - recording
           - clients
           - ecosystem
           - oldest-core

@@ -23,6 +23,7 @@ NOT_QUICK = (
     "life_cycles",
     "playbooks",
     "real_clients",
+    "recording",
     "robustness",
     "testbed",
     "testbed_docker",

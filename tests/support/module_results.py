@@ -37,6 +37,11 @@ WRITTEN = {
         "earlier": {"records": [], "saved": [], "initial_revision": None},
     },
     "member_backups described": {"changed": False, "snapshot": None},
+    "member_data count_keys": {"changed": False, "key_count": 0},
+    "member_data digest": {"changed": False, "digests": {}, "damage": "", "was_copied": None},
+    "member_data keep_as": {"changed": False, "kept": [], "diff": {}},
+    "member_data remove_leftovers": {"changed": False, "disks": [], "diff": {}},
+    "member_service dependents_recorded": {"changed": False},
     "member_keys planned": {"changed": False, "outcomes": {}, "staged": PLANNED_WRITES},
     "member_keys written": {"changed": True, "outcomes": {}},
     "member_replay": {"changed": False, "logs": []},
@@ -54,6 +59,22 @@ WRITTEN = {
     "role_options": {"default_address": "10.0.0.3", "evaluated": {}},
     "root_password_reset": {"changed": True, "diff": {}},
 }
+# The variants that are not recorded, each with a recorded variant whose result has the same keys.
+SAME_KEYS_AS = {
+    "etcd_downgrade default": "cancelled",
+    "etcd_downgrade finished": "cancelled",
+    "etcd_gate started": "running",
+    "etcd_gate stoppable": "running",
+    # Only a slow run renews its lease, so this would be in some recordings and not in others.
+    "etcd_host_lease renewed": "default",
+    "member_change activated": "committed",
+    # A real rollback fails, except in check mode.
+    "member_change rolled_back": "committed",
+    "member_service enabled": "stopped",
+    "member_service fenced": "stopped",
+    "member_service joined": "stopped",
+    "member_service started": "stopped",
+}
 
 
 @functools.cache
@@ -66,13 +87,23 @@ def variant(args):
     return args.get("state") or next((one for one in ("digest", "keep_as", "remove_leftovers") if args.get(one)), "")
 
 
+def result_name(module, args):
+    """Returns the key of a call's result in the module's file."""
+    if module == "member_data" and args.get("count_keys"):
+        return "count_keys"
+    return variant(args) or "default"
+
+
 def default(module, args):
-    """A variant that was not recorded gets the module's first result."""
-    for name in (f"{module} {variant(args)}", module):
-        if name in WRITTEN:
-            return WRITTEN[name]
+    """Returns the written or recorded result of a call. Fails if there is none for its variant."""
+    name = result_name(module, args)
+    for key in (f"{module} {name}", module):
+        if key in WRITTEN:
+            return WRITTEN[key]
+    name = SAME_KEYS_AS.get(f"{module} {name}", name)
     results = _recorded(module)
-    return results.get(variant(args), next(iter(results.values())))
+    assert name in results, f"{module} has no result for {name}. Record it, or add it to WRITTEN or SAME_KEYS_AS."
+    return results[name]
 
 
 def merged(base, fields):

@@ -6,35 +6,18 @@
 from __future__ import annotations
 
 import json
-import sys
-import tempfile
-from pathlib import Path
 
 from tests.support.module_results import RECORDED
 
-from . import playbooks
-from .reduction import reduced
+from .playbooks import record
 
 
-def save(logs):
-    """The second run is read first: it has found a healthy cluster, which is the default state of a test."""
-    order = [1, 0, *range(2, len(playbooks.RUNS))]
-    calls = [json.loads(line) for index in order for line in (logs / f"{index}.jsonl").read_text().splitlines()]
+def save(results_by_module):
     for path in RECORDED.glob("*.json"):
         path.unlink()
-    for module, results in reduced(calls).items():
-        lines = (f"{json.dumps(name)}: {json.dumps(one, sort_keys=True)}" for name, one in results.items())
-        (RECORDED / f"{module}.json").write_text("{\n" + ",\n".join(lines) + "\n}\n")
-
-
-def main():
-    with tempfile.TemporaryDirectory(prefix="quorum-etcd-recording-") as name:
-        for playbook, failures in playbooks.run_all(Path(name), Path(name)):
-            print(playbook, flush=True)
-            if failures:
-                sys.exit(f"error: {failures}")
-        save(Path(name))
+    for module, results in results_by_module.items():
+        (RECORDED / f"{module}.json").write_text(json.dumps(results, indent=2, sort_keys=True) + "\n")
 
 
 if __name__ == "__main__":
-    main()
+    save(record())

@@ -5,11 +5,16 @@
 
 from __future__ import annotations
 
+import contextlib
+import json
+import tempfile
 from pathlib import Path
 
 from tests.integration.playbooks.client_site import client, client_site
 from tests.support.ansible_playbook import TaskEnded
 from tools import ansible_startup
+
+from .reduction import reduced
 
 MEMBERS = ("n1", "n2", "n3")
 LOSE_DATA = "systemctl stop etcd && rm -r /var/lib/etcd/data/member"
@@ -41,3 +46,20 @@ def run_all(folder, logs):
             run = site.launch(playbook, **variables)
             run._environment.update(environment(logs / f"{index}.jsonl"))
             yield playbook, [one for one in run if isinstance(one, TaskEnded) and one.outcome not in ("ok", "skipped")]
+
+
+def read_calls(logs):
+    """Reads the second run first: it has found a healthy cluster, which is the default state of a test."""
+    order = [1, 0, *range(2, len(RUNS))]
+    return [json.loads(line) for index in order for line in (logs / f"{index}.jsonl").read_text().splitlines()]
+
+
+def record():
+    """Runs the playbooks, and returns the results by module and variant."""
+    with tempfile.TemporaryDirectory(prefix="quorum-etcd-recording-") as name:
+        folder = Path(name)
+        with contextlib.closing(run_all(folder, folder)) as runs:
+            for playbook, failures in runs:
+                print(playbook, flush=True)
+                assert not failures, f"{playbook} has failed: {failures}"
+        return reduced(read_calls(folder))

@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 import re
 
-from tests.support.module_results import WRITTEN, variant
+from tests.support.module_results import SAME_KEYS_AS, WRITTEN, result_name
 
 _PEM = re.compile(r"-----BEGIN ([A-Z ]+)-----.*?-----END \1-----")
 _CONTROLLER_FOLDER = re.compile(r'/[^\s"]*quorum-etcd-recording-\w+')
@@ -22,8 +22,10 @@ def reduced(calls):
     names, results = _names(calls), {}
     for call in sorted(calls, key=_drawbacks):
         module, result = call["module"].rpartition(".")[2], call["result"]
-        if module not in WRITTEN and not result.get("failed"):
-            results.setdefault(module, {}).setdefault(variant(call["args"]), _anonymous(result, names))
+        name = result_name(module, call["args"])
+        has_substitute = module in WRITTEN or f"{module} {name}" in {*WRITTEN, *SAME_KEYS_AS}
+        if not has_substitute and not result.get("failed"):
+            results.setdefault(module, {}).setdefault(name, _anonymous(result, names))
     return results
 
 

@@ -12,7 +12,7 @@ from tests.unit.plugins.module_utils._core.role.instances import POD
 from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.states import DATA, foreign, restoring, with_password
 
-STAGED = {**default("etcd_snapshot_restore", {}), "was_in_place": False}
+STAGED = {**default("etcd_snapshot_restore", {"state": "staged"}), "was_in_place": False}
 COPY = f"{DATA}/restore.snapshot"
 ROOM, NO_ROOM = output("Avail\n999999999"), output("Avail\n0")
 STOP, ACTIVATE = "member_service stopped", "member_service restored"

@@ -24,7 +24,12 @@ from tests.unit.plugins.plugin_utils._steps.states import restoring
 
 COPY = "/h2/data/restore.snapshot"
 ROOM = output("Avail\n999999999")
-STAGED = {**default("etcd_snapshot_restore", {}), "was_in_place": False, "cluster_id": "c2", "member": {"id": "b2"}}
+STAGED = {
+    **default("etcd_snapshot_restore", {"state": "staged"}),
+    "was_in_place": False,
+    "cluster_id": "c2",
+    "member": {"id": "b2"},
+}
 
 
 def with_snapshot(run):
