@@ -201,6 +201,10 @@ def test_a_failed_inspection_stops_a_change(entry_point, stops):
     assert found == (("client_failed", False, True) if stops else None)
 
 
+def test_no_client_has_failed_if_the_update_did_not_run():
+    assert client_checks.updated_clients(with_clients("main", DUE).context()) is None
+
+
 @pytest.mark.parametrize("result", [UNREACHABLE, {"msg": "reload failed"}])
 def test_a_host_that_is_lost_or_fails_during_its_update_stops_the_run(result):
     context = with_clients("main", DUE, DUE, DUE).context(client_results={"results": [CURRENT, result]})

@@ -182,6 +182,11 @@ def test_what_the_role_cannot_reproduce_is_not_adopted(found):
     assert verdict("adopt", found) == "not_adoptable"
 
 
+def test_unsupported_directive_is_only_a_dropped_setting_if_the_inventory_has_unit_settings():
+    found = instance(directives=[["Service", "RootDirectory", "/jail"]])
+    assert verdict("adopt", found, unit_settings={"Nice": 1}) == "would_drop_settings"
+
+
 def test_everything_else_is_adopted():
     flags = {"wal-dir": "/disk/wal", "quota-backend-bytes": "1", "feature-gates": "InitialCorruptCheck=true"}
     assert verdict("adopt", instance(flags=flags, authentication=True), has_password=True) == ()

@@ -108,6 +108,7 @@ def test_a_failed_query_is_not_reported_as_health():
     ("entry_point", "options", "words"),
     [
         ("main", {}, ["/ca", "quorum.etcd.backup"]),
+        ("main", {"ca_dir": ""}, ["quorum.etcd.backup"]),
         ("main", {"ca_host": "h2", "backup_schedule": "daily", "backup_host_dir": "/b"}, ["/ca on h2", "/b"]),
         ("backup", {"tls": False, "backup_dir": "/backups"}, ["/backups"]),
     ],
