@@ -26,13 +26,14 @@ from .._operations.data.data_dir import has_wal, inspect_data_dir, is_in_use, se
 from .._operations.data.database_file import read_database
 from .._operations.discovery.host_files import read_text
 from .._operations.discovery.schedule import backup_settings
+from .._operations.host.data_paths import DataPaths, configured_data_paths, process_data_paths
 from .._operations.host.disks import find_disks
 from .._operations.host.file_facts import CertificateSpec, certificate_due, checksum, expiring, is_usable, text_of
 from .._operations.host.history import read_history
 from .._operations.host.host_files import access_of
 from .._operations.host.proc import environment
 from .._operations.host.programs import Runner, binary_version
-from .._operations.host.service import DataPaths, Service, can_sandbox, configured_data_paths, process_data_paths
+from .._operations.host.service import Service, can_sandbox
 from .._operations.host.service_environment import marker_variables, outdated, read_environment_file
 from .._operations.host.system_facts import has_group, has_user, packages_not_held
 from .._operations.service.dependents import active_dependents, record_path, recorded_dependents

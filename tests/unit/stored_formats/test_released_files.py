@@ -15,6 +15,7 @@ from ansible_collections.quorum.etcd.plugins.lookup.backup_program import progra
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.pki.x509 import read_certificate
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import write_record
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.data_paths import configured_data_paths
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.file_facts import (
     CertificateSpec,
     certificate_due,
@@ -23,7 +24,6 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.job_s
     read_last_run,
     write_last_run,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service import configured_data_paths
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service_environment import (
     read_environment_file,
 )

@@ -25,8 +25,9 @@ from ..cluster.observe import observe
 from ..cluster.startup import wait_for_response
 from ..cluster.waiting import Clock
 from ..data.data_dir import inspect_data_dir
+from ..host.data_paths import process_data_paths
 from ..host.programs import Runner
-from ..host.service import find_service, process_data_paths
+from ..host.service import find_service
 from .apply import Outcome, apply
 
 if t.TYPE_CHECKING:

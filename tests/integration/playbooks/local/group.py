@@ -5,14 +5,11 @@
 
 from __future__ import annotations
 
-import re
-import sys
 from pathlib import Path
 
-import pytest
 import yaml
 
-from tests.support.ansible_playbook import TaskEnded, run
+from tests.support.ansible_playbook import TaskEnded
 
 NAMES = ("n1", "n2", "n3")
 

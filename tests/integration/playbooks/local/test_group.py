@@ -10,13 +10,12 @@ from __future__ import annotations
 
 import re
 import sys
-from pathlib import Path
 
 import pytest
 import yaml
 
 from tests.integration.playbooks.local.group import codes, failures, inventory, own_play, plans
-from tests.support.ansible_playbook import TaskEnded, run
+from tests.support.ansible_playbook import run
 
 STRANGE = {
     "ANSIBLE_STRATEGY": "host_pinned",

@@ -9,7 +9,7 @@ import subprocess
 import sys
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service import (
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.data_paths import (
     DataPaths,
     configured_data_paths,
     process_data_paths,

@@ -11,11 +11,11 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.proc import read_proc
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service import (
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.data_paths import (
     DataPaths,
     process_data_paths,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.proc import read_proc
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service_environment import (
     marker_variables,
 )

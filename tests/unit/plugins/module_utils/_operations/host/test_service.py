@@ -5,9 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service import (
-    find_service,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service import find_service
 
 from tests.unit.plugins.module_utils._operations.host.test_host import answering
 

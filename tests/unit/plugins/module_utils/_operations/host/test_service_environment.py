@@ -11,7 +11,7 @@ import subprocess
 import sys
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service import (
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.data_paths import (
     DataPaths,
     process_data_paths,
 )
