@@ -19,7 +19,7 @@ from ..module_utils._core.records.options import Addressing, Options
 from ..module_utils._core.refusals.refusal import Refusal, combined, invalid_variables
 from ..module_utils._core.role.existing.ownership import unclaimed_data
 from ..module_utils._core.role.existing.selection import reclaim_unit
-from ..module_utils._core.role.identity.directories import backup_warnings
+from ..module_utils._core.role.identity.directories import backup_warnings, directory_name
 from ..module_utils._core.role.install import addresses
 from ..module_utils._core.role.options.discovered import Discovered, interpret
 from ..module_utils._core.role.options.verification import Inputs, verify_options
@@ -194,7 +194,8 @@ class ActionModule(Action):
     def _survey(self, inputs: Inputs) -> Data:
         if not default_directories(inputs.options):
             return {}
-        paths = self._variables.derive(f"{PREFIX}inventory_paths", inputs.parsed, inputs.parsed.variables)
+        values = {**inputs.parsed.values, "etcd_cluster_name": directory_name(inputs.options)}
+        paths = self._variables.evaluate(f"{PREFIX}inventory_paths", values)
         return survey(inputs.options, self._task_vars, paths)
 
 

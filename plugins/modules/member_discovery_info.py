@@ -140,6 +140,12 @@ instances:
       type: bool
       returned: always
       sample: true
+    cluster_name:
+      description: The name that the cluster was deployed with. Empty unless the role manages the unit.
+      type: str
+      returned: always
+      sample: orders
+      version_added: 0.5.0
     config_dir:
       description: The directory of the settings file. Empty unless the role manages the unit.
       type: str

@@ -18,7 +18,7 @@ from pathlib import Path
 from ..module_utils._core.records.discovery import Data
 from ..module_utils._core.records.options import Options
 from ..module_utils._core.role.existing.selection import describe
-from ..module_utils._core.role.identity.directories import Candidates, Place, Survey, member_labels
+from ..module_utils._core.role.identity.directories import Candidates, Place, Survey, directory_name, member_labels
 from ..module_utils._core.role.run.operations import operation_of
 from ..module_utils._core.state.cluster_name import spellings
 from ..module_utils._core.tls.ca_state import CA_PATHS
@@ -38,7 +38,7 @@ def survey(options: Options, variables: t.Mapping[str, t.Any], paths: t.Mapping[
         file=min(filter(Path.is_absolute, files), default=Path(paths["variables"], "hosts")),
         sources=[Path(one) for one in map(str, variables["ansible_inventory_sources"]) if os.path.exists(one)],
         group=options["group"],
-        name=options["name"],
+        name=directory_name(options),
         hosts=lambda: [{str(one[name]) for name in _CONNECTION if name in one} for one in hosts],
     )
     # Hosts with different units are members of one cluster that share a machine.
@@ -62,8 +62,12 @@ def survey(options: Options, variables: t.Mapping[str, t.Any], paths: t.Mapping[
     ca = candidates(_CAS, paths["ca"], _ca_place)
     backup_dir = f"{paths['files']}/{_BACKUPS}/{inventory.name}"
     backups = candidates(_BACKUPS, backup_dir, _backup_place)
+    if inventory.name != options["name"]:
+        # Before 0.5.0, such a run used the default name. Its backups stay together.
+        earlier = _existing(inventory._replace(name=options["name"]), _BACKUPS, [])
+        backups["places"] += map(_backup_place, earlier)
     # An unreachable host takes the result from the others.
-    if options["system"] and not is_second and _has_only(ca, paths["ca"]) and _has_only(backups, backup_dir):
+    elif options["system"] and not is_second and _has_only(ca, paths["ca"]) and _has_only(backups, backup_dir):
         return {}
     names = default_directories(options)
     return dict(Survey(variables=names, ca=ca, backups=backups, rivals=rivals, trusted=_trusted(options)))

@@ -16,6 +16,7 @@ from .._core.discovery.instance import Instance, find_instances
 from .._core.discovery.launch import is_within
 from .._core.discovery.overrides import overrides_of
 from .._core.discovery.supervisors import SYSTEMD
+from .._core.discovery.units import cluster_name_in
 from .._formats.pki.pem import certificates_only
 from .._formats.pki.x509 import InvalidCertificate, read_certificate
 from .._operations.data.data_dir import has_stored_keys
@@ -138,6 +139,7 @@ def _instance(instance: Instance, params: t.Mapping[str, t.Any], run: Runner, fi
         "unit_binary": instance.start.binary if instance.start else unit.program if unit and unit.is_managed else "",
         "started_by_role": bool(instance.pid) and "QUORUM_ETCD_UNIT" in instance.launch.environment,
         "config_dir": os.path.dirname("".join(unit.environment_files[:1])) if unit and unit.is_managed else "",
+        "cluster_name": cluster_name_in(unit.text) if unit else "",
         "overrides": list(map(list, overrides_of(unit, files))) if unit else [],
         "trusted": {
             name: {"path": path, "text": certificates_only(read_text(path))}

@@ -71,7 +71,8 @@ def _can_start_all(roster: Roster, host: MemberHost) -> bool:
 
 def restart(roster: Roster, host: MemberHost) -> Text:
     is_safe = roster.seen.cluster.get("healthy") and roster.surviving_quorum.fault_tolerance
-    if is_safe and host.is_operable and _is_only_problem(roster, host):
+    # The playbook would be refused for a finding of the identification.
+    if is_safe and not roster.seen.identity and host.is_operable and _is_only_problem(roster, host):
         return advise("A restart clears this finding ({}).", terms.playbook("restart", members=host.name))
     return "This finding ends with the next deliberate restart, or after a day."
 

@@ -25,6 +25,8 @@ _HARDENING = (
 )
 _OFF = ("no", "false", "off", "0")
 ROLE_HEADER = "# Made by the role quorum.etcd.etcd_cluster"
+# Every release has written this line.
+_DESCRIPTION = re.compile(r"^Description=etcd, a member of the cluster (\S.*)$", re.MULTILINE)
 _ESCAPES = {"n": "\n", "t": "\t", "s": " "}
 
 
@@ -72,6 +74,12 @@ class Unit(t.NamedTuple):
     @property
     def program(self) -> str:
         return self.command.partition(" ")[0]
+
+
+def cluster_name_in(text: str) -> str:
+    """Returns the cluster name from the text of the role's unit. It is empty for any other unit."""
+    described = _DESCRIPTION.search(text)
+    return described[1] if described else ""
 
 
 def parse_units(output: str, read: t.Callable[[str], str]) -> list[Unit]:

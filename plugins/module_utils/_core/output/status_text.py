@@ -12,6 +12,7 @@ import typing as t
 
 from ..backup.backups import backup_summary
 from ..diagnosis.observation import Observation
+from ..refusals import refusal as codes
 from ..refusals.advice import wording
 from ..state.finding import FAILURE, Finding
 from ..state.sizes import size_text
@@ -26,6 +27,10 @@ RIGHT = frozenset(("DB SIZE", "IN USE", "QUOTA", "LAG"))
 OPTIONAL = frozenset(("STORAGE", "QUOTA"))
 UNKNOWN = "-"
 GAP = "  "
+# These findings say that the run's variables do not describe the cluster, and nothing about its health.
+_ABOUT_VARIABLES = frozenset(
+    (codes.VARIABLES_NOT_LOADED, codes.CLUSTER_NAME_MISMATCH, codes.DATA_DIR_CHANGED, codes.WAL_DIR_CHANGED)
+)
 
 Found = t.Mapping[str, t.Any]
 Row = t.Tuple[str, ...]
@@ -40,8 +45,9 @@ def status_text(seen: Observation, findings: t.Sequence[Finding]) -> str:
     else:
         state = [*_head(cluster), "", *_table([HEAD, *map(_row, cluster["members"])]), *_figures(cluster["members"])]
         # etcd can serve requests with a full disk, or with data that differs.
-        needs_attention = seen.hosts and cluster["healthy"] and any(one.severity == FAILURE for one in findings)
-        state[0] += ", but NEEDS ATTENTION" if needs_attention else ""
+        failures = {finding.code for finding in findings if finding.severity == FAILURE}
+        if seen.hosts and cluster["healthy"] and failures - _ABOUT_VARIABLES:
+            state[0] += ", but NEEDS ATTENTION"
     backups = backup_summary(seen.backups, seen.wals)
     problems = [line for one in findings for line in _finding(one, seen.context)]
     return "\n\n".join("\n".join(part) for part in (state, backups, problems) if part) + "\n"

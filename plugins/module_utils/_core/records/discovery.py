@@ -67,6 +67,7 @@ class InstanceData(t.TypedDict, total=False):
     started_by_role: bool
     # Empty unless the role manages the unit.
     config_dir: str
+    cluster_name: str
     # Only another tool's instance with known settings has the rest.
     peer_urls: list[str]
     binary: str

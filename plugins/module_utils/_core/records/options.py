@@ -124,6 +124,8 @@ class HostFacts(t.TypedDict):
 
     is_deployed: bool
     unit_binary: str
+    # The cluster name in the role's unit.
+    unit_name: str
     # The host's other etcd instances, and the `binary_paths` of the units that run etcd without being members.
     neighbors: list[InstanceData]
     proxies: dict[str, list[str]]

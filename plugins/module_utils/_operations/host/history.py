@@ -12,6 +12,7 @@ import os
 import re
 import typing as t
 
+from ..._core.discovery.units import cluster_name_in
 from ..._core.state.model import hex_id
 from ..cluster.exceptions import Refused
 from ..data.data_dir import KEPT_INFIX, inspect_data_dir, real_directories, wal_cluster_id
@@ -24,8 +25,6 @@ HISTORY = StoredFormat(
     if_newer="Use the release of quorum.etcd that wrote it.",
     if_unreadable="Delete the file. The next deployment writes it again from the history of the other hosts.",
 )
-# Every release has written this line.
-_DESCRIPTION = re.compile(r"^Description=etcd, a member of the cluster (\S.*)$", re.MULTILINE)
 
 
 def read_history(record_file: str, unit_file: str, data_dir: str, wal_dir: str) -> dict[str, t.Any]:
@@ -34,11 +33,10 @@ def read_history(record_file: str, unit_file: str, data_dir: str, wal_dir: str) 
         record = HISTORY.read(record_file, _parse)
     except Refused as refused:
         error = {name: getattr(refused.refusal, name) for name in ("code", "message", "next_step")}
-    described = _DESCRIPTION.search(read_text(unit_file))
     return {
         "record": record,
         "error": error,
-        "unit_name": described[1] if described else None,
+        "unit_name": cluster_name_in(read_text(unit_file)) or None,
         "set_aside_ids": _set_aside_ids(data_dir, wal_dir),
     }
 

@@ -90,6 +90,7 @@ def host_facts(found: Discovery, service: str, instance: InstanceData) -> HostFa
         "proxies": found.get("proxies", {}),
         "is_deployed": bool(own),
         "unit_binary": own[0]["unit_binary"] if own else "",
+        "unit_name": own[0].get("cluster_name", "") if own else "",
         "own": {"overrides": own[0]["overrides"], "trusted": own[0]["trusted"]} if own else {},
         "detached": (own[0] if own else instance).get("detached", []),
         "timers": found.get("timers", []),

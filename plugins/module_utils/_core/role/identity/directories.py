@@ -13,12 +13,13 @@ from __future__ import annotations
 
 import typing as t
 
+from ...options import checks
 from ...records.discovery import Data
 from ...records.options import Options
 from ...refusals import refusal as codes
 from ...refusals.refusal import Refusal
 from ...state.peer_urls import addresses
-from ..run.operations import operation_of
+from ..run.operations import Guard, operation_of
 
 
 class Place(t.TypedDict):
@@ -56,14 +57,24 @@ def member_labels(name: str, peer_urls: t.Iterable[str]) -> list[str]:
     return [f"{name}={address}" for address in sorted(addresses(list(peer_urls)))]
 
 
+def directory_name(options: Options) -> str:
+    """Returns the cluster name for the default directories. A run that needs no name and has none uses the host's."""
+    if "name" in options["explicit"] or Guard.DEFAULT_NAME not in operation_of(options).exempt:
+        return options["name"]
+    # The name becomes a part of a path on the controller.
+    problem = checks.cluster_name(options["unit_name"])
+    return options["name"] if problem else options["unit_name"]
+
+
 class Directories:
     """Every host of the group gets the same result."""
 
     def __init__(self, options: Options, group: t.Iterable[Options]) -> None:
         hosts = [*group, options]
         # An unreachable host has no system facts, and a new one may lack the other cluster.
-        surveyed = sorted((one for one in hosts if one.get("survey")), key=lambda one: not one["system"])
-        surveys = [t.cast(Survey, one["survey"]) for one in surveyed]
+        surveyed = [host for host in hosts if host.get("survey")]
+        reachable = [host for host in surveyed if host["system"]]
+        surveys = [t.cast(Survey, host["survey"]) for host in reachable or surveyed]
         self._survey = next((one for one in surveys if one["rivals"]), surveys[0])
         self._options, self._operation = options, operation_of(options)
         self._trusted = {key for one in surveys for key in one["trusted"]}

@@ -15,6 +15,7 @@ from ...diagnosis.observation import MemberHost, Observation, Result, Uninspecte
 from ...discovery.origins import DISTRIBUTIONS, Distribution
 from ...records.discovery import Data
 from ...records.hosts import Observed
+from ...refusals import refusal as codes
 from ...state.finding import Finding
 from ...state.hosts import ABSENT, EMPTY, STAGED
 from ..data.rebuild import usable_data
@@ -28,6 +29,8 @@ from ..run.state import Run, unique
 _PROBE_SECONDS = 2
 # Ansible also calls a host unreachable that has rejected the login, or has no room for a module.
 _HOST_RESPONDS = re.compile(r"Permission denied \(|Host key verification failed|Failed to create temporary directory")
+# The members that respond may look healthy to each other.
+_NOT_ONE_CLUSTER = (codes.SPLIT_BRAIN, codes.CLUSTER_ID_MISMATCH, codes.RESTORE_INTERRUPTED)
 
 
 def _distribution(run: Run) -> Distribution | None:
@@ -90,8 +93,10 @@ def observation(
     errors = {host: _inspection_error(run.of(host)) for host in absent}
     failed = {host: Uninspected(names.get(host, host), error) for host, error in errors.items() if error}
     skipped = [host for host in absent if host not in run.play_hosts and host not in run.excluded]
+    if any(finding.code in _NOT_ONE_CLUSTER for finding in identity):
+        cluster = {**cluster, "healthy": False}
     return Observation(
-        {**cluster, "healthy": False} if identity else cluster,
+        cluster,
         results=list(inspected.values()),
         hosts=[one for one in members.values() if one and _is_of(one, cluster)],
         blank_hosts={host: inspected[host]["host"] for host in unconfigured if _is_blank(inspected[host])},

@@ -194,6 +194,7 @@ def _host(number, entry_point, check_mode, overrides):
         "install_from": "package",
         "system": DEBIAN,
         "unit_binary": "/usr/bin/etcd",
+        "unit_name": "etcd",
         "last_run": {"run_id": "earlier", "held": False},
         "instance": {},
         "explicit": [],

@@ -16,6 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.backups i
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity.directories import (
     backup_warnings,
     check_ca_directory,
+    directory_name,
 )
 from ansible_collections.quorum.etcd.plugins.plugin_utils._survey import survey
 
@@ -52,20 +53,20 @@ def store(place, ca="", backup_of=0, day=1, extension=".db"):
         write(f"{place.format('backups')}/{backup_of}{extension}.json", json.dumps(record))
 
 
-def run_with(source="inventory/prod", trusted="", entry_point="main", **given):
+def run_with(source="inventory/prod", trusted="", entry_point="main", unit_name="etcd", **given):
     """The first host is new, so only the others trust a CA."""
     source = Path(source).absolute()
     file = source / "hosts.yml" if source.is_dir() else source
     name = given.get("name", "etcd")
     paths = inventory_paths(file.parent, [source], name)
     defaults = {"ca_dir": paths["ca"], "backup_dir": f"{paths['files']}/etcd-backups/{name}", "neighbors": []}
-    run = Run(entry_point, **{**defaults, **given}, explicit=list(given))
+    run = Run(entry_point, **{**defaults, **given}, explicit=list(given), unit_name=unit_name)
     hostvars = {host: {"inventory_file": str(file), "inventory_hostname": host} for host in HOSTS}
     variables = {**run.variables, "hostvars": hostvars, "ansible_inventory_sources": [str(source), "extra,"]}
     for host in HOSTS:
         options = run.of[host]["options"]
         options["own"] = {"trusted": {"ca": {"text": trusted}}} if host != "h1" else {}
-        options["survey"] = survey(options, variables, paths)
+        options["survey"] = survey(options, variables, inventory_paths(file.parent, [source], directory_name(options)))
     return run.context()
 
 
@@ -186,3 +187,27 @@ def test_directories_are_found_with_composed_and_decomposed_accents(stored, give
 def test_a_sibling_with_composed_accents_has_the_same_name():
     write("inventory/staging/hosts.yml", f"{INVENTORY}  vars:\n    etcd_cluster_name: caf\u00e9\n")
     assert directories(run_with(name="cafe\u0301")) == both("inventory/etcd-{}/cafe\u0301@prod")
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "unit_name", "given", "name"),
+    [
+        ("backup", "orders", {}, "orders"),
+        ("status", "orders", {}, "orders"),
+        ("backup", "orders", {"name": "etcd"}, "etcd"),
+        # It is refused, or renames the cluster.
+        ("main", "orders", {}, "etcd"),
+        ("backup", "", {}, "etcd"),
+        ("backup", "../orders", {}, "etcd"),
+        ("backup", "..", {}, "etcd"),
+    ],
+)
+def test_a_run_without_the_name_uses_the_directories_of_the_deployed_name(entry_point, unit_name, given, name):
+    run = run_with(entry_point=entry_point, unit_name=unit_name, **given)
+    assert directories(run) == both("inventory/etcd-{}/" + name)
+
+
+@pytest.mark.parametrize(("backup_of", "name"), [(2, "etcd"), (9, "orders")], ids=["own", "another cluster's"])
+def test_a_run_without_the_name_continues_its_backups_under_the_default_name(backup_of, name):
+    store(SHARED, backup_of=backup_of)
+    assert directories(run_with(entry_point="backup", unit_name="orders"))[1] == f"inventory/etcd-backups/{name}"
