@@ -14,6 +14,7 @@ from ansible.plugins.loader import lookup_loader
 
 from ..module_utils._client.errors import EtcdError
 from ..module_utils._core.output.report import refusal_result
+from ..module_utils._core.refusals.advice import PROBE_VARIABLE
 from ..module_utils._core.refusals.failure import Failure
 from ..module_utils._core.refusals.refusal import Refusal, combined
 from ..module_utils._core.role.run.group import connection, lost_vote_ids
@@ -131,7 +132,9 @@ class Step:
 
     def probe(self, call: Call) -> Result:
         """Asks what a module would do. Its changes, diffs and warnings are not those of the task."""
-        result = self._execute(call, check_mode=True)
+        # Newer versions of Ansible collect a module's warnings before the action sees its result.
+        with self.environment(**{PROBE_VARIABLE: "1"}):
+            result = self._execute(call, check_mode=True)
         return self._collect({**result, "changed": False, "warnings": []}, call.required)
 
     def calls(self, *calls: Call) -> list[Result]:

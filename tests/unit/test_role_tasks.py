@@ -181,3 +181,9 @@ def test_temporary_files_are_deleted_after_the_failure_of_any_task(name):
 def test_a_tolerated_unreachable_host_does_not_end_a_play_with_any_errors_fatal(name):
     tolerant = [task for task in FILES[name] if task.get("ignore_unreachable") and not task.get("ignore_errors")]
     assert {task.get("any_errors_fatal") for task in tolerant} == {False}
+
+
+def test_a_later_use_of_the_role_does_not_warn_of_the_roles_own_results():
+    facts = [name for task in TASKS for name in task.get("ansible.builtin.set_fact", ())]
+    assert "etcd_cluster_backup_result" in facts
+    assert parser.unknown_variables([*facts, *(task["register"] for task in TASKS if "register" in task)]) == []

@@ -10,12 +10,16 @@ from __future__ import annotations
 import os
 import typing as t
 
-from .._core.refusals.advice import CONTEXT_VARIABLE, CONTEXTS, MODULE, worded
+from .._core.refusals.advice import CONTEXT_VARIABLE, CONTEXTS, MODULE, PROBE_VARIABLE, worded
 
 
 def advice_context() -> str:
     context = os.environ.get(CONTEXT_VARIABLE, MODULE)
     return context if context in CONTEXTS else MODULE
+
+
+def is_probe() -> bool:
+    return PROBE_VARIABLE in os.environ
 
 
 def in_context(data: t.Any) -> t.Any:

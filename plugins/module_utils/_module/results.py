@@ -17,7 +17,7 @@ from .._core.refusals.advice import Advice, Text, advise, either
 from .._core.refusals.check_table import checks_text
 from .._core.state.model import hex_id
 from .._operations.cluster.exceptions import ApplyFailed, DefragResult, Refused, Wait
-from .advice_context import in_context
+from .advice_context import in_context, is_probe
 from .arguments import environment_warnings, out_of_range
 
 if t.TYPE_CHECKING:
@@ -41,8 +41,10 @@ def run_module(module: AnsibleModule, operation: t.Callable[[], Result]) -> None
     result = in_context(result)
     if has_failed:
         module.fail_json(**result)
-    for warning in result.pop("warnings", ()):
-        module.warn(warning)
+    warnings = result.pop("warnings", ())
+    if not is_probe():
+        for warning in warnings:
+            module.warn(warning)
     module.exit_json(**result)
 
 

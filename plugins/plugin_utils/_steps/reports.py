@@ -8,6 +8,7 @@
 from __future__ import annotations
 
 import json
+import os
 import typing as t
 
 from ...filter.prometheus_targets import prometheus_targets
@@ -75,12 +76,12 @@ def cancel_downgrade(step: Step) -> Result:
 def summarize(step: Step) -> Result:
     run = step.run
     if run.desired["read_only"]:
-        data = summary(run, None)
+        data = summary(run, None, os.path.exists)
         return {"summary": data, **step.show(summary_text(data)), **changes.reported(run)}
     state = known_state(run)
     if not (state and state.get("quorum")) and not run.operation.removes_cluster:
         state = t.cast(Membership, step.call(_info(step)))
-    data = summary(run, state)
+    data = summary(run, state, os.path.exists)
     stats = {"data": {"etcd_clusters": {run.options["group"]: data}}, "per_host": False, "aggregate": True}
     return {"summary": data, **step.show(summary_text(data)), **changes.reported(run), "ansible_stats": stats}
 

@@ -20,8 +20,10 @@ from .variables import PREFIX, VARIABLES, Kind
 TYPES: t.Mapping[str, types.Converter] = {name: one.convert for name, one in VARIABLES.items() if not one.secret}
 SECRETS = {name: one.secret for name, one in VARIABLES.items() if one.secret}
 _NEAR_MISS = 0.8
-# The role registers the first. Kubespray has the others, and its inventories can be shared.
-_NOT_MISTAKES = ("etcd_cluster_diagnosis", "etcd_cluster_setup", "etcd_cluster_is_healthy")
+# The role sets these for the user's play.
+_RESULTS = ("etcd_cluster_diagnosis", "etcd_cluster_backup_result")
+# An inventory can be shared with Kubespray.
+_OF_KUBESPRAY = ("etcd_cluster_setup", "etcd_cluster_is_healthy")
 
 
 class EvaluationError(Exception):
@@ -72,7 +74,7 @@ def unknown_variables(defined: t.Iterable[str]) -> list[str]:
     """A warning for each unknown variable with the role's prefix, and for stray text in -e."""
     known = {one.name: name for name, one in VARIABLES.items()}
     warnings = []
-    for name in sorted(set(defined) - {*VARIABLES, *_NOT_MISTAKES}):
+    for name in sorted(set(defined) - {*VARIABLES, *_RESULTS, *_OF_KUBESPRAY}):
         if name == "_raw_params":
             warnings.append("Ansible ignored the text after a space in --extra-vars. Quote it: -e \"name='a b'\".")
         spelling = name.lower().replace("-", "_")

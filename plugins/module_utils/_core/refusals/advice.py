@@ -18,6 +18,8 @@ CONTEXTS = (MODULE, PLAYBOOK, FOREIGN)
 
 # The environment variable in which the role's actions pass the context to a module.
 CONTEXT_VARIABLE = "QUORUM_ETCD_CONTEXT"
+# Set if the role only asks what a module would do. The warnings of its plan would be about a change that is not made.
+PROBE_VARIABLE = "QUORUM_ETCD_PROBE"
 # The private key beside `next_step` in the results that the role gets.
 REMEDIES = "_remedies"
 

@@ -101,13 +101,17 @@ def _disabled_units(run: Run, names: t.Container[str]) -> Notes:
 
 
 def _remaining_data(run: Run, names: t.Iterable[str]) -> Notes:
-    """The copies that this run or an earlier restore has set aside on these members' hosts."""
+    """Lists, in one note, the copies that this run or an earlier restore has set aside on these members' hosts."""
+    hosts_by_paths: dict[str, list[str]] = {}
     for host in (run.host_of[name] for name in names):
         restored = run.of(host).restored
         wiped = () if run.check_mode else disposal.kept_paths(disposal.planned(run), host)
         paths = sorted({*run.reachable[host]["set_aside"], *(restored["kept"] if restored else ()), *wiped})
         if paths:
-            yield _next(f"Earlier data remains on {host} in {', '.join(paths)}. Delete it when it is no longer needed.")
+            hosts_by_paths.setdefault(", ".join(paths), []).append(host)
+    if hosts_by_paths:
+        places = "; ".join(f"on {', '.join(hosts)} in {paths}" for paths, hosts in hosts_by_paths.items())
+        yield _next(f"Earlier data remains {places}. Delete it when it is no longer needed.")
 
 
 def _removed_data(run: Run, name: str) -> Notes:

@@ -13,6 +13,7 @@ from ...output.lines import labeled
 from ...records.cluster import Membership
 from ...records.steps import SummaryData
 from ...state.quorum import Quorum
+from ...tls.ca_state import CA_PATHS
 from ..clients.endpoints import voter_endpoints
 from ..install.etcdctl import script_path
 from ..run.group import query_host
@@ -21,6 +22,9 @@ from ..tls.signing import keyless
 from .changes import applied, changes
 from .outcomes import CHANGE, NEXT_STEP, notes, preview_notes
 from .uninstall_summary import affected, remains
+
+# Whether a path exists on the controller.
+Exists = t.Callable[[str], bool]
 
 
 def known_state(run: Run) -> Membership | None:
@@ -36,16 +40,28 @@ def known_state(run: Run) -> Membership | None:
     return run.verified if operation.upgrades else None
 
 
-def _to_back_up(run: Run) -> t.Iterator[str]:
-    options, desired = run.options, run.desired
-    if desired["private_ca"] and not (run.maybe_checked and keyless(run)):
-        host = f" on {desired['ca_host']}" if desired["ca_is_remote"] else ""
-        if options.get("ca_dir"):
-            yield f"The CA keys: {options['ca_dir']}{host}"
+def _has_ca_keys(run: Run, exists: Exists) -> bool:
+    if not (run.desired["private_ca"] and run.options.get("ca_dir")):
+        return False
+    if run.maybe_checked and keyless(run):
+        return False
+    # Only a run that issues certificates has read or created the CAs on another host.
+    if run.desired["ca_is_remote"]:
+        return bool(run.maybe_checked) and run.desired["manages_certificates"]
+    return any(exists(f"{run.options['ca_dir']}/{name}.key") for name in CA_PATHS)
+
+
+def _to_back_up(run: Run, exists: Exists) -> t.Iterator[str]:
+    options = run.options
+    if _has_ca_keys(run, exists):
+        host = f" on {run.desired['ca_host']}" if run.desired["ca_is_remote"] else ""
+        yield f"The CA keys: {options['ca_dir']}{host}"
     if run.operation.takes_over and run.saved and run.saved["files"]:
         yield f"The variables: {', '.join(run.saved['files'])}"
     if run.operation.only_backs_up:
-        yield f"The snapshots: {options['backup_dir']}"
+        # The rehearsal of an existing backup does not create the directory.
+        if exists(options["backup_dir"]):
+            yield f"The snapshots: {options['backup_dir']}"
     elif options.get("backup_schedule"):
         yield f"The snapshots: {options['backup_host_dir']} on the hosts"
     else:
@@ -59,7 +75,7 @@ def _etcdctl(run: Run) -> list[str]:
     return [f"sudo {path} member list (on {', '.join(unique(names))})" for path, names in hosts.items()]
 
 
-def summary(run: Run, state: Membership | None) -> SummaryData:
+def summary(run: Run, state: Membership | None, exists: Exists) -> SummaryData:
     """`state` describes the cluster at the end. Check mode and other previews have only next steps."""
     left: SummaryData = {"remains": remains(run), "affected": affected(run)} if run.operation.removes_cluster else {}
     if run.desired["read_only"]:
@@ -73,7 +89,7 @@ def summary(run: Run, state: Membership | None) -> SummaryData:
         "unhealthy": [label(member) for member in members if not member["healthy"]],
         "endpoints": voter_endpoints(run, members),
         "etcdctl": _etcdctl(run),
-        "back_up": [] if left or run.operation.copies_keys else list(_to_back_up(run)),
+        "back_up": [] if left or run.operation.copies_keys else list(_to_back_up(run, exists)),
         **left,
         "next_steps": [text for kind, text in own if kind == NEXT_STEP],
     }

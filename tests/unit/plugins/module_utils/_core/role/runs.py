@@ -56,8 +56,8 @@ def move(action, number, **fields):
     return {"action": action, "member": {key: full[key] for key in ("id", "name", "peer_urls")}}
 
 
-def summarized(context):
-    return summary(context, None if context.desired["read_only"] else known_state(context))
+def summarized(context, exists=lambda _path: True):
+    return summary(context, None if context.desired["read_only"] else known_state(context), exists)
 
 
 def change(*paths, staged=None):

@@ -236,7 +236,8 @@ def test_findings(state, count):
 
 def test_the_summary_repeats_what_the_clients_still_need():
     assert [
-        "cp2" in step for step in summary(with_clients("main", CURRENT, UNREACHABLE).context(), None)["next_steps"]
+        "cp2" in step
+        for step in summary(with_clients("main", CURRENT, UNREACHABLE).context(), None, bool)["next_steps"]
     ] == [True]
 
 

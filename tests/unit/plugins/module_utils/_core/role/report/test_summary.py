@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.changes import history, reported
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.summary import (
@@ -218,3 +220,26 @@ def test_check_mode_shows_only_next_steps(entry_point, options, word):
     assert list(summarized(run.context(removal={"members": [], "changed": False}))) == ["next_steps"]
     found = text(run, removal={"members": [], "changed": False})
     assert (word in found, bool(found)) == (True, bool(word))
+
+
+@pytest.mark.parametrize(
+    ("existing", "named"),
+    [({"/ca/ca.key", "/backups"}, ["/ca", "/backups"]), ({"/ca", "/backups"}, ["/backups"]), (set(), [])],
+)
+def test_only_existing_keys_and_snapshots_are_listed_for_backup(existing, named):
+    found = summarized(Run("backup", backup_dir="/backups").context(**BACKUP), existing.__contains__)["back_up"]
+    assert [line.split()[-1] for line in found] == named
+
+
+def test_keys_on_another_host_are_not_listed_unless_the_run_has_read_them():
+    state = Run("backup", ca_host="vault").context(**BACKUP, checked=None)
+    assert "vault" not in str(summarized(state)["back_up"])
+
+
+def test_earlier_data_is_listed_once_for_all_hosts():
+    run = Run()
+    run.moves(*(move("promote", number) for number in (1, 2, 3)))
+    for host, path in {"h1": "/data/same", "h2": "/data/other", "h3": "/data/same"}.items():
+        run.observed(host)["set_aside"] = [path]
+    (note,) = [step for step in summarized(run.context())["next_steps"] if "/data/" in step]
+    assert re.findall(r"h\d|/data/\w+", note) == ["h1", "h3", "/data/same", "h2", "/data/other"]
