@@ -25,6 +25,7 @@ THIRD_PARTY = re.compile(
     r"|Use of strategy plugins not included in ansible.builtin"
 )
 """A warning counts as ours unless it matches. Add the text of a third party's warning that names no file."""
+ABOUT_ANSIBLE = re.compile(r"Deprecation warnings can be disabled|running the development version of Ansible")
 DELIBERATE = re.compile(r"removed from (collection )?'?quorum\.etcd\b")
 
 
@@ -46,12 +47,22 @@ def take(log: Path, *, allow_deliberate: bool = False) -> list[str]:
     """
     if not log.exists():
         return []
-    records = RECORD_START.split(log.read_text(errors="replace"))
+    warnings = _warnings(log.read_text(errors="replace"))
     os.truncate(log, 0)
-    # ansible-core 2.18 wraps the lines of a warning, also after a hyphen.
-    warnings = {" ".join(text.replace("-\n", "-").split()) for record in records for text in _messages(record)}
-    ours = sorted(text for text in warnings if UNWANTED.match(text) and not THIRD_PARTY.search(text))
+    ours = [text for text in warnings if UNWANTED.match(text) and not THIRD_PARTY.search(text)]
     return [text for text in ours if not (allow_deliberate and DELIBERATE.search(text))]
+
+
+def printed(log_text: str) -> list[str]:
+    """Returns every warning in a part of a log, except for those about third parties and Ansible itself."""
+    return [text for text in _warnings(log_text) if not (THIRD_PARTY.search(text) or ABOUT_ANSIBLE.search(text))]
+
+
+def _warnings(log_text: str) -> list[str]:
+    messages = (text for record in RECORD_START.split(log_text) for text in _messages(record))
+    # ansible-core 2.18 wraps the lines of a warning, also after a hyphen.
+    unwrapped = {" ".join(text.replace("-\n", "-").split()) for text in messages}
+    return sorted(text for text in unwrapped if text.startswith(("[WARNING]", "[DEPRECATION WARNING]")))
 
 
 def _messages(record: str) -> Iterator[str]:

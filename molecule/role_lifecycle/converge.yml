@@ -1,9 +1,12 @@
 ---
-- name: Deploy the cluster
-  ansible.builtin.import_playbook: quorum.etcd.deploy
+- name: Deploy the first members
+  hosts: initial
+  gather_facts: false
+  become: true
   vars:
     etcd_cluster_group: initial
-    etcd_cluster_name: etcd
+  roles:
+    - quorum.etcd.etcd_cluster
 
 - name: Fetch the writer's certificates
   ansible.builtin.import_playbook: ../shared/writer_certificates.yml

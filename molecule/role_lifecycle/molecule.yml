@@ -15,6 +15,10 @@ driver:
     stock: true
     kind: systemd
 provisioner:
+  config_options:
+    defaults:
+      # The verifier reads the warnings from it.
+      log_path: ${MOLECULE_EPHEMERAL_DIRECTORY}/ansible.log
   inventory:
     links:
       group_vars: ../shared/role_tls_vars

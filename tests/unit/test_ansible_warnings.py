@@ -39,7 +39,10 @@ def test_only_our_warnings_are_found(callback, tmp_path, ansible_log):
     run([str(tmp_path / "play.yml")], tmp_path, {"ANSIBLE_STDOUT_CALLBACK": callback})
     (tmp_path / "copy.log").write_text(ansible_log.read_text())
 
+    printed = ansible_warnings.printed(ansible_log.read_text())
     deprecation, duplicate = ansible_warnings.take(ansible_log)
+    # Ansible also warns that there is no inventory.
+    assert {deprecation, duplicate} < set(printed)
     assert ("wanted" in deprecation, "ours" in duplicate) == (True, True)
     assert ansible_warnings.take(tmp_path / "copy.log", allow_deliberate=True) == [duplicate]
 

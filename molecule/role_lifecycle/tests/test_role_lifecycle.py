@@ -1,11 +1,15 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The restored cluster has every write that was acknowledged before the backup."""
+"""The restored cluster has every write that was acknowledged before the backup, and no warning was false."""
 
 from __future__ import annotations
 
+import os
+from pathlib import Path
+
 from etcd_testbed.verification.writes import test_no_acknowledged_write_is_lost
+from tools import ansible_warnings
 
 __all__ = ["test_no_acknowledged_write_is_lost"]
 
@@ -17,3 +21,11 @@ def test_the_restored_member_has_the_acknowledged_writes(node, writer):
 
 def test_the_restore_increased_the_revision(node):
     assert node.status()["header"]["revision"] > 1_000_000_000
+
+
+def test_only_the_removal_of_the_dead_member_warns():
+    log = os.environ.get("ANSIBLE_LOG_PATH") or f"{os.environ['MOLECULE_EPHEMERAL_DIRECTORY']}/ansible.log"
+    _earlier, first_play, converge = Path(log).read_text().rpartition("PLAY [Deploy the first members]")
+    assert first_play
+    warnings = ansible_warnings.printed(converge)
+    assert ["etcd3" in warning for warning in warnings] == [True], warnings

@@ -103,7 +103,7 @@ def test_the_health_is_that_after_the_last_change(entry_point, source, result):
 def test_a_failed_query_is_not_reported_as_health():
     context = Run("reboot").context()
     assert known_state(context) is None
-    assert "quorum.etcd.status" in summary_text(summary(context, {"msg": "no member responds"}))
+    assert "quorum.etcd.status" in summary_text(summary(context, {"msg": "no member responds"}, bool))
 
 
 @pytest.mark.parametrize(
@@ -241,5 +241,6 @@ def test_earlier_data_is_listed_once_for_all_hosts():
     run.moves(*(move("promote", number) for number in (1, 2, 3)))
     for host, path in {"h1": "/data/same", "h2": "/data/other", "h3": "/data/same"}.items():
         run.observed(host)["set_aside"] = [path]
+    run.of["h1"]["history"] = {"applied": [["promote", name] for name in ("n1", "n2", "n3")], "reported": {}}
     (note,) = [step for step in summarized(run.context())["next_steps"] if "/data/" in step]
     assert re.findall(r"h\d|/data/\w+", note) == ["h1", "h3", "/data/same", "h2", "/data/other"]
