@@ -864,6 +864,9 @@ releases:
         It fails at once if it would still be refused after the wait. It waits only
         15 s for another member's join that makes no progress, if that learner has
         stopped or the task removes a dead member.
+      - A play that skips the role on some hosts of the group, such as with ``when``,
+        is refused with ``needs_all_hosts``. It planned as if those hosts had left
+        the group. Other plays that cannot work are refused with ``play_unsupported``.
       - A point-in-time restore with 0.4.0 saved its result under the name of the
         backup that it started from. That name now selects the original backup; to
         restore the result itself, copy it to another name. If the result was deleted,
@@ -882,6 +885,10 @@ releases:
       - Without ``/metrics`` at the client URLs, a promotion is refused if the task's
         host reaches a voting member's peer port but not the learner's. If only that
         host is barred from the port, accept ``peer_url_unreachable``.
+      - Without ``etcd_cluster_name``, the first ``backup`` of a cluster that was
+        deployed as ``orders`` goes to ``etcd-backups/orders``. If its newest backup
+        is already in ``etcd-backups/etcd``, later ones go there too until you set
+        the variable.
       - '``check`` fails with ``offsite_unencrypted`` if a timer uploads plaintext
         although the cluster encrypts. That was a ``drift`` warning. Run ``deploy``
         with the recipients.'
@@ -906,9 +913,21 @@ releases:
         between the inspection and the plan.
       - etcd_backup - blank or omitted ``recipients`` are refused with ``recipients_missing``
         if the cluster's newest backup in ``dest`` is encrypted.
+      - etcd_cluster role - ``status`` no longer calls a cluster unhealthy because
+        the run lacks variables or has another cluster name, and ``backup`` finds
+        the cluster's directory without ``etcd_cluster_name``.
+      - etcd_cluster role - a condition that skips some hosts of the group no longer
+        yields a plan for the others alone. ``status`` reports such hosts as not inspected
+        instead of unreachable, and ``run_once`` no longer appears as a split brain.
+      - etcd_cluster role - a run no longer prints the warnings of a change that it
+        has only considered, or warns that ``etcd_cluster_backup_result`` is unknown.
+        The summary names CA keys only if they exist, and lists earlier data once.
       - etcd_cluster role - encrypted backups were ignored when the role selected
         the cluster's backup directory and CA directory, and retention and ``status``
         took the result of a replay for a backup.
+      - etcd_cluster role - in a play with ``any_errors_fatal``, an unreachable host
+        no longer ends ``status``, ``check``, ``backup``, ``maintain``, ``remove``
+        or ``recover`` early.
       - etcd_cluster role - playbooks that need every host refuse with ``host_unreachable``
         if the first host of the group is unreachable. They crashed before.
       - etcd_cluster role - show the timers, encryption, recipients, off-site copies,
@@ -927,6 +946,7 @@ releases:
       - etcd_cluster_info - report a disk that is slow now as ``slow_disk``, after
         any uptime and before the findings that it causes. It is then also in ``concerns``,
         which lists failures before warnings.
+      - etcd_cluster_plan - the refusal of the strategy ``free`` has the code ``strategy_unsupported``.
       - etcd_gate - no longer refuse to stop a member only because ``etcd_network_active_peers``
         has stayed at 0 after a partition.
       - etcd_member - a removal by a ``member_id`` that was rounded to a floating-point
@@ -1002,6 +1022,9 @@ releases:
         on every affected version, not only on 3.7.0. One ``version_bug`` finding
         lists those that can apply and the critical bugs, and names the version to
         upgrade to.
+      - etcd_cluster role - a play that cannot work is refused with the code ``play_unsupported``
+        and a next step. The role's README lists the ways to apply it to some hosts
+        of a larger play.
       - etcd_cluster_info - add ``receiving_snapshot`` to each member, and the findings
         ``receiving_snapshot``, ``vote_lost`` and ``links_unverified``.
       - etcd_host_info - return ``backups.settings`` and ``service.hardening``.
@@ -1022,6 +1045,8 @@ releases:
       - etcd_member - the wait for another member's join ends after 15 seconds without
         progress if that learner has stopped, or if the task removes a voting member
         that is down.
+      - member_discovery_info - return the ``cluster_name`` of each instance that
+        the role manages.
       - restore playbook - a backup is verified, searched and replayed on the machine
         that has it, and the result of a replay is no longer uploaded to the host
         that made it. Check mode also replays on static pods.
@@ -1039,8 +1064,9 @@ releases:
         backup. ``etcd_member`` can preview a join in check mode, and waits for slow
         snapshot transfers. ``status`` and ``check`` list repairs in the order in
         which they work, and warn about etcd''s security advisories. ``molecule test``
-        works in a fresh clone. Before you upgrade, read ``docs/reference/upgrade-notes.md``
-        and, if you encrypt backups, the security fixes.'
+        works in a fresh clone. The role checks how your own play applies it. Before
+        you upgrade, read ``docs/reference/upgrade-notes.md`` and, if you encrypt
+        backups, the security fixes.'
       security_fixes:
       - etcd_cluster role - refuse with ``recipients_missing`` to store a backup or
         write the backup timer of an encrypting cluster if ``etcd_cluster_backup_recipients``
@@ -1059,10 +1085,11 @@ releases:
     - bare-molecule.yml
     - earlier-runs.yml
     - member-preview.yml
+    - own-plays.yml
     - protections.yml
     - remedies.yml
     - replay-results.yml
     - restore-keys.yml
     - slow-disk-and-settings.yml
     - true-health.yml
-    release_date: '2026-12-31'
+    release_date: '2027-01-01'

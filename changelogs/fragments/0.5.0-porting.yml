@@ -11,6 +11,11 @@ breaking_changes:
   - '**A member that has lost its vote was reported as healthy.** Run ``status`` on a 3.5 or 3.6 cluster
     in which a learner''s peer URLs were ever updated. Such a member now lowers ``fault_tolerance``, fails
     ``check`` and ``state: promoted``, and blocks restarts that need its vote, until you replace it.'
+  - A play that skips the role on some hosts of the group, such as with ``when``, is refused with ``needs_all_hosts``.
+    It planned as if those hosts had left the group. Other plays that cannot work are refused with ``play_unsupported``.
+  - Without ``etcd_cluster_name``, the first ``backup`` of a cluster that was deployed as ``orders`` goes
+    to ``etcd-backups/orders``. If its newest backup is already in ``etcd-backups/etcd``, later ones go
+    there too until you set the variable.
   - '``healthy`` is false while any alarm is active, including that of a removed member.'
   - Without ``/metrics`` at the client URLs, a promotion is refused if the task's host reaches a voting
     member's peer port but not the learner's. If only that host is barred from the port, accept ``peer_url_unreachable``.

@@ -424,7 +424,7 @@ argument_specs:
           if etcd_cluster__inventory_dirs | length == 1 else '' }}"
       etcd_cluster_backup_before_change:
         description:
-          - Whether to take a backup before an upgrade, downgrade, restore, CA rotation or C(uninstall).
+          - Whether to take a backup before an upgrade, downgrade, restore, CA rotation, adoption or C(uninstall).
           - It is saved in O(etcd_cluster_backup_dir). If it fails, nothing is changed.
           - A restore of a cluster that has no quorum or is damaged only warns, and keeps the old data on the hosts.
         type: bool
@@ -600,7 +600,7 @@ argument_specs:
       etcd_cluster_check_hashes:
         description:
           - Whether to compare the members' key-value hashes. Writes through a member wait while it hashes. V(auto)
-            hashes up to 16 MiB, V(true) any size, which took 35 s for 2 GiB, and V(false) compares only the revisions.
+            hashes up to 16 MiB, V(true) any size, and V(false) compares only the revisions.
         type: raw
         default: auto
         version_added: 0.2.0
