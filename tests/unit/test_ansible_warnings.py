@@ -41,8 +41,7 @@ def test_only_our_warnings_are_found(callback, tmp_path, ansible_log):
 
     printed = ansible_warnings.printed(ansible_log.read_text())
     deprecation, duplicate = ansible_warnings.take(ansible_log)
-    # Ansible also warns that there is no inventory.
-    assert {deprecation, duplicate} < set(printed)
+    assert printed == [deprecation, duplicate]
     assert ("wanted" in deprecation, "ours" in duplicate) == (True, True)
     assert ansible_warnings.take(tmp_path / "copy.log", allow_deliberate=True) == [duplicate]
 

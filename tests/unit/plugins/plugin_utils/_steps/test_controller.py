@@ -127,3 +127,9 @@ def test_keywords_that_confuse_the_hosts_are_refused(group_size, run_once, deleg
 
 def test_a_skipped_task_cannot_be_accepted():
     assert not task_skipped("a result is missing").is_accepted([UNSUPPORTED])
+
+
+def test_a_play_without_a_reachable_host_is_refused_for_that_cause():
+    run = Run()
+    run.of.update({host: {"options": {"connection_error": "no route"}} for host in HOSTS})
+    assert play("controller.check", run.context()).outcome == "host_unreachable"

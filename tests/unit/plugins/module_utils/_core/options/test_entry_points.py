@@ -134,3 +134,8 @@ def test_a_selection_of_keys_changes_only_what_restore_does(entry_point, variabl
 def test_a_key_restore_checks_its_selection_on_any_cluster_and_needs_not_all_hosts():
     for scope in (entry_points.scope_of("restore_keys", {}), entry_points.foreign_scope("restore_keys", ())):
         assert ("etcd_cluster_restore_keys" in scope.checked, scope.needs_all_hosts) == (True, False)
+
+
+def test_the_options_have_the_valid_variables_without_their_prefix():
+    _scope, parsed, _secrets = inputs("main", {"tls": "y", "peer_port": "many"})
+    assert parsed.variables == {"tls": True}

@@ -14,6 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.summ
     summary,
     summary_text,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.tls.signing import Keyless
 
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, change, member, move, summarized
 
@@ -244,3 +245,9 @@ def test_earlier_data_is_listed_once_for_all_hosts():
     run.of["h1"]["history"] = {"applied": [["promote", name] for name in ("n1", "n2", "n3")], "reported": {}}
     (note,) = [step for step in summarized(run.context())["next_steps"] if "/data/" in step]
     assert re.findall(r"h\d|/data/\w+", note) == ["h1", "h3", "/data/same", "h2", "/data/other"]
+
+
+def test_keys_of_a_ca_that_the_hosts_do_not_trust_are_not_listed():
+    run = Run()
+    run.certificates["keyless"] = dict.fromkeys(Keyless._fields, ())
+    assert "/ca" not in str(summarized(run.context())["back_up"])
