@@ -217,7 +217,7 @@ def test_a_peer_url_of_another_member_is_refused(cluster: Cluster):
 
 @pytest.mark.etcd(size=3, strict=False)
 def test_renamed_member_does_not_match_its_old_name(cluster: Cluster):
-    """I58: etcd takes a new name at every start."""
+    """etcd takes a new name at every start."""
     member = cluster.followers[0]
     member.restart(name="renamed")
     with untouched(cluster):

@@ -148,7 +148,7 @@ def test_a_member_removed_during_observation_is_not_reported_as_unhealthy(cluste
 
 @pytest.mark.etcd(size=1, learners=1)
 def test_concurrent_identical_removals_report_one_change(cluster: Cluster):
-    """I34: etcd answers the second one "member not found", or lets it hang."""
+    """etcd answers the second one "member not found", or lets it hang."""
     (learner,) = cluster.learners
 
     runs = run_concurrently(*[arguments_of(cluster, learner, state="absent")] * 2)

@@ -1,12 +1,12 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""etcd's own tables, replayed through etcd_member: what etcd refuses we refuse, and what we grant etcd grants.
+"""etcd's own tables, replayed through etcd_member: the module allows no change that etcd rejects.
 
 The rows are those of etcd's unit tests (server/etcdserver/api/membership/cluster_test.go TestIsReadyToAddVotingMember,
 TestIsReadyToRemoveVotingMember, TestIsReadyToPromoteMember) and of its rule on connections (server/etcdserver/server.go
-mayAddMember, mayRemoveMember), as far as a real cluster can be made to show them: a cluster of no started member
-cannot. We are stricter than etcd: while a member has not arrived, no other change begins.
+mayAddMember, mayRemoveMember), except for those without a started member, which no real cluster can reproduce. The
+module is stricter than etcd: it begins no other change while a join is pending.
 """
 
 from __future__ import annotations
@@ -222,9 +222,7 @@ def _add_and_remove(cluster: Cluster, host: Member) -> None:
 
 @pytest.mark.etcd(size=3, strict=False)
 def test_add_remove_and_add_again_in_one_second_ends_with_a_member(cluster: Cluster):
-    """C2: an id is made of the URLs and the second, and one that was removed cannot come back; etcd says "member not
-    found".
-    """
+    """etcd derives a member ID from the peer URLs and the current second, and never reuses a removed ID."""
     host = cluster.spare()
     for _ in range(2):
         assert ensure(cluster, host).done == ["add_learner"]
@@ -238,7 +236,6 @@ def test_add_remove_and_add_again_in_one_second_ends_with_a_member(cluster: Clus
 
 @pytest.mark.etcd(size=3, strict=False)
 def test_a_removed_member_is_gone_for_every_operation(cluster: Cluster):
-    """C3, C14, C17."""
     follower = cluster.followers[0]
     gone = f"{follower.member_id:x}"
     address = cluster.spare().peer_url
@@ -252,7 +249,6 @@ def test_a_removed_member_is_gone_for_every_operation(cluster: Cluster):
 
 @pytest.mark.etcd(size=1)
 def test_unknown_id_matches_no_member_in_any_state(cluster: Cluster):
-    """C6, C8, C13, I19, I22."""
     address = cluster.spare().peer_url
     with untouched(cluster):
         assert ensure(cluster, member_id="1", state="absent").changed is False
@@ -267,7 +263,7 @@ def test_unknown_id_matches_no_member_in_any_state(cluster: Cluster):
 
 @pytest.mark.etcd(size=1)
 def test_a_single_voter_takes_a_learner_at_once(cluster: Cluster):
-    """I3: etcd has no peer connections to wait for."""
+    """etcd has no peer connections to wait for."""
     run = ensure(cluster, cluster.spare())
     assert run.done == ["add_learner"]
     assert run.waited_for == []
@@ -276,7 +272,7 @@ def test_a_single_voter_takes_a_learner_at_once(cluster: Cluster):
 @pytest.mark.slow
 @pytest.mark.etcd(size=3)
 def test_a_member_is_replaced_on_its_own_host_as_a_voter_and_then_as_a_learner(cluster: Cluster):
-    """I23, I24: etcd's TestMemberReplace and TestMemberReplaceWithLearner, one after the other."""
+    """etcd's TestMemberReplace and TestMemberReplaceWithLearner, one after the other."""
     host = cluster.followers[0]
     for learner in (False, True):
         assert ensure(cluster, host, state="absent").ok
@@ -292,7 +288,7 @@ def test_a_member_is_replaced_on_its_own_host_as_a_voter_and_then_as_a_learner(c
 @pytest.mark.slow
 @pytest.mark.etcd(size=3, dead=1)
 def test_an_addition_is_refused_until_the_dead_member_is_back_and_settled(cluster: Cluster):
-    """I28: etcd's TestRejectUnhealthyAdd."""
+    """etcd's TestRejectUnhealthyAdd."""
     (dead,) = (member for member in cluster.members if not member.is_running)
     host = cluster.spare()
     for endpoint in cluster.live_endpoints:
@@ -306,7 +302,7 @@ def test_an_addition_is_refused_until_the_dead_member_is_back_and_settled(cluste
 @pytest.mark.slow
 @pytest.mark.etcd(size=5, dead=2)
 def test_dead_members_can_be_removed_and_live_ones_only_then(cluster: Cluster):
-    """I29, I30, I31: etcd's TestRejectUnhealthyRemove."""
+    """etcd's TestRejectUnhealthyRemove."""
     follower = cluster.followers[0]
     assert ensure(cluster, follower, state="absent").refusal == "would_lose_quorum"
     for member in [member for member in cluster.members if not member.is_running]:
@@ -318,7 +314,7 @@ def test_dead_members_can_be_removed_and_live_ones_only_then(cluster: Cluster):
 @pytest.mark.parametrize("alarm", ["NOSPACE", "CORRUPT"])
 @pytest.mark.etcd(size=3, strict=False)
 def test_an_alarm_does_not_keep_a_member_from_being_removed(cluster: Cluster, alarm: str):
-    """I59: etcd changes its membership under alarms, and so the one who raised it can go."""
+    """etcd accepts membership changes during an alarm, so the member that raised it can be removed."""
     alarmed = cluster.followers[0]
     cluster.leader.gateway.call(
         "/maintenance/alarm", {"action": "ACTIVATE", "memberID": str(alarmed.member_id), "alarm": alarm}
@@ -333,7 +329,7 @@ def test_an_alarm_does_not_keep_a_member_from_being_removed(cluster: Cluster, al
 
 @pytest.mark.etcd(size=1)
 def test_the_requests_of_etcds_curl_test(cluster: Cluster):
-    """I61: add a learner, update its URL where the release can, promote it too early, remove it."""
+    """Adds a learner, updates its URL if the release allows that, promotes it too early, and removes it."""
     host = cluster.spare()
     assert ensure(cluster, host).changed
     assert ensure(cluster, host, state="promoted", wait_timeout=0).refusal == "learner_not_started"
@@ -344,7 +340,7 @@ def test_the_requests_of_etcds_curl_test(cluster: Cluster):
 @pytest.mark.slow
 @pytest.mark.etcd(size=3, dead=2)
 def test_cluster_grows_after_force_new_cluster(cluster: Cluster):
-    """I62, and the way back from a lost quorum."""
+    """Changes are possible again once quorum has returned."""
     (survivor,) = cluster.live
     assert ensure(cluster, cluster.spare(), request_timeout=3).refusal == "no_quorum"
     survivor.restart(force_new_cluster=True)

@@ -193,7 +193,7 @@ def test_learner_is_promoted_after_catching_up_from_a_snapshot(cluster: Cluster)
 
 
 @pytest.mark.etcd(size=3, strict=False, auth=True)
-def test_a_token_that_a_restarted_member_has_forgotten_is_fetched_again(cluster: Cluster):
+def test_login_works_after_every_member_has_restarted(cluster: Cluster):
     """An etcd 3.5 member loses its tokens when it restarts."""
     for member in cluster.members:
         member.restart()

@@ -126,9 +126,7 @@ def updates_only_to_probed_urls(step: Step, before: Cluster, after: Cluster) -> 
 def avoids_the_learner_update_bug(step: Step, before: Cluster, after: Cluster) -> bool:
     target = before.member(step.member_id)
     is_learner = target is not None and target.is_learner
-    return (
-        step.action != UPDATE_PEER_URLS or not is_learner or before.statuses[0].version in ("3.5.33", "3.6.14", "3.7.1")
-    )
+    return step.action != UPDATE_PEER_URLS or not is_learner or before.statuses[0].version in ("3.5.33", "3.7.1")
 
 
 SAFE = (
