@@ -14,7 +14,7 @@ import pytest
 import yaml
 
 from tests.integration.playbooks.local.ca_runs import Controller
-from tests.integration.playbooks.local.test_group import NAMES, failures, inventory
+from tests.integration.playbooks.local.group import NAMES, failures, inventory
 from tests.support.ansible_playbook import run
 
 pytestmark = pytest.mark.slow
