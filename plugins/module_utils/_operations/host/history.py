@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import glob
 import os
-import re
 import typing as t
 
 from ..._core.discovery.units import cluster_name_in
