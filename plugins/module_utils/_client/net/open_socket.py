@@ -7,6 +7,7 @@
 
 from __future__ import annotations
 
+import time
 import typing as t
 
 from ..._core.refusals import terms
@@ -25,6 +26,7 @@ _OPEN_PORTS = (
     "If the host is up, configure its firewall to accept TCP connections to etcd's client port (2379 by default) "
     "and, from the other members, to its peer port (2380)."
 )
+_PROBE_TIMEOUT = 1.0
 
 
 def open_connection(
@@ -72,6 +74,8 @@ def _wrap_tls(
     except OSError as error:
         sock.close()
         is_plaintext = tls.is_connection_closed(error) and _speaks_http(address, deadline)
+        if tls.is_connection_closed(error) and not is_plaintext and _is_server_down(address):
+            raise _connection_closed(rpc, address, error, sent=False) from error
         reason, next_step = tls.explain_plaintext(error) if is_plaintext else tls.explain(error, connection)
         raise failure(errors.TLS_ERROR, rpc, address.url, reason, sent=False, next_step=next_step) from error
 
@@ -92,20 +96,38 @@ def _speaks_http(address: Address, deadline: float) -> bool:
         return False
 
 
+def _is_server_down(address: Address) -> bool:
+    """Returns whether a new connection ends before the server could have seen a client certificate.
+
+    A server that exits, or a proxy without a backend, resets a connection just as a server that rejects the certificate
+    can. A timeout is no evidence of either.
+    """
+    from . import tls  # pylint: disable=import-outside-toplevel
+
+    try:
+        with open_tcp(address.host, address.port, time.monotonic() + _PROBE_TIMEOUT) as sock:
+            sock.sendall(tls.client_hello(address))
+            return not sock.recv(1)
+    except OSError as error:
+        return isinstance(error, ConnectionError)
+
+
+def _connection_closed(rpc: Rpc, address: Address, error: Exception, sent: bool) -> errors.EtcdError:
+    reason = f"the server closed the connection without a response ({error_text(error)})"
+    return failure(errors.CONNECTION_REFUSED, rpc, address.url, reason, sent=sent)
+
+
 def closed_without_response(rpc: Rpc, address: Address, connection: Connection, error: Exception) -> errors.EtcdError:
     """The error for an established connection that the server closed without sending any data."""
     from . import tls  # pylint: disable=import-outside-toplevel
 
     if address.is_tls:
+        if tls.is_connection_closed(error) and _is_server_down(address):
+            return _connection_closed(rpc, address, error, sent=True)
         reason, next_step = tls.explain(error, connection)
         if connection.transport == "gateway" and tls.is_connection_closed(error):
             next_step += " If the port serves only gRPC, use transport auto."
         return failure(errors.TLS_ERROR, rpc, address.url, reason, next_step=next_step)
     if tls.is_tls_port(address):
         return failure(errors.TLS_ERROR, rpc, address.url, "this port uses TLS", sent=False, next_step=terms.USE_HTTPS)
-    return failure(
-        errors.CONNECTION_REFUSED,
-        rpc,
-        address.url,
-        f"the server closed the connection without a response ({error_text(error)})",
-    )
+    return _connection_closed(rpc, address, error, sent=True)

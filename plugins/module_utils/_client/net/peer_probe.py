@@ -130,6 +130,9 @@ def _wrap_tls(sock: socket.socket, address: Address, connection: Connection, dea
             ) from error
         if tls.is_alert(error):
             raise _Unverified(f"it uses TLS and requires a peer certificate: {error_text(error)}") from error
+        if tls.is_connection_closed(error):
+            reason = f"it closed the connection during the TLS handshake ({error_text(error)})"
+            raise _Unreachable(reason, UNIDENTIFIED) from error
         listener = BAD_CERTIFICATE if tls.is_bad_certificate(error) else UNIDENTIFIED
         raise _Unreachable(
             tls.explain(error, connection)[0], OTHER_SCHEME if tls.is_plaintext(error) else listener

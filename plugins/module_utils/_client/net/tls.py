@@ -11,6 +11,7 @@ against the system trust store. Only `validate_certs: false` skips verification.
 
 from __future__ import annotations
 
+import contextlib
 import socket
 import ssl
 import time
@@ -284,6 +285,16 @@ _RENEW = Advice(
     "quorum.etcd.rotate_certificates",
     "with the tool that issued it",
 )
+
+
+def client_hello(address: Address) -> bytes:
+    """Returns the first message of a TLS handshake, which contains no client certificate."""
+    outgoing = ssl.MemoryBIO()
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    client = context.wrap_bio(ssl.MemoryBIO(), outgoing, server_hostname=address.host.partition("%")[0])
+    with contextlib.suppress(ssl.SSLWantReadError):
+        client.do_handshake()
+    return outgoing.read()
 
 
 def is_tls_port(address: Address, timeout: float = 1.0) -> bool:
