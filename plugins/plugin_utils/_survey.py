@@ -18,7 +18,14 @@ from pathlib import Path
 from ..module_utils._core.records.discovery import Data
 from ..module_utils._core.records.options import Options
 from ..module_utils._core.role.existing.selection import describe
-from ..module_utils._core.role.identity.directories import Candidates, Place, Survey, directory_name, member_labels
+from ..module_utils._core.role.identity.directories import (
+    Candidates,
+    Place,
+    Survey,
+    depends_on_other_hosts,
+    directory_name,
+    member_labels,
+)
 from ..module_utils._core.role.run.operations import operation_of
 from ..module_utils._core.state.cluster_name import spellings
 from ..module_utils._core.tls.ca_state import CA_PATHS
@@ -62,12 +69,12 @@ def survey(options: Options, variables: t.Mapping[str, t.Any], paths: t.Mapping[
     ca = candidates(_CAS, paths["ca"], _ca_place)
     backup_dir = f"{paths['files']}/{_BACKUPS}/{inventory.name}"
     backups = candidates(_BACKUPS, backup_dir, _backup_place)
+    has_only_defaults = _has_only(ca, paths["ca"]) and _has_only(backups, backup_dir)
     if inventory.name != options["name"]:
         # Before 0.5.0, such a run used the default name. Its backups stay together.
         earlier = _existing(inventory._replace(name=options["name"]), _BACKUPS, [])
         backups["places"] += map(_backup_place, earlier)
-    # An unreachable host takes the result from the others.
-    elif options["system"] and not is_second and _has_only(ca, paths["ca"]) and _has_only(backups, backup_dir):
+    elif has_only_defaults and not is_second and not depends_on_other_hosts(options):
         return {}
     names = default_directories(options)
     return dict(Survey(variables=names, ca=ca, backups=backups, rivals=rivals, trusted=_trusted(options)))

@@ -57,9 +57,18 @@ def member_labels(name: str, peer_urls: t.Iterable[str]) -> list[str]:
     return [f"{name}={address}" for address in sorted(addresses(list(peer_urls)))]
 
 
+def _uses_deployed_name(options: Options) -> bool:
+    return "name" not in options["explicit"] and Guard.DEFAULT_NAME in operation_of(options).exempt
+
+
+def depends_on_other_hosts(options: Options) -> bool:
+    """Returns whether the host is unreachable, or lacks the unit from which this run takes the cluster name."""
+    return not options["system"] or (_uses_deployed_name(options) and not options["unit_name"])
+
+
 def directory_name(options: Options) -> str:
     """Returns the cluster name for the default directories. A run that needs no name and has none uses the host's."""
-    if "name" in options["explicit"] or Guard.DEFAULT_NAME not in operation_of(options).exempt:
+    if not _uses_deployed_name(options):
         return options["name"]
     # The name becomes a part of a path on the controller.
     problem = checks.cluster_name(options["unit_name"])
@@ -74,7 +83,8 @@ class Directories:
         # An unreachable host has no system facts, and a new one may lack the other cluster.
         surveyed = [host for host in hosts if host.get("survey")]
         reachable = [host for host in surveyed if host["system"]]
-        surveys = [t.cast(Survey, host["survey"]) for host in reachable or surveyed]
+        informed = [host for host in reachable if not depends_on_other_hosts(host)]
+        surveys = [t.cast(Survey, host["survey"]) for host in informed or reachable or surveyed]
         self._survey = next((one for one in surveys if one["rivals"]), surveys[0])
         self._options, self._operation = options, operation_of(options)
         self._trusted = {key for one in surveys for key in one["trusted"]}

@@ -54,18 +54,19 @@ def store(place, ca="", backup_of=0, day=1, extension=".db"):
 
 
 def run_with(source="inventory/prod", trusted="", entry_point="main", unit_name="etcd", **given):
-    """The first host is new, so only the others trust a CA."""
+    """The first host is new, so only the others have a unit and trust a CA."""
     source = Path(source).absolute()
     file = source / "hosts.yml" if source.is_dir() else source
     name = given.get("name", "etcd")
     paths = inventory_paths(file.parent, [source], name)
     defaults = {"ca_dir": paths["ca"], "backup_dir": f"{paths['files']}/etcd-backups/{name}", "neighbors": []}
-    run = Run(entry_point, **{**defaults, **given}, explicit=list(given), unit_name=unit_name)
+    run = Run(entry_point, **{**defaults, **given}, explicit=list(given))
     hostvars = {host: {"inventory_file": str(file), "inventory_hostname": host} for host in HOSTS}
     variables = {**run.variables, "hostvars": hostvars, "ansible_inventory_sources": [str(source), "extra,"]}
     for host in HOSTS:
         options = run.of[host]["options"]
         options["own"] = {"trusted": {"ca": {"text": trusted}}} if host != "h1" else {}
+        options["unit_name"] = unit_name if host != "h1" else ""
         options["survey"] = survey(options, variables, inventory_paths(file.parent, [source], directory_name(options)))
     return run.context()
 
