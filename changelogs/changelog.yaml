@@ -882,6 +882,12 @@ releases:
       - New hosts that are restored from an encrypted backup count as an encrypting
         cluster. For a copy with plain backups, such as staging, set ``etcd_cluster_backup_recipients``
         to ``[]``.
+      - The entry point ``monitor`` fails with ``needs_all_hosts`` if a host of the
+        group has failed earlier in the play. It dropped that host from Prometheus's
+        targets.
+      - 'With ``strategy: free``, ``maintain``, ``remove`` and the other operations
+        that change a cluster of several hosts fail with ``strategy_unsupported``.
+        Every host made the change at the same time. Use ``strategy: linear``.'
       - Without ``/metrics`` at the client URLs, a promotion is refused if the task's
         host reaches a voting member's peer port but not the learner's. If only that
         host is barred from the port, accept ``peer_url_unreachable``.
@@ -900,6 +906,9 @@ releases:
       - '``restore`` and ``recover`` refuse a snapshot that fills the quota. Raise
         the quota, or accept ``quota_exceeded``.'
       bugfixes:
+      - An HTTPS endpoint whose etcd has just exited, or whose proxy has no backend,
+        is reported as ``connection_refused`` instead of as a rejected client certificate.
+        A member in a crash loop could make ``restore`` fail with ``tls_error``.
       - Molecule scenarios - ``molecule test -s role_killed`` no longer requires ``QUORUM_ETCD_HOPS``.
       - Next steps name the variable or option to change, such as ``etcd_cluster_member_name``
         for a renamed host.
@@ -1083,6 +1092,7 @@ releases:
     - advisories.yml
     - age-keys.yml
     - bare-molecule.yml
+    - closed-connections.yml
     - earlier-runs.yml
     - member-preview.yml
     - own-plays.yml

@@ -88,10 +88,11 @@ class ActionModule(Action):
     def _run(self) -> Result:
         # The placeholder shows whether the address is unset, and which URLs are derived from it.
         parsed = self._variables.parse(PLACEHOLDER)
-        _required(check_task(self._task, self._task_vars, parsed.variables.get("group", "")))
+        needs_address = parsed.variables.get("address") == PLACEHOLDER
+        needs_host = needs_address or not self._operation.tolerates_unreadable_hosts
+        _required(check_task(self._task, self._task_vars, parsed.variables.get("group", ""), needs_host))
         _required(entry_points.missing_variable(self._entry_point, parsed))
         explicit = self._variables.explicit(self._task)
-        needs_address = parsed.variables.get("address") == PLACEHOLDER
 
         discovered = self._discover(parsed, explicit, needs_address)
         self._variables.discovered = discovered.defaults

@@ -18,11 +18,16 @@ from ..module_utils._core.role.run.state import EXCLUDED_HOST
 from ._action import IN_PLAYBOOK, ROLE
 
 
+def is_in_lockstep(task: t.Any) -> bool:
+    """Returns false for the strategy `free` and its subclasses, such as host_pinned and mitogen_free."""
+    classes = strategy_loader.get(str(task.get_play().strategy), class_only=True).__mro__
+    return not any(one.__module__.endswith((".free", "_free")) for one in classes)
+
+
 def strategy_problems(task: t.Any) -> t.Iterator[Refusal]:
-    """`free` runs a `run_once` task on every host, and so do its subclasses, such as host_pinned and mitogen_free."""
-    strategy = str(task.get_play().strategy)
-    classes = strategy_loader.get(strategy, class_only=True).__mro__
-    if task.run_once and any(one.__module__.endswith((".free", "_free")) for one in classes):
+    """Refuses a `run_once` task that the strategy would run on every host."""
+    strategy = task.get_play().strategy
+    if task.run_once and not is_in_lockstep(task):
         yield Refusal(
             STRATEGY_UNSUPPORTED,
             f"the play runs with strategy {strategy}, which ignores run_once, so every host would apply the plan for "
@@ -31,8 +36,11 @@ def strategy_problems(task: t.Any) -> t.Iterator[Refusal]:
         )
 
 
-def check_task(task: t.Any, task_vars: t.Mapping[str, t.Any], group: str) -> Refusal | None:
-    """Refuses the role's first task if it does not run on the hosts that the user means."""
+def check_task(task: t.Any, task_vars: t.Mapping[str, t.Any], group: str, needs_host: bool) -> Refusal | None:
+    """Refuses the role's first task if it does not run on the hosts that the user means.
+
+    Without `needs_host`, the variables describe the host completely, so the task may be delegated.
+    """
     host = task_vars["inventory_hostname"]
     groups = task_vars["groups"]
     members = groups.get(group, ())
@@ -43,4 +51,4 @@ def check_task(task: t.Any, task_vars: t.Mapping[str, t.Any], group: str) -> Ref
     # The role itself inspects the hosts outside --limit in a task that runs once.
     if task_vars.get("ansible_role_name") != ROLE or EXCLUDED_HOST in task_vars:
         return None
-    return check_keywords(host, len(members), task.run_once, task.delegate_to)
+    return check_keywords(host, len(members), task.run_once, task.delegate_to if needs_host else None)

@@ -23,6 +23,7 @@ from ...module_utils._core.role.run import cluster_checks
 from ...module_utils._core.role.run.group import desired_members
 from ...module_utils._core.role.tls import certificates
 from .._action import Result
+from .._play import is_in_lockstep
 from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, Step, tolerated
 from . import change
@@ -56,8 +57,12 @@ def try_handshakes(step: Step) -> Result:
 @writes(CONTROLLER)
 def write_monitoring_files(step: Step) -> Result:
     run, directory, name = step.run, step.run.options["monitoring_dir"], step.run.options["name"]
-    step.require(cluster_checks.monitoring_targets(run))
-    targets = prometheus_targets([one["desired"]["scrape_target"] for one in run.options_of.values()], name)
+    step.require(cluster_checks.monitoring_targets(run, is_in_lockstep(step.task)))
+    pending = [host for host in run.group if not run.latest_options(host)]
+    if pending:
+        return step.show(f"The files are not written until the role has also run on {', '.join(pending)}.")
+    members = filter(None, map(run.latest_options, run.group))
+    targets = prometheus_targets([options["desired"]["scrape_target"] for options in members], name)
     files = {file: {"src": file} for file in ("etcd-alerts.yml", "etcd-dashboard.json")}
     files[f"targets-{name}.json"] = {"content": json.dumps(targets, indent=4, sort_keys=True) + "\n"}
     step.call(Call("ansible.legacy.file", {"path": directory, "state": "directory", "mode": "0755"}))

@@ -3,11 +3,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The usual ways to apply the role to some hosts of a larger play. Each gets one plan, or a refusal with a code.
 
-All hosts are names of this machine, on which nothing was installed. All runs are in check mode.
+All hosts are names of this machine, on which nothing was installed. Only `monitor` runs without check mode.
 """
 
 from __future__ import annotations
 
+import json
 import re
 
 import pytest
@@ -20,6 +21,7 @@ ROLE = "quorum.etcd.etcd_cluster"
 IN_GROUP = {"when": "'etcd' in group_names"}
 INCLUDE = {"include_role": {"name": ROLE}}
 IMPORT = {"import_role": {"name": ROLE}}
+MONITOR = {"name": ROLE, "tasks_from": "monitor"}
 UNSUPPORTED = "play_unsupported"
 
 
@@ -122,3 +124,24 @@ def test_a_run_that_starts_within_the_role_is_refused(apply):
     ended = apply("--start-at-task=Inspect the host", roles=[ROLE])
     assert codes(ended) == {UNSUPPORTED}
     assert "etcd_cluster__" not in "".join(failures(ended))
+
+
+@pytest.mark.expensive
+@pytest.mark.parametrize(
+    "keywords",
+    [
+        pytest.param({"serial": 1, "tasks": [{"include_role": MONITOR}]}, id="serial include"),
+        pytest.param({"serial": 2, "order": "reverse_sorted", "tasks": [{"import_role": MONITOR}]}, id="serial import"),
+        pytest.param({"strategy": "free", "tasks": [{"import_role": MONITOR}]}, id="free"),
+        pytest.param({"tasks": [{"import_role": MONITOR, "delegate_to": "localhost"}]}, id="delegated"),
+        pytest.param(
+            {"tasks": [{**IMPORT, "check_mode": True}, {"include_role": MONITOR, "run_once": True}]},
+            id="once after deploy",
+        ),
+    ],
+)
+def test_monitor_writes_the_target_of_every_host(tmp_path, keywords):
+    arguments = [own_play(tmp_path, roles=[], **keywords), inventory(tmp_path), "-eansible_become=false"]
+    assert failures(run(arguments, tmp_path)) == []
+    entries = json.loads((tmp_path / "etcd-monitoring/targets-etcd.json").read_text())
+    assert [entry["targets"] for entry in entries] == [[f"127.8.0.{number}:2579"] for number in (1, 2, 3)]

@@ -61,20 +61,22 @@ def tls_options(run: Run) -> t.Iterator[Refusal]:
         )
 
 
-def monitoring_targets(run: Run) -> t.Iterator[Refusal]:
+def monitoring_targets(run: Run, in_lockstep: bool = True) -> t.Iterator[Refusal]:
     if not run.options["monitoring_dir"]:
         yield Refusal(
             codes.INVALID_VARIABLE,
             "etcd_cluster_monitoring_dir has no default, because the inventory is not a single file or directory",
             "Set etcd_cluster_monitoring_dir to a directory on the controller.",
         )
-    missing = [host for host in run.group if host not in run.play_hosts]
+    # With `serial` or the strategy `free`, other hosts may still run the role.
+    may_follow = [host for host in run.active_hosts if host not in run.batch or not in_lockstep]
+    missing = [host for host in run.group if not run.latest_options(host) and host not in may_follow]
     if missing:
         yield Refusal(
             codes.NEEDS_ALL_HOSTS,
             f"this run excludes {', '.join(missing)} of the group {run.options['group']}, which Prometheus would "
             "no longer scrape",
-            "Run it on the whole group, without --limit, serial and run_once.",
+            "Run it on the whole group, without --limit and run_once. Correct any earlier failure on those hosts.",
         )
 
 

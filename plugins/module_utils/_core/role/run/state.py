@@ -284,14 +284,23 @@ class Run:
     @cached_property
     def play_hosts(self) -> list[str]:
         """The hosts of the play, except those that skip the role. One that the play has lost counts as unreachable."""
-        active = self._variables["ansible_play_hosts"]
-        skipping = {host for host in active if self.of(host).read("options", shared=False) is None}
+        skipping = {host for host in self.active_hosts if self.of(host).read("options", shared=False) is None}
         return [host for host in self._variables["ansible_play_hosts_all"] if host not in skipping]
 
     @property
     def batch(self) -> list[str]:
         """The hosts on which Ansible runs the current task or skips it."""
         return list(self._variables["ansible_play_batch"])
+
+    @property
+    def active_hosts(self) -> list[str]:
+        """The hosts of all batches that have not failed."""
+        return list(self._variables["ansible_play_hosts"])
+
+    def latest_options(self, host: str) -> Options | None:
+        """Returns a host's options for this group, even if they are from an earlier batch or use of the role."""
+        options = self.of(host).maybe_options or self._variables["hostvars"][host].get(OPTIONS) or {}
+        return t.cast(Options, options) if options.get("group") == self.host_options["group"] else None
 
     @property
     def group(self) -> list[str]:

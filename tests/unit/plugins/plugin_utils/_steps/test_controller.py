@@ -133,3 +133,22 @@ def test_a_play_without_a_reachable_host_is_refused_for_that_cause():
     run = Run()
     run.of.update({host: {"options": {"connection_error": "no route"}} for host in HOSTS})
     assert play("controller.check", run.context()).outcome == "host_unreachable"
+
+
+@pytest.mark.parametrize(
+    ("of_h3", "batch", "strategy", "outcome", "writes"),
+    [
+        pytest.param(None, ["h1", "h2"], "linear", "ok", False, id="later batch"),
+        pytest.param(None, HOSTS, "free", "ok", False, id="slower host"),
+        pytest.param({"role_id": "earlier"}, ["h1", "h2"], "linear", "ok", True, id="earlier batch"),
+        pytest.param({"role_id": "earlier"}, HOSTS, "linear", "ok", True, id="earlier use"),
+        pytest.param({"group": "events"}, HOSTS, "linear", "needs_all_hosts", False, id="other cluster"),
+        pytest.param(None, HOSTS, "linear", "needs_all_hosts", False, id="skipped"),
+    ],
+)
+def test_monitor_never_writes_the_targets_of_a_part_of_the_group(of_h3, batch, strategy, outcome, writes):
+    run = in_play(Run("monitor", monitoring_dir="/m"), *HOSTS)
+    run.variables["ansible_play_batch"] = list(batch)
+    run.of["h3"] = {"options": {**run.of["h3"]["options"], **of_h3}} if of_h3 else {}
+    step = Recorder(run.context()._variables, strategy=strategy).run("reports.write_monitoring_files")
+    assert (step.outcome, bool(step.calls)) == (outcome, writes)

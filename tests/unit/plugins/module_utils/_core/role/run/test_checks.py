@@ -46,6 +46,7 @@ def test_monitoring_needs_a_directory_and_the_whole_group():
     run = Run("monitor", monitoring_dir="/m")
     assert check(cluster_checks.monitoring_targets, run) == ""
     run.variables["ansible_play_hosts_all"] = ["h1", "h3"]
+    run.of["h2"] = {}
     assert_names(check(cluster_checks.monitoring_targets, run), "h2", "needs_all_hosts")
 
 
