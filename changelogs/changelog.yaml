@@ -873,6 +873,8 @@ releases:
         repeating that restore is refused with ``already_restored``.
       - A removal by a ``member_id`` that was rounded to a floating-point number fails
         with ``ambiguous_identity`` instead of reporting ``ok``.
+      - An HTTPS endpoint whose etcd has just exited, or whose proxy has no backend,
+        is ``connection_refused`` instead of ``tls_error``.
       - Deleting ``etcd_cluster_backup_recipients`` no longer ends encryption, and
         a run that would store plaintext is refused with ``recipients_missing``. Set
         it to a literal empty list for one run.
@@ -882,9 +884,6 @@ releases:
       - New hosts that are restored from an encrypted backup count as an encrypting
         cluster. For a copy with plain backups, such as staging, set ``etcd_cluster_backup_recipients``
         to ``[]``.
-      - The entry point ``monitor`` fails with ``needs_all_hosts`` if a host of the
-        group has failed earlier in the play. It dropped that host from Prometheus's
-        targets.
       - 'With ``strategy: free``, ``maintain``, ``remove`` and the other operations
         that change a cluster of several hosts fail with ``strategy_unsupported``.
         Every host made the change at the same time. Use ``strategy: linear``.'
@@ -903,6 +902,9 @@ releases:
         ``[]``.'
       - '``healthy`` is false while any alarm is active, including that of a removed
         member.'
+      - '``monitor`` fails with ``needs_all_hosts`` if a host of the group has failed
+        earlier in the play. It dropped that host from Prometheus''s targets. To include
+        an unreachable host, use the playbook, or a play without ``gather_facts``.'
       - '``restore`` and ``recover`` refuse a snapshot that fills the quota. Raise
         the quota, or accept ``quota_exceeded``.'
       bugfixes:

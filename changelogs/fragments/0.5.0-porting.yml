@@ -13,11 +13,14 @@ breaking_changes:
     ``check`` and ``state: promoted``, and blocks restarts that need its vote, until you replace it.'
   - A play that skips the role on some hosts of the group, such as with ``when``, is refused with ``needs_all_hosts``.
     It planned as if those hosts had left the group. Other plays that cannot work are refused with ``play_unsupported``.
-  - >-
-    With ``strategy: free``, ``maintain``, ``remove`` and the other operations that change a cluster of several hosts
-    fail with ``strategy_unsupported``. Every host made the change at the same time. Use ``strategy: linear``.
-  - The entry point ``monitor`` fails with ``needs_all_hosts`` if a host of the group has failed earlier in the play.
-    It dropped that host from Prometheus's targets.
+  - 'With ``strategy: free``, ``maintain``, ``remove`` and the other operations that change a cluster
+    of several hosts fail with ``strategy_unsupported``. Every host made the change at the same time.
+    Use ``strategy: linear``.'
+  - '``monitor`` fails with ``needs_all_hosts`` if a host of the group has failed earlier in the play.
+    It dropped that host from Prometheus''s targets. To include an unreachable host, use the playbook,
+    or a play without ``gather_facts``.'
+  - An HTTPS endpoint whose etcd has just exited, or whose proxy has no backend, is ``connection_refused``
+    instead of ``tls_error``.
   - Without ``etcd_cluster_name``, the first ``backup`` of a cluster that was deployed as ``orders`` goes
     to ``etcd-backups/orders``. If its newest backup is already in ``etcd-backups/etcd``, later ones go
     there too until you set the variable.
