@@ -176,6 +176,7 @@ def test_only_a_server_with_a_good_certificate_is_sent_anything(ca: str, certifi
     assert any(came) is (certificate == "proven")
 
 
+@pytest.mark.filterwarnings("error::pytest.PytestUnhandledThreadExceptionWarning")
 def test_a_url_without_tls_that_a_secured_server_names_gets_no_password(ca: str):
     came: list[bytes] = []
     with servers.server(lambda connection: came.append(connection.recv(65536))) as elsewhere:

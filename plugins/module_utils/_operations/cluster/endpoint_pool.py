@@ -106,9 +106,10 @@ class EndpointPool:
         return probe_peer_url(url, self.connection, cluster_id, timeout)
 
     def read_raft_metrics(self, member_ids: t.Sequence[int]) -> dict[int, RaftMetrics]:
-        """The metrics of these responding members, within one request timeout. Late ones are missing."""
+        """The metrics of those members that have responded, within one request timeout. Late ones are missing."""
         urls, limit = self.url_of, self.connection.request_timeout
-        found = in_parallel(member_ids, lambda member_id: self.raft_metrics(urls[member_id], member_id), limit)
+        responding = [member_id for member_id in member_ids if member_id in urls]
+        found = in_parallel(responding, lambda member_id: self.raft_metrics(urls[member_id], member_id), limit)
         return {member_id: metrics for member_id, metrics in found.items() if metrics is not None}
 
     def raft_metrics(self, url: str, member_id: int) -> RaftMetrics | None:
