@@ -18,6 +18,8 @@ import pytest
 import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.variables import VARIABLES
 
+from tools import ansible_startup
+
 pytestmark = pytest.mark.deprecated_names
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -30,10 +32,14 @@ RELEASE = "etcd_cluster_upgrade_to"
 @pytest.fixture(scope="module")
 def complaints() -> Iterator[Callable[..., list[str]]]:
     """What Ansible and the role say of variables before any host is touched."""
-    with subprocess.Popen(
+    with ansible_startup.shared_cache(), subprocess.Popen(
         [sys.executable, "-m", "tests.support.role_options"],
         cwd=ROOT,
-        env={**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(ROOT / ".cache" / "collections")},
+        env={
+            **os.environ,
+            **ansible_startup.environment(),
+            "ANSIBLE_COLLECTIONS_PATH": str(ROOT / ".cache" / "collections"),
+        },
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
         text=True,

@@ -11,6 +11,7 @@ import sys
 import pytest
 
 from tests.support.ansible_playbook import ROOT
+from tools import ansible_startup
 
 NAME = "etcd_cluster_restore_keys"
 VALID = ["/orders/*", ["/orders/*"], "{{ ['/orders/*'] }}"]
@@ -37,8 +38,13 @@ for inventory in role._read(sys.argv[1]):
 def result_of(tmp_path_factory):
     file = tmp_path_factory.mktemp("selection") / "inventories.yml"
     file.write_text(f"---\n{json.dumps(INVENTORIES)}")
-    environment = {**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(ROOT / ".cache" / "collections")}
-    lines = subprocess.check_output([sys.executable, "-c", PARSE, file], cwd=ROOT, env=environment).splitlines()
+    with ansible_startup.shared_cache():
+        environment = {
+            **os.environ,
+            **ansible_startup.environment(),
+            "ANSIBLE_COLLECTIONS_PATH": str(ROOT / ".cache" / "collections"),
+        }
+        lines = subprocess.check_output([sys.executable, "-c", PARSE, file], cwd=ROOT, env=environment).splitlines()
     return lambda inventory: json.loads(lines[INVENTORIES.index(inventory)])
 
 

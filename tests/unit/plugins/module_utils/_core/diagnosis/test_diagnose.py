@@ -107,15 +107,16 @@ def test_no_pair_of_faults_is_sent_to_a_playbook_that_refuses_it(origin, respons
         incident.response = response
         second[2](incident, "h2")
         third[2](incident, "h3")
-        found = incident.findings()
+        seen = incident.seen()
+        findings = diagnose(seen).findings
+        found = [finding.data(seen.context) for finding in findings]
         offered = {OPERATIONS["main" if name == "deploy" else name] for name in playbooks(*found)}
         assert all(one["next_step"] for one in found)
-        first = diagnose(incident.seen()).findings[0]
-        assert not is_waiting(first, incident.seen().context), found
-        assert first.next_step != FOLLOWS
+        assert not is_waiting(findings[0], seen.context), found
+        assert findings[0].next_step != FOLLOWS
         assert not origin or all(one.on_foreign for one in offered)
         assert origin != "k3s" or all(one.on_distribution for one in offered)
-        if not incident.seen().has_quorum:
+        if not seen.has_quorum:
             assert {one.name for one in offered}.isdisjoint({"replace", "remove"})
         if "host_unreachable" in (second[0], third[0]):
             assert {one.name for one in offered}.isdisjoint({"main", "restart"})
