@@ -12,7 +12,7 @@ from ansible.utils.display import Display
 
 from ..module_utils._core.backup.encryption import check_plain_backup
 from ..module_utils._core.backup.snapshots import Retention, Snapshot
-from ..module_utils._core.options import converters
+from ..module_utils._core.options import age_keys, converters
 from ..module_utils._core.refusals.advice import worded
 from ..module_utils._core.state.sizes import size_text
 from ..module_utils._module.option_forms import InvalidOption, parse_options
@@ -50,8 +50,8 @@ CONTROLLER_OPTIONS = {
 }
 _ONLY_ON_CONTROLLER: t.Mapping[str, converters.Converter] = {
     "offsite_command": converters.command,
-    "recipients": converters.public_keys,
-    "identity": converters.key_path,
+    "recipients": age_keys.public_keys,
+    "identity": age_keys.key_path,
 }
 
 

@@ -8,6 +8,7 @@
 from __future__ import annotations
 
 import contextlib
+import gc
 import typing as t
 from functools import cached_property
 
@@ -32,6 +33,9 @@ Result = t.Dict[str, t.Any]
 ROLE = "quorum.etcd.etcd_cluster"
 # Set by the playbooks, whose results no `rescue` of a user can read.
 IN_PLAYBOOK = "etcd_cluster__play_hosts"
+# Allocations between garbage collections in a task's process, which ends with the task. With Python's default, the
+# collector scans the syntax trees of a module many times while Ansible packs it.
+_GC_THRESHOLD = 500_000
 
 
 class Action(ActionBase):  # type: ignore[misc]
@@ -42,6 +46,7 @@ class Action(ActionBase):  # type: ignore[misc]
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> Result:
         variables = task_vars or {}
+        gc.set_threshold(_GC_THRESHOLD)
         task_start()
         conceal_commands(self._connection)
         self.context = variables.get(CALLER_CONTEXT) or self._advice_context(variables)

@@ -256,3 +256,9 @@ def test_rules_read_fields_of_the_operation_instead_of_comparing_it():
     ]
     assert "DEPLOY" in names
     assert not comparisons
+
+
+def test_the_conversion_of_options_imports_no_feature():
+    """Every module imports it, so the hosts would compile that feature for every task."""
+    assert own_imports(MODULE_UTILS / "_module/option_forms.py") == {"_core.options.converters"}
+    assert own_imports(MODULE_UTILS / "_core/options/converters.py") == {"_core.config.spelling", "_core.state.sizes"}

@@ -33,11 +33,10 @@ from .._operations.host.history import read_history
 from .._operations.host.host_files import access_of
 from .._operations.host.proc import environment
 from .._operations.host.programs import Runner, binary_version
-from .._operations.host.service import Service, can_sandbox
+from .._operations.host.service import Service, can_sandbox, find_service
 from .._operations.host.service_environment import marker_variables, outdated, read_environment_file
 from .._operations.host.system_facts import has_group, has_user, packages_not_held
 from .._operations.service.dependents import active_dependents, record_path, recorded_dependents
-from .._operations.service.supervisor import supervisor_of
 from .commands import runner_of
 from .etcd_module import DEPRECATED, VERBATIM, UnloggedModule
 
@@ -233,8 +232,12 @@ def _service(params: t.Mapping[str, t.Any], run: Runner) -> Service:
     supervisor = params["supervisor"] or {"kind": SYSTEMD, "name": params["service"]}
     if supervisor["kind"] == NONE:
         return Service(state=_RUNNING if is_in_use(params["data_dir"]) else "inactive")
-    manifest = None if supervisor["kind"] == SYSTEMD else supervisor["name"]
-    return supervisor_of(run, supervisor["name"], manifest, params["data_dir"]).find()
+    if supervisor["kind"] == SYSTEMD:
+        return find_service(run, supervisor["name"])
+    # The role's own members do not need it.
+    from .._operations.service.static_pod import StaticPod  # pylint: disable=import-outside-toplevel
+
+    return StaticPod(supervisor["name"], params["data_dir"] or "").find()
 
 
 def _is_unchanged(params: t.Mapping[str, t.Any], service: Service) -> bool:

@@ -15,8 +15,6 @@ import json
 import re
 import typing as t
 
-from ..backup.encryption import has_private_key
-from ..backup.recipients import InvalidRecipients, parse_recipients
 from ..config.spelling import nearest
 from ..state.sizes import parse_size
 
@@ -144,21 +142,6 @@ def key_patterns(value: t.Any) -> list[str]:
             "instead, do not define the variable."
         )
     return patterns
-
-
-def key_path(value: t.Any) -> str:
-    if has_private_key(str(value)):
-        raise ConversionError("It must be the path of a file on the controller, not the key itself.")
-    return optional_text(value)
-
-
-def public_keys(value: t.Any) -> list[str]:
-    """Converts a list of keys or the text of a recipients file, whose comments may have commas."""
-    is_file = isinstance(value, str) and value.strip()[:1] not in ("", "[", "{")
-    try:
-        return parse_recipients([value] if is_file else list_of(text)(value))
-    except InvalidRecipients as problem:
-        raise ConversionError(str(problem)) from None
 
 
 def is_literal_empty_list(raw: t.Any) -> bool:

@@ -10,7 +10,7 @@ from __future__ import annotations
 import enum
 import typing as t
 
-from . import checks, clients, etcd_settings
+from . import age_keys, checks, clients, etcd_settings
 from . import converters as types
 from .checks import absolute_path, between, count, matching, optional
 from .converters import boolean, integer, list_of, optional_text, text
@@ -175,8 +175,8 @@ _DECLARED = (
     Variable("restore_from", optional_text, optional(checks.snapshot_file), Use.RESTORE, Kind.PATH, per_run=True),
     Variable("restore_until", types.log_position, use=Use.RESTORE, per_run=True),
     Variable("restore_keys", types.key_patterns, use=Use.RESTORE, per_run=True),
-    Variable("backup_identity", types.key_path, use=Use.BACKUP, kind=Kind.PATH, per_run=True),
-    Variable("backup_recipients", types.public_keys, use=Use.BACKUP),
+    Variable("backup_identity", age_keys.key_path, use=Use.BACKUP, kind=Kind.PATH, per_run=True),
+    Variable("backup_recipients", age_keys.public_keys, use=Use.BACKUP),
     Variable("rehearse_from", optional_text, optional(checks.backup_file), Use.BACKUP, Kind.PATH, per_run=True),
     Variable("archive", optional_text, matching(r"|\S.*", "a path on the controller or a URL"), per_run=True),
     Variable("forget", optional_text, use=Use.RESTORE, per_run=True),

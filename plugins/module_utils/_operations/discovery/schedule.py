@@ -12,9 +12,11 @@ import re
 import typing as t
 
 from ..._core.discovery.units import ROLE_HEADER, directives_of
-from ..._core.records.hosts import BackupSettings
 from ..._core.service.jobs import BACKUP, KINDS, MAINTAIN, METRICS
 from .host_files import read_text
+
+if t.TYPE_CHECKING:
+    from ..._core.records.hosts import BackupSettings
 
 _DIRECTORIES = ("/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system")
 # The role's variables, by the keys of each job's settings.

@@ -1,0 +1,32 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Converts the variables that hold the keys of encrypted backups.
+
+They are not in converters.py, because every module imports that file, and a host compiles its imports for each task.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..backup.encryption import has_private_key
+from ..backup.recipients import InvalidRecipients, parse_recipients
+from .converters import ConversionError, list_of, optional_text, text
+
+
+def key_path(value: t.Any) -> str:
+    if has_private_key(str(value)):
+        raise ConversionError("It must be the path of a file on the controller, not the key itself.")
+    return optional_text(value)
+
+
+def public_keys(value: t.Any) -> list[str]:
+    """Converts a list of keys or the text of a recipients file, whose comments may have commas."""
+    is_file = isinstance(value, str) and value.strip()[:1] not in ("", "[", "{")
+    try:
+        return parse_recipients([value] if is_file else list_of(text)(value))
+    except InvalidRecipients as problem:
+        raise ConversionError(str(problem)) from None
