@@ -249,6 +249,10 @@ class Run:
         updates = {**self.updates, **{PREFIX + name: one for name, one in results.items()}}
         run = Run({**self._variables, **updates}, self._evaluate)
         run.updates = updates
+        # The timers' files are slow to render, and no result of the current task changes them.
+        for name in ("job_program", "job_units"):
+            if name in vars(self):
+                setattr(run, name, getattr(self, name))
         return run
 
     @cached_property

@@ -32,3 +32,10 @@ def test_an_updated_result_is_seen_by_the_rules_about_the_group():
     before = run.context()
     after = before.updated(observed={**run.observed(), "version": "3.7.3"})
     assert [state.reachable["h1"]["version"] for state in (before, after)] == ["3.6.16", "3.7.3"]
+
+
+def test_an_update_does_not_render_the_timers_again():
+    before = Run().context(job_program="packed once")
+    program = before.job_program
+    before._variables["etcd_cluster__job_program"] = "packed again"
+    assert before.updated(checked={}).job_program == program
