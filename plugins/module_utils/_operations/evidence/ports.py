@@ -25,6 +25,7 @@ def probe_peers(urls: t.Sequence[str], files: t.Mapping[str, str], seconds: floa
     """With the peer certificate in `files`, so that etcd logs no rejected connection."""
 
     def probe(url: str) -> Port:
+        deadline = time.monotonic() + seconds
         port: Port = {"url": url, "unreachable": "", "tls_error": ""}
         try:
             address = parse_endpoint(url)
@@ -34,16 +35,26 @@ def probe_peers(urls: t.Sequence[str], files: t.Mapping[str, str], seconds: floa
             served = probe_tls(url, files["certificate"], files["key"], seconds, files["ca_cert"])
             if served.is_unreachable:
                 return {**port, "unreachable": served.problem}
-            # A member listens while it loads its data.
-            return {**port, "tls_error": "" if served.problem == NO_RESPONSE else served.untrusted or served.problem}
+            # A member listens while it loads its data, and resets the waiting connections if it then exits.
+            if served.problem == NO_RESPONSE or (served.problem and _has_stopped_listening(address, deadline)):
+                return port
+            return {**port, "tls_error": served.untrusted or served.problem}
         try:
-            open_tcp(address.host, address.port, time.monotonic() + seconds).close()
+            open_tcp(address.host, address.port, deadline).close()
         except OSError as error:
             return {**port, "unreachable": describe_connect_error(error, address.port)}
         return port
 
     found = in_parallel(urls, probe, seconds)
     return [found[url] for url in urls if url in found]
+
+
+def _has_stopped_listening(address: Address, deadline: float) -> bool:
+    try:
+        open_tcp(address.host, address.port, deadline).close()
+    except OSError as error:
+        return isinstance(error, ConnectionRefusedError)
+    return False
 
 
 def unresolved_names(urls: t.Iterable[str], seconds: float) -> dict[str, str]:
