@@ -30,6 +30,8 @@ TIMEOUTS = {"heartbeat_interval": 250, "election_timeout": 5000}
 def slow_disk(cluster, member):
     """Each sync takes 2.7 s, and one has ended."""
     command = ["strace", "-f", "-p", str(member.pid), "-etrace=fdatasync", "-einject=fdatasync:delay_enter=2700000"]
+    # The Go runtime's signals would fill the pipe, which stops strace and with it the member.
+    command.append("-esignal=none")
     with subprocess.Popen(command, stderr=subprocess.PIPE, text=True) as tracer:
         try:
             assert "attached" in tracer.stderr.readline()

@@ -14,7 +14,7 @@ from ..health import disks
 from ..health.causes import causes_first, is_explained
 from ..health.consistency import DIFFERS
 from ..health.job_findings import job_concerns
-from ..state.finding import FAILURE, Finding, Symptom
+from ..state.finding import FAILURE, Finding
 from . import membership, network, repairs, symptoms
 from .certificates import expiring_certificates, unusable_certificates
 from .known_faults import known_faults
@@ -138,7 +138,7 @@ def _host_findings(roster: Roster, members: t.Sequence[Finding]) -> t.Iterator[F
 
 def _slow_disks(seen: Observation, reported: t.Container[str], has_causes: bool) -> t.Iterator[Finding]:
     """Reads the logs. A slow disk can keep a login from succeeding, and the cluster then has no findings of its own."""
-    explains = () if has_causes or "members" in seen.cluster else (Symptom("no_quorum"),)
+    explains = () if has_causes else symptoms.of_slow_login(seen)
     for host in seen.hosts:
         lines = tuple(line for line in host.evidence["complaints"] if "slow fdatasync" in line)
         if lines and host.name not in reported:

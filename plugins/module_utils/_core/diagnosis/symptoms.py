@@ -61,6 +61,17 @@ def reported(seen: Observation) -> list[Finding]:
     return [Finding(code, message, next_step_in(reason), evidence=tuple(_running(seen)))]
 
 
+def of_slow_login(seen: Observation) -> tuple[Symptom, ...]:
+    """Returns the symptoms of a query that failed because no member issued a token in time.
+
+    The refusal's code depends on how many members then passed their health check, which varies while a disk stalls.
+    """
+    refusal = seen.cluster.get("refusal") or {}
+    if "members" in seen.cluster or refusal.get("code") not in (codes.NO_QUORUM, codes.CLUSTER_UNSETTLED):
+        return ()
+    return tuple(map(Symptom, _OF_OUTAGE))
+
+
 def _running(seen: Observation) -> t.Iterator[str]:
     for host in seen.hosts:
         if host.is_running and not host.evidence["exit_reason"]:

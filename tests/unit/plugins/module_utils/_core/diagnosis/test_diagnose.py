@@ -325,11 +325,19 @@ def test_slow_write_in_the_log_is_reported_unless_the_metrics_show_it():
     assert incident.codes() == incident.codes(cluster=metrics) == ["slow_disk"]
 
 
-def test_slow_write_in_the_log_explains_a_failed_login_unless_members_are_down():
+@pytest.mark.parametrize(("refusal", "symptom"), [("no_quorum", "no_quorum"), ("cluster_unsettled", "query_failed")])
+def test_slow_write_in_the_log_explains_a_failed_login_unless_members_are_down(refusal, symptom):
     incident = Incident().evidence("h1", complaints=["slow fdatasync"])
-    incident.response = {"refusal": {"code": "no_quorum", "message": "no token", "next_step": "Guess."}}
-    assert incident.codes() == ["slow_disk", "no_quorum"]
+    incident.response = {"refusal": {"code": refusal, "message": "no token", "next_step": "Guess."}}
+    assert incident.codes() == ["slow_disk", symptom]
     assert incident.down("h2").down("h3").codes()[-1] == "slow_disk"
+
+
+@pytest.mark.parametrize("error", ["timeout", "connection_refused", "tls_error", "auth_failed"])
+def test_slow_write_in_the_log_explains_no_connection_error_or_wrong_password(error):
+    incident = Incident().evidence("h1", complaints=["slow fdatasync"])
+    incident.response = {"error": {"code": error, "message": "failed", "next_step": "Guess."}}
+    assert incident.codes()[1:] == ["slow_disk"]
 
 
 def test_one_failed_member_does_not_explain_a_lost_quorum():
