@@ -22,7 +22,7 @@ from ..data.database_file import read_database
 from ..data.offline import read_data_directory, to_members
 from ..data.raft_files import read_span
 from ..host.programs import Runner
-from ..host.service import Service
+from ..host.service import Service, find_service
 from . import files, latest_run, logs, ports, process
 
 # A process can complete a write just after its last line.
@@ -54,6 +54,9 @@ def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subje
     service, data_dir, wal_dir = subject.service, subject.data_dir, subject.wal_dir
     changed = files.last_change(data_dir, wal_dir)
     written = files.last_write(data_dir, wal_dir)
+    if service.state == "activating" and request["unit"]:
+        # The next attempt of a restart loop may have begun since, and its writes would look like replaced files.
+        service = find_service(run, request["unit"])
     state, age = process.state_and_age(service.pid)
     is_running = bool(state) or is_in_use(data_dir)
     if is_running:

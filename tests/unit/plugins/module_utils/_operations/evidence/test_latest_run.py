@@ -62,6 +62,7 @@ class Host:
         self.write_data(0)
         self.journal = {}
         self.booted = 0
+        self.main_pid = 0
         self.request = {**REQUEST, "log_files": [str(folder / "etcd.log")], "manifest": "etcd.yaml"}
 
     def write_data(self, seconds):
@@ -75,6 +76,8 @@ class Host:
         os.utime(path, (ORIGIN + max(lines, default=NOW),) * 2)
 
     def run(self, command):
+        if command[:2] == ["systemctl", "show"]:
+            return 0, f"ActiveState=activating\nMainPID={self.main_pid}", ""
         records = (
             json.dumps({"__REALTIME_TIMESTAMP": f"{(ORIGIN + seconds) * 1e6:.0f}", "MESSAGE": message})
             for seconds, message in sorted(self.journal.items())
@@ -216,6 +219,20 @@ def test_a_retry_is_judged_by_its_own_outcome(host, monkeypatch, survives, reaso
     host.log({10: CRC})
     latest = host.running(1, "activating")
     assert (latest.is_settled, latest.failure.reason) == (survives, reason)
+
+
+def test_the_writes_of_a_retry_that_began_during_the_inspection_are_not_new_data(host, monkeypatch):
+    def fail_again(_pid, _seconds):
+        host.log({10: CRC, host.disk.wal.stat().st_ctime - ORIGIN + 60: CRC})
+        return False
+
+    monkeypatch.setattr(process, "state_and_age", {0: ("", 0), 42: ("R", 0.1)}.get)
+    monkeypatch.setattr(process, "survives", fail_again)
+    host.journal = RETRIED
+    host.log({10: CRC})
+    host.main_pid = 42
+    found = host.evidence("activating")
+    assert (found["exit_reason"], found["data_is_newer"]) == (CRC, False)
 
 
 def test_a_first_attempt_is_not_awaited(host, monkeypatch):
