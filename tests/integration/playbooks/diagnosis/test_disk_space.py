@@ -8,7 +8,7 @@ import re
 import pytest
 
 from tests.integration.playbooks.deployment import prepared
-from tests.integration.playbooks.diagnosis.test_timers import fire, outcomes
+from tests.integration.playbooks.diagnosis.test_timers import FILL, fire, outcomes
 from tests.support.next_steps import step_of
 from tests.support.site import codes
 
@@ -69,7 +69,7 @@ def findings(site, playbook):
 
 def fill(site, live_keys):
     keys = f"for n in $(seq {live_keys}); do {PUT} /app/blobs/$n; done"
-    site.shell("n1", f"{CLEAR}; {keys}; while {PUT} /app/history; do :; done")
+    site.shell("n1", f"{CLEAR}; {keys}; {FILL}")
 
 
 @pytest.mark.follows("disk_full")

@@ -26,6 +26,8 @@ GIVEN = {
     "settings": {"unsafe-no-fsync": True, "quota-backend-bytes": 48 * MIB},
 }
 PUT = "head -c 1000000 /dev/zero | etcdctl.sh put big"
+# Each member commits at its own times. With larger values, one can raise NOSPACE while another is under 90% full.
+FILL = "while head -c 200000 /dev/zero | etcdctl.sh put /app/history; do :; done"
 FRAGMENT = f"""
 for _ in $(seq 20); do {PUT}; done
 etcdctl.sh compact --physical $(etcdctl.sh put big small -w fields | sed -n 's/"Revision" : //p')
@@ -101,7 +103,7 @@ def test_all_timers_at_once_defragment_each_member_once_and_the_leader_last(site
 
 
 def test_a_full_database_is_repaired_although_the_alarm_blocks_the_lock(site):
-    site.shell("n1", f"while {PUT}; do :; done")
+    site.shell("n1", f"for _ in $(seq 32); do {PUT}; done; {FILL}")
     assert metrics(site)["alarm", "NOSPACE"] == 1
     began = time.time()
     assert outcomes(fire(site)) == {"done"}
