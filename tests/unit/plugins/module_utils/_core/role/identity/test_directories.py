@@ -212,3 +212,10 @@ def test_a_run_without_the_name_uses_the_directories_of_the_deployed_name(entry_
 def test_a_run_without_the_name_continues_its_backups_under_the_default_name(backup_of, name):
     store(SHARED, backup_of=backup_of)
     assert directories(run_with(entry_point="backup", unit_name="orders"))[1] == f"inventory/etcd-backups/{name}"
+
+
+@pytest.mark.parametrize("backup_of", [0, 2, 9], ids=["no backups", "own", "another cluster's"])
+def test_a_second_cluster_on_the_hosts_has_the_same_directories_without_its_name(backup_of):
+    store("inventory/etcd-{}/orders", backup_of=backup_of)
+    given = {"entry_point": "backup", "unit_name": "orders", "service": "events", "neighbors": [instance()]}
+    assert directories(run_with(**given)) == directories(run_with(**given, name="orders"))
