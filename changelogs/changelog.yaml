@@ -930,6 +930,8 @@ releases:
       - etcd_cluster role - a condition that skips some hosts of the group no longer
         yields a plan for the others alone. ``status`` reports such hosts as not inspected
         instead of unreachable, and ``run_once`` no longer appears as a split brain.
+      - etcd_cluster role - a member in a restart loop is no longer reported as ``member_stopped``
+        if its next attempt begins during the inspection.
       - etcd_cluster role - a run no longer prints the warnings of a change that it
         has only considered, or warns that ``etcd_cluster_backup_result`` is unknown.
         The summary names CA keys only if they exist, and lists earlier data once.

@@ -5,3 +5,5 @@ bugfixes:
     its next step.
   - etcd_cluster role - the diagnosis finds a failure in a log file that has just been rotated, and a running member's
     warnings in its log file or pod log.
+  - etcd_cluster role - a member in a restart loop is no longer reported as ``member_stopped`` if its next attempt begins
+    during the inspection.
