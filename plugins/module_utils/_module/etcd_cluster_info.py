@@ -89,7 +89,7 @@ def _observe(pool: EndpointPool) -> Cluster:
     try:
         cluster = observe(pool, all_links=True)
     except Refused as refused:
-        raise Refused(explained_login(pool, refused), refused.healths) from refused
+        raise explained_login(pool, refused) from None
     return with_slow_disks(pool, with_metrics(pool, with_broken_links_probed(pool, cluster)))
 
 

@@ -13,11 +13,11 @@ from .._client.errors import NOT_ETCD, PUBLIC_CODES, SERVER_ERROR, EtcdError
 from .._client.net.addresses import InvalidEndpoint
 from .._core.output.report import cause_text, cluster_data, finding_data, health_data, refusal_result, step_data
 from .._core.refusals import terms
-from .._core.refusals.advice import Advice, Text, advise, either
+from .._core.refusals.advice import MODULE, Advice, Text, advise, either
 from .._core.refusals.check_table import checks_text
-from .._core.state.model import hex_id
+from .._core.state.model import STALLING_DISKS, hex_id
 from .._operations.cluster.exceptions import ApplyFailed, DefragResult, Refused, Wait
-from .advice_context import in_context, is_probe
+from .advice_context import advice_context, in_context, is_probe
 from .arguments import environment_warnings, out_of_range
 
 if t.TYPE_CHECKING:
@@ -72,6 +72,7 @@ def failure(cause: Exception) -> Result:
             **(_checks(refusal) if refusal.findings else {}),
             **({"text": cause.text} if cause.text else {}),
             **({"endpoints": [health_data(health) for health in cause.healths]} if cause.healths else {}),
+            **_stalling_disks(cause),
         }
     if isinstance(cause, InvalidEndpoint):
         cause = EtcdError(NOT_ETCD, str(cause))
@@ -82,6 +83,12 @@ def failure(cause: Exception) -> Result:
         "msg": cause_text("error", code, error.message) + " " + next_step,
         "error": {"code": code, "message": error.message, "next_step": next_step},
     }
+
+
+def _stalling_disks(refused: Refused) -> Result:
+    if not refused.stalling_disks or advice_context() == MODULE:
+        return {}
+    return {STALLING_DISKS: {hex_id(disk.member_id): list(disk.evidence) for disk in refused.stalling_disks}}
 
 
 def _checks(refusal: Refusal) -> Result:

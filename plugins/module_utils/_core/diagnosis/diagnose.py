@@ -15,6 +15,7 @@ from ..health.causes import causes_first, is_explained
 from ..health.consistency import DIFFERS
 from ..health.job_findings import job_concerns
 from ..state.finding import FAILURE, Finding
+from ..state.model import STALLING_DISKS
 from . import membership, network, repairs, symptoms
 from .certificates import expiring_certificates, unusable_certificates
 from .known_faults import known_faults
@@ -137,13 +138,20 @@ def _host_findings(roster: Roster, members: t.Sequence[Finding]) -> t.Iterator[F
 
 
 def _slow_disks(seen: Observation, reported: t.Container[str], has_causes: bool) -> t.Iterator[Finding]:
-    """Reads the logs. A slow disk can keep a login from succeeding, and the cluster then has no findings of its own."""
+    """Finds slow disks even if they keep a login from succeeding, so that the cluster has no findings of its own.
+
+    A disk with a slow sync in the log may have recovered. It explains the login only if no disk was seen to stall.
+    """
+    stalling = seen.cluster.get(STALLING_DISKS, {})
     explains = () if has_causes else symptoms.of_slow_login(seen)
     for host in seen.hosts:
         lines = tuple(line for line in host.evidence["complaints"] if "slow fdatasync" in line)
-        if lines and host.name not in reported:
+        member = seen.member_of(host)
+        if member and member["id"] in stalling:
+            yield disks.delaying_writes(host.name, stalling[member["id"]], explains)
+        elif lines and host.name not in reported:
             message = f"A recent write to the WAL of {host.name} took over a second."
-            yield Finding("slow_disk", message, disks.remedy(host.name), host.name, lines, explains)
+            yield Finding("slow_disk", message, disks.remedy(host.name), host.name, lines, () if stalling else explains)
 
 
 def _handshakes(seen: Observation) -> t.Iterator[Finding]:

@@ -14,7 +14,7 @@ import typing as t
 
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
-from ..state.finding import Symptom
+from ..state.finding import Finding, Symptom
 from ..state.model import Cluster, EndpointMetrics, Member, SlowDisk
 from ..state.quorum import delaying_disks, disks_delaying_quorum, is_healthy, may_wait_for_disk
 from .histograms import Limit, excess, since, slower_than, total, upper_bound
@@ -83,6 +83,12 @@ def has_symptom(cluster: Cluster) -> bool:
 
 def remedy(names: str) -> str:
     return f"Move other workloads off the disk of {names}, or give etcd a faster one."
+
+
+def delaying_writes(name: str, evidence: t.Sequence[str], explains: tuple[Symptom, ...]) -> Finding:
+    """Returns the finding for a disk that was slow while it was watched."""
+    message = f"The disk of {name} is delaying writes."
+    return Finding("slow_disk", message, remedy(name), name, tuple(evidence), explains)
 
 
 def symptoms_of(cluster: Cluster, owner: Member) -> tuple[Symptom, ...]:

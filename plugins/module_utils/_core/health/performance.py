@@ -59,9 +59,8 @@ def _disks(cluster: Cluster) -> t.Iterator[Finding]:
         figures = (excess("WAL fsyncs", metrics.fsyncs, _FSYNC), excess("backend commits", metrics.commits, _COMMIT))
         evidence = tuple(filter(None, figures))
         if member.member_id in slow_now:
-            message = f"The disk of {name} is delaying writes."
             evidence = (*slow_now[member.member_id], *evidence)
-            yield Finding("slow_disk", message, disks.remedy(name), name, evidence, disks.symptoms_of(cluster, member))
+            yield disks.delaying_writes(name, evidence, disks.symptoms_of(cluster, member))
         elif evidence:
             message = f"The disk of {name} has delayed writes since the member started."
             yield Finding("slow_disk", message, disks.remedy(name), name, evidence)

@@ -128,6 +128,10 @@ class EndpointMetrics(t.NamedTuple):
     member_id: int = 0
 
 
+# In the result of a failed login, for the role only: the evidence of each stalling disk, by member ID.
+STALLING_DISKS = "_stalling_disks"
+
+
 class SlowDisk(t.NamedTuple):
     """A member whose syncs were slow while it was watched. `is_stalling`: slow enough for requests to time out."""
 

@@ -15,7 +15,6 @@ from ..._client.endpoint import Endpoint
 from ..._client.errors import EtcdError
 from ..._client.parallel import in_parallel
 from ..._core.health import disks
-from ..._core.refusals.refusal import Refusal
 from ..._core.state.model import Cluster, EndpointMetrics, SlowDisk
 from .endpoint_pool import SHORT_TIMEOUT_SECONDS, EndpointPool
 from .exceptions import Refused
@@ -45,15 +44,17 @@ def with_slow_disks(pool: EndpointPool, cluster: Cluster) -> Cluster:
     return replace(cluster, slow_disks=tuple(by_member.values()))
 
 
-def explained_login(pool: EndpointPool, refused: Refused) -> Refusal:
+def explained_login(pool: EndpointPool, refused: Refused) -> Refused:
     """Returns the refusal, with a slow disk as its cause if that is why no member has issued a token."""
     readings = _read(pool, [health.url for health in refused.healths])
     running = {url: reading for url, reading in readings.items() if reading.member_id}
     quorum = refused.refusal.before
     if quorum is None or len(running) < quorum.size:
-        return refused.refusal
+        return refused
     slow = _watch(pool, running, pool.at(min(running)), has_symptom=True)
-    return disks.blaming(refused.refusal, slow) or refused.refusal
+    refusal = disks.blaming(refused.refusal, slow) or refused.refusal
+    stalling = tuple(disk for disk in slow.values() if disk.is_stalling)
+    return Refused(refusal, refused.healths, stalling_disks=stalling)
 
 
 def _watch(

@@ -12,7 +12,7 @@ import typing as t
 if t.TYPE_CHECKING:
     from ..._client.errors import EtcdError
     from ..._core.refusals.refusal import Refusal
-    from ..._core.state.model import Cluster, EndpointHealth
+    from ..._core.state.model import Cluster, EndpointHealth, SlowDisk
     from ..._core.state.steps import Step
 
 
@@ -38,14 +38,21 @@ class Refused(Exception):
     """The operation was refused, after waiting if the cause could be transient.
 
     `healths` holds the unauthenticated health results if nothing else was available. `text` shows the user the evidence
-    for the refusal.
+    for the refusal. `stalling_disks` are those that have caused it.
     """
 
-    def __init__(self, refusal: Refusal, healths: tuple[EndpointHealth, ...] = (), text: str = "") -> None:
+    def __init__(
+        self,
+        refusal: Refusal,
+        healths: tuple[EndpointHealth, ...] = (),
+        text: str = "",
+        stalling_disks: tuple[SlowDisk, ...] = (),
+    ) -> None:
         super().__init__(refusal.message)
         self.refusal = refusal
         self.healths = healths
         self.text = text
+        self.stalling_disks = stalling_disks
 
 
 class ApplyFailed(Exception):

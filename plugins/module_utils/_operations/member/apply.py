@@ -223,7 +223,8 @@ class _Loop:
         except Refused as final:
             from ..cluster.disks import explained_login  # pylint: disable=import-outside-toplevel
 
-            raise Refused(explained_login(self._pool, Refused(final.refusal, refused.healths))) from final
+            explained = explained_login(self._pool, Refused(final.refusal, refused.healths))
+            raise Refused(explained.refusal) from final
 
     def _with_verification(self, cluster: Cluster) -> Cluster:
         """Adds peer URL probes and learner liveness if the goal depends on them."""

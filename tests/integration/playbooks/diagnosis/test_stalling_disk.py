@@ -45,4 +45,5 @@ def test_the_disk_is_the_only_step(site, role, playbook):
     with slow_disk(site.cluster.live[0].gateway, process_on(site, name)), Writer(site.cluster, rate=10):
         first, *others = findings_in(site.run(playbook))
     assert (first["code"], first["member"]) == ("slow_disk", name), [first, *others]
+    assert first["evidence"] != ["slow fdatasync"], "only the log shows the slow disk, and no measurement"
     assert [finding for finding in others if finding["severity"] == "failure" and finding["next_step"] != FOLLOWS] == []

@@ -333,6 +333,17 @@ def test_slow_write_in_the_log_explains_a_failed_login_unless_members_are_down(r
     assert incident.down("h2").down("h3").codes()[-1] == "slow_disk"
 
 
+@pytest.mark.parametrize("logged", [[], ["slow fdatasync"]])
+def test_a_stalling_disk_explains_a_failed_login_instead_of_one_that_has_recovered(logged):
+    incident = Incident().evidence("h1", complaints=["slow fdatasync"]).evidence("h3", complaints=logged)
+    incident.response = {
+        "refusal": {"code": "no_quorum", "message": "no token", "next_step": "Guess."},
+        "_stalling_disks": {incident.members["h3"]["id"]: ["2 of 2 syncs"]},
+    }
+    found = [(finding["code"], finding["member"]) for finding in incident.findings()]
+    assert found == [("slow_disk", "n3"), ("no_quorum", None), ("slow_disk", "n1")]
+
+
 @pytest.mark.parametrize("error", ["timeout", "connection_refused", "tls_error", "auth_failed"])
 def test_slow_write_in_the_log_explains_no_connection_error_or_wrong_password(error):
     incident = Incident().evidence("h1", complaints=["slow fdatasync"])
