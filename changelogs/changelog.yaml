@@ -930,6 +930,9 @@ releases:
       - etcd_cluster role - a condition that skips some hosts of the group no longer
         yields a plan for the others alone. ``status`` reports such hosts as not inspected
         instead of unreachable, and ``run_once`` no longer appears as a split brain.
+      - etcd_cluster role - a failed trial of a new configuration quotes etcd's whole
+        error, even if etcd is still logging. The error was sometimes missing or cut
+        off.
       - etcd_cluster role - a member in a restart loop is no longer reported as ``member_stopped``
         if its next attempt begins during the inspection.
       - etcd_cluster role - a run no longer prints the warnings of a change that it

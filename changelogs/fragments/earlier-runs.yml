@@ -7,3 +7,5 @@ bugfixes:
     warnings in its log file or pod log.
   - etcd_cluster role - a member in a restart loop is no longer reported as ``member_stopped`` if its next attempt begins
     during the inspection.
+  - etcd_cluster role - a failed trial of a new configuration quotes etcd's whole error, even if etcd is still logging.
+    The error was sometimes missing or cut off.

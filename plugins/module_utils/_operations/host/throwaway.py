@@ -56,9 +56,14 @@ class Throwaway:
         raise NotReady(f"it exited with code {self.process.returncode}")
 
     def output(self) -> str:
-        """The end of its standard output and standard error."""
-        self._log.seek(max(0, self._log.seek(0, os.SEEK_END) - _LOG_BYTES))
-        return self._log.read().decode("utf-8", "replace").strip()
+        """The end of its standard output and standard error, without a line that it is still writing."""
+        is_running = self.process.poll() is None
+        size = os.fstat(self._log.fileno()).st_size
+        # The process shares the file offset, and moves it with every write.
+        content = os.pread(self._log.fileno(), _LOG_BYTES, max(0, size - _LOG_BYTES))
+        if is_running:
+            content = content.rpartition(b"\n")[0]
+        return content.decode("utf-8", "replace").strip()
 
 
 def log_path(directory: str) -> str:
