@@ -52,6 +52,11 @@ def pytest_configure(config: pytest.Config) -> None:
         signal.signal(signal.SIGINT, signal.default_int_handler)
 
 
+def pytest_collection_finish() -> None:
+    """Excludes the collected tests from garbage collection, which would scan them again and again."""
+    gc.freeze()
+
+
 @pytest.fixture(scope="session", autouse=True)
 def ansible_log(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
     """The log file of every Ansible process that this pytest process starts."""
