@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import itertools
+import pickle
 import re
 
 import pytest
@@ -102,8 +103,10 @@ def test_cause_replaces_the_symptom_of_its_member(code, offered, fault):
 @pytest.mark.parametrize("origin", [None, *ORIGINS])
 @pytest.mark.parametrize("response", [None, NO_RESPONSE])
 def test_no_pair_of_faults_is_sent_to_a_playbook_that_refuses_it(origin, response):
+    # Building an incident for each pair would take longer than diagnosing it.
+    healthy = pickle.dumps(Incident(origin))
     for second, third in itertools.product([("", [], lambda *_: None), *FAULTS], FAULTS):
-        incident = Incident(origin)
+        incident = pickle.loads(healthy)  # noqa: S301
         incident.response = response
         second[2](incident, "h2")
         third[2](incident, "h3")
