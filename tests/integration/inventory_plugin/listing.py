@@ -17,6 +17,7 @@ from typing import Any
 import yaml
 
 from tests.support.ansible_playbook import ansible_environment
+from tools.ansible_startup import CACHE_VARIABLE
 
 SECONDS = 300.0
 PLUGIN = "quorum.etcd.etcd_members"
@@ -54,6 +55,7 @@ class InventoryFile:
             "HOME": str(self.directory),
             "LC_ALL": "C.UTF-8",
             **ansible_environment(self.directory),
+            CACHE_VARIABLE: os.environ.get(CACHE_VARIABLE, ""),
             "ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED": "true",
             **more,
         }
