@@ -25,6 +25,7 @@ from ansible.playbook.block import Block
 from ansible.playbook.play import Play
 from ansible.playbook.task import Task
 
+from tests.support.fast_yaml import load_yaml
 from tools.interface.extract import PRIVATE_PLUGINS
 
 COLLECTION = "quorum.etcd"
@@ -90,10 +91,11 @@ def _all_documentation() -> Mapping[str, Any]:
     return json.loads(done.stdout)
 
 
+@functools.cache
 def read(name: str) -> Documented:
     """The documentation of one module, as ansible-doc sees it."""
     blocks = _all_documentation()[f"{COLLECTION}.{name}"]
-    own = yaml.safe_load(_imported(name).DOCUMENTATION)
+    own = load_yaml(_imported(name).DOCUMENTATION)
     return Documented(
         name, blocks["doc"], blocks["examples"], blocks["return"] or {}, own["extends_documentation_fragment"]
     )
@@ -252,7 +254,7 @@ ADDED_BY_A_FAILURE = ("done", "error", "refusal", "waits")
 @functools.cache
 def _returns(name: str) -> Mapping[str, Any]:
     """Unlike `read`, this is fast and includes the private modules."""
-    return yaml.load(getattr(_imported(name), "RETURN", ""), yaml.CSafeLoader) or {}
+    return load_yaml(getattr(_imported(name), "RETURN", "")) or {}
 
 
 def errors_of_result(name: str, result: Mapping[str, Any]) -> list[str]:

@@ -13,18 +13,19 @@ from typing import Any
 
 import jsonschema  # type: ignore[import-untyped]
 import pytest
-import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import CONNECTION
 from jinja2 import StrictUndefined
 from jinja2.sandbox import ImmutableSandboxedEnvironment
 
+from tests.support.fast_yaml import load_yaml
+
 ROOT = Path(__file__).resolve().parents[2]
 AWX = ROOT / "extensions" / "awx"
-SPECS = yaml.safe_load((ROOT / "roles" / "etcd_cluster" / "meta" / "argument_specs.yml").read_text())["argument_specs"]
-SURVEYS = {path.stem: yaml.safe_load(path.read_text()) for path in sorted((AWX / "surveys").glob("*.yml"))}
-CREDENTIAL_TYPE = yaml.safe_load((AWX / "credential_type.yml").read_text())
-NODES = yaml.safe_load((AWX / "workflow_nodes.yml").read_text())
-(SET_UP,) = yaml.safe_load((AWX / "set_up.yml").read_text())
+SPECS = load_yaml((ROOT / "roles" / "etcd_cluster" / "meta" / "argument_specs.yml").read_text())["argument_specs"]
+SURVEYS = {path.stem: load_yaml(path.read_text()) for path in sorted((AWX / "surveys").glob("*.yml"))}
+CREDENTIAL_TYPE = load_yaml((AWX / "credential_type.yml").read_text())
+NODES = load_yaml((AWX / "workflow_nodes.yml").read_text())
+(SET_UP,) = load_yaml((AWX / "set_up.yml").read_text())
 
 VARIABLE = "^[a-zA-Z_]+[a-zA-Z0-9_]*$"
 # awx/main/fields.py, CredentialTypeInputField.schema, and the checks of its `validate`: a boolean cannot be secret.

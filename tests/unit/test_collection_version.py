@@ -7,18 +7,17 @@ from __future__ import annotations
 
 import re
 
-import yaml
-
 from tests.support.documentation import ROOT
+from tests.support.fast_yaml import load_yaml
 from tools.docs import porting_fragments
 from tools.interface.extract import PRIVATE_PLUGINS
 
-RELEASES = yaml.safe_load((ROOT / "changelogs/changelog.yaml").read_text())["releases"]
+RELEASES = load_yaml((ROOT / "changelogs/changelog.yaml").read_text())["releases"]
 
 
 def test_the_changelog_ends_with_the_version_of_the_collection():
     newest = max(RELEASES, key=lambda version: tuple(map(int, version.split("."))))
-    assert yaml.safe_load((ROOT / "galaxy.yml").read_text())["version"] == newest
+    assert load_yaml((ROOT / "galaxy.yml").read_text())["version"] == newest
 
 
 def test_every_version_added_is_in_the_changelog():

@@ -10,7 +10,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import refusal
 
@@ -26,6 +25,7 @@ from tests.support.documentation import (
     module_files,
     read,
 )
+from tests.support.fast_yaml import load_yaml
 
 ROOT = Path(__file__).resolve().parents[2]
 MODULES = [path.stem for path in module_files()]
@@ -45,7 +45,7 @@ def documented(request):
 
 
 def runtime():
-    return yaml.safe_load((ROOT / "meta" / "runtime.yml").read_text())
+    return load_yaml((ROOT / "meta" / "runtime.yml").read_text())
 
 
 def test_the_action_group_holds_every_module_that_connects_in_alphabetical_order():
@@ -98,7 +98,7 @@ def test_examples_pass_the_modules_own_argument_checks(documented):
 
 
 def test_defaults_in_examples_are_options_of_the_modules(documented):
-    for group, defaults in defaults_in(yaml.safe_load(documented.examples)):
+    for group, defaults in defaults_in(load_yaml(documented.examples)):
         assert group == GROUP
         assert errors_of_arguments(documented.name, defaults, partial=True) == []
 

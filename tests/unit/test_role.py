@@ -10,10 +10,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
+from tests.support.fast_yaml import load_yaml
 from tests.support.parsed_options import with_options
 
 try:
@@ -22,8 +22,8 @@ except ImportError:  # before 2.19 every text was one that may be expanded
     trust_as_template = str
 
 ROLE = Path(__file__).resolve().parents[2] / "roles" / "etcd_cluster"
-DEFAULTS = yaml.safe_load((ROLE / "defaults" / "main.yml").read_text())
-SPECS = yaml.safe_load((ROLE / "meta" / "argument_specs.yml").read_text())["argument_specs"]
+DEFAULTS = load_yaml((ROLE / "defaults" / "main.yml").read_text())
+SPECS = load_yaml((ROLE / "meta" / "argument_specs.yml").read_text())["argument_specs"]
 OPTIONS = {name: option for spec in SPECS.values() for name, option in spec["options"].items()}
 ENTRY_POINTS = {
     "main": "deploy",
@@ -49,7 +49,7 @@ ENTRY_POINTS = {
 }
 """The playbook of each."""
 INTERNAL_FILES = sorted((ROLE / "vars" / "main").glob("*.yml"))
-INTERNAL = {name: value for path in INTERNAL_FILES for name, value in yaml.safe_load(path.read_text()).items()}
+INTERNAL = {name: value for path in INTERNAL_FILES for name, value in load_yaml(path.read_text()).items()}
 
 
 def test_every_entry_point_is_specified_and_has_its_playbook():
@@ -62,7 +62,7 @@ def test_every_entry_point_is_specified_and_has_its_playbook():
 @pytest.mark.parametrize("playbook", [*ENTRY_POINTS.values()])
 def test_a_playbook_finds_its_group_and_pins_what_it_depends_on(playbook):
     """Ansible takes an empty group for a success, and a strategy of ansible.cfg for every play."""
-    (play,) = yaml.safe_load((ROLE.parents[1] / "playbooks" / f"{playbook}.yml").read_text())
+    (play,) = load_yaml((ROLE.parents[1] / "playbooks" / f"{playbook}.yml").read_text())
     assert (play["hosts"], play["vars_files"]) == ("{{ etcd_cluster__play_hosts }}", ["common/vars.yml"])
     assert play["strategy"] == "ansible.builtin.linear"
     assert "serial" not in play
@@ -93,7 +93,7 @@ def test_the_role_decides_nothing_in_a_program_of_jinja(path):
 
 
 def test_a_variable_stands_in_one_file():
-    names = [name for path in INTERNAL_FILES for name in yaml.safe_load(path.read_text())]
+    names = [name for path in INTERNAL_FILES for name in load_yaml(path.read_text())]
     assert len(names) == len(set(names))
 
 

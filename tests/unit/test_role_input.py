@@ -9,13 +9,14 @@ import re
 from pathlib import Path
 
 import jinja2
-import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import converters
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.parser import PREFIX, SECRETS, TYPES
 from jinja2 import nodes
 
+from tests.support.fast_yaml import load_yaml
+
 ROLE = Path(__file__).resolve().parents[2] / "roles" / "etcd_cluster"
-SPECS = yaml.safe_load((ROLE / "meta/argument_specs.yml").read_text())["argument_specs"]
+SPECS = load_yaml((ROLE / "meta/argument_specs.yml").read_text())["argument_specs"]
 OPTIONS = {name: option for spec in SPECS.values() for name, option in spec["options"].items() if PREFIX in name}
 INPUT = ROLE / "vars/main/input.yml"
 CONDITIONS = ("when", "until", "failed_when", "changed_when", "that")
@@ -41,7 +42,7 @@ def option_in(node):
 def test_tasks_vars_and_templates_read_only_parsed_options_and_convert_none():
     read = set()
     for path in {*ROLE.glob("tasks/**/*.yml"), *ROLE.glob("vars/main/*"), *ROLE.glob("templates/*")} - {INPUT}:
-        content = path.read_text() if path.suffix == ".j2" else yaml.safe_load(path.read_text())
+        content = path.read_text() if path.suffix == ".j2" else load_yaml(path.read_text())
         for tree in map(jinja2.Environment(autoescape=True).parse, templates(content)):
             assert not {node.name for node in tree.find_all(nodes.Name)} & set(OPTIONS), path
             converted = [node.node for node in tree.find_all(nodes.Filter) if node.name in ("bool", "int")]
@@ -59,13 +60,13 @@ def test_the_parser_has_every_variable_with_its_documented_type():
 
 
 def test_defaults_are_derived_from_parsed_values():
-    parts = yaml.safe_load(INPUT.read_text())
+    parts = load_yaml(INPUT.read_text())
     assert set(parts["etcd_cluster__true"]) == converters.TRUE
 
     def sources(template):
         names = set(re.findall(r"etcd_cluster_\w+", str(template)))
         return (names & set(TYPES)).union(*(sources(parts[name]) for name in names & set(parts)))
 
-    defaults, order = yaml.safe_load((ROLE / "defaults/main.yml").read_text()), list(TYPES)
+    defaults, order = load_yaml((ROLE / "defaults/main.yml").read_text()), list(TYPES)
     for position, name in enumerate(order):
         assert sources(defaults.get(name)) <= set(order[:position]), name

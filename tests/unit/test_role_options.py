@@ -15,16 +15,16 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.variables import VARIABLES
 
+from tests.support.fast_yaml import load_yaml
 from tools import ansible_startup
 
 pytestmark = pytest.mark.deprecated_names
 
 ROOT = Path(__file__).resolve().parents[2]
 ROLE = ROOT / "roles" / "etcd_cluster"
-SPECS = yaml.safe_load((ROLE / "meta" / "argument_specs.yml").read_text())["argument_specs"]
+SPECS = load_yaml((ROLE / "meta" / "argument_specs.yml").read_text())["argument_specs"]
 OPTIONS = {name: option for spec in SPECS.values() for name, option in spec["options"].items()}
 RELEASE = "etcd_cluster_upgrade_to"
 

@@ -9,13 +9,14 @@ import re
 from pathlib import Path
 
 import pytest
-import yaml
 from ansible_collections.quorum.etcd.plugins.action.role_step import STEPS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import parser
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.operations import OPERATIONS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.state import EXCLUDED_HOST, PREFIX, Run
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _scope
 from ansible_collections.quorum.etcd.plugins.plugin_utils._role_values import VALUES
+
+from tests.support.fast_yaml import load_yaml
 
 ROLE = Path(__file__).resolve().parents[2] / "roles" / "etcd_cluster"
 STEP = "quorum.etcd.role_step"
@@ -34,7 +35,7 @@ def text_of(*folders):
 
 
 FILES = {
-    str(path.relative_to(ROLE / "tasks")): list(tasks_in(yaml.safe_load(path.read_text())))
+    str(path.relative_to(ROLE / "tasks")): list(tasks_in(load_yaml(path.read_text())))
     for path in sorted((ROLE / "tasks").rglob("*.yml"))
 }
 TASKS = [task for tasks in FILES.values() for task in tasks]
@@ -42,7 +43,7 @@ ENTRY_POINTS = [name for name in FILES if "/" not in name]
 # restore.yml only selects one of these operations.
 RESTORES = {"restore": "restore/cluster.yml", "restore_keys": "restore/keys.yml"}
 MOVES = [name for name in FILES if name.startswith("moves/")]
-INTERNAL = {name for path in (ROLE / "vars").rglob("*.yml") for name in yaml.safe_load(path.read_text())}
+INTERNAL = {name for path in (ROLE / "vars").rglob("*.yml") for name in load_yaml(path.read_text())}
 STATE = {PREFIX + one.name for one in vars(Run).values() if hasattr(one, "shared")}
 
 
@@ -172,7 +173,7 @@ def test_a_key_restore_has_no_step_that_stops_or_reconfigures_a_member():
 
 @pytest.mark.parametrize("name", RESTORES.values())
 def test_temporary_files_are_deleted_after_the_failure_of_any_task(name):
-    (block,) = yaml.safe_load((ROLE / "tasks" / name).read_text())
+    (block,) = load_yaml((ROLE / "tasks" / name).read_text())
     first = block["always"][0]
     assert (first[STEP]["name"], "when" in first) == ("snapshot_files.clean_up", False)
 

@@ -8,7 +8,6 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.environment import environment_of
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.flags import FLAGS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.settings import RESERVED_FLAGS
@@ -20,12 +19,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.operati
 from ansible_collections.quorum.etcd.plugins.module_utils._core.service.preflight import correction
 from jinja2.nativetypes import NativeEnvironment
 
+from tests.support.fast_yaml import load_yaml
 from tools.docs import role_page
 from tools.docs.sections import render
 
 ROLE = Path(__file__).resolve().parents[2] / "roles" / "etcd_cluster"
-DEFAULTS = yaml.safe_load((ROLE / "defaults" / "main.yml").read_text())
-SPECS = yaml.safe_load((ROLE / "meta" / "argument_specs.yml").read_text())["argument_specs"]
+DEFAULTS = load_yaml((ROLE / "defaults" / "main.yml").read_text())
+SPECS = load_yaml((ROLE / "meta" / "argument_specs.yml").read_text())["argument_specs"]
 OPTIONS = {name: option for spec in SPECS.values() for name, option in spec["options"].items()}
 TYPES = {"str": str, "int": int, "bool": bool, "list": list, "dict": dict, "raw": object}
 

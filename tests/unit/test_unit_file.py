@@ -10,12 +10,12 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-import yaml
 from ansible.parsing.dataloader import DataLoader
 from ansible.plugins.loader import init_plugin_loader
 from ansible.template import Templar, trust_as_template
 from ansible.utils.collection_loader._collection_finder import _AnsibleCollectionFinder
 
+from tests.support.fast_yaml import load_yaml
 from tests.support.parsed_options import with_options
 
 ROLE = Path(__file__).resolve().parents[2] / "roles" / "etcd_cluster"
@@ -42,7 +42,7 @@ def trusted(value: Any) -> Any:
 def templar(**variables: Any) -> Templar:
     """The role's variables, with these of a user."""
     paths = [ROLE / "defaults" / "main.yml", *sorted((ROLE / "vars" / "main").glob("*.yml"))]
-    of_the_role = {name: value for path in paths for name, value in trusted(yaml.safe_load(path.read_text())).items()}
+    of_the_role = {name: value for path in paths for name, value in trusted(load_yaml(path.read_text())).items()}
     loader = DataLoader()
     loader.set_basedir(str(ROLE))
     known = {**of_the_role, **variables}

@@ -8,7 +8,6 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config import flags
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.environment import environment_of, settings_for
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.flags import FLAGS, known_to
@@ -22,6 +21,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.desired
 from hypothesis import given
 from hypothesis import strategies as st
 
+from tests.support.fast_yaml import load_yaml
 from tests.unit.plugins.module_utils._core.role.runs import Run
 
 ROLE = Path(__file__).resolve().parents[6] / "roles" / "etcd_cluster"
@@ -138,7 +138,7 @@ def test_flags_set_by_the_role_are_reserved(name):
 
 @pytest.mark.parametrize("name", RESERVED_FLAGS)
 def test_reserved_flags_exist_and_their_hints_name_role_variables(name):
-    options = yaml.safe_load((ROLE / "defaults" / "main.yml").read_text())
+    options = load_yaml((ROLE / "defaults" / "main.yml").read_text())
     assert name in FLAGS
     words = RESERVED_FLAGS[name].replace(".", " ").replace(",", " ").split()
     assert {word for word in words if word.startswith("etcd_cluster_")} <= set(options)

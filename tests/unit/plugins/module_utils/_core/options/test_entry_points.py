@@ -8,11 +8,11 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import controller as role_controller
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import entry_points, parser
 
 from tests.support.ansible_playbook import ROOT
+from tests.support.fast_yaml import load_yaml
 
 CONTROLLER = role_controller.Controller(
     host="n1",
@@ -108,7 +108,7 @@ def test_a_run_needs_the_whole_group(group, codes):
 
 
 def test_each_required_variable_of_the_argument_specs_is_asked_for():
-    specs = yaml.safe_load((ROOT / "roles/etcd_cluster/meta/argument_specs.yml").read_text())["argument_specs"]
+    specs = load_yaml((ROOT / "roles/etcd_cluster/meta/argument_specs.yml").read_text())["argument_specs"]
     for entry_point, spec in specs.items():
         required = [name for name, option in spec.get("options", {}).items() if option.get("required")]
         refusal = entry_points.missing_variable(entry_point, parser.Parsed())

@@ -12,7 +12,6 @@ import typing as t
 from pathlib import Path
 
 import pytest
-import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._core.records import (
     certificates,
     clients,
@@ -25,6 +24,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.records import (
     snapshots,
     steps,
 )
+
+from tests.support.fast_yaml import load_yaml
 
 ROOT = Path(__file__).resolve().parents[6]
 # Ansible adds these to the result of any module.
@@ -148,9 +149,7 @@ def written_keys(paths):
 @pytest.mark.parametrize(("record", "path"), DOCUMENTED)
 def test_record_matches_the_documented_return_values(record, path):
     module, *keys = path.split(".")
-    documented = yaml.safe_load(
-        importlib.import_module(f"ansible_collections.quorum.etcd.plugins.modules.{module}").RETURN
-    )
+    documented = load_yaml(importlib.import_module(f"ansible_collections.quorum.etcd.plugins.modules.{module}").RETURN)
     for key in keys:
         documented = documented[key]["contains"]
     declared = {key: ansible_type(text) for key, text in annotations(record).items() if key not in ADDED}
@@ -163,7 +162,7 @@ def test_record_has_only_keys_that_are_written(record, paths):
 
 
 def test_variables_are_those_of_the_role():
-    specs = yaml.safe_load((ROOT / "roles/etcd_cluster/meta/argument_specs.yml").read_text())["argument_specs"]
+    specs = load_yaml((ROOT / "roles/etcd_cluster/meta/argument_specs.yml").read_text())["argument_specs"]
     known = {name.removeprefix("etcd_cluster_") for spec in specs.values() for name in spec["options"]}
     assert set(annotations(options.Variables)) <= known
 

@@ -8,7 +8,6 @@ from __future__ import annotations
 import hashlib
 from pathlib import Path
 
-import yaml
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.host_network import HostNetwork
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.sources import Sources
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.adopted_variables import adopted_variables
@@ -26,10 +25,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.desired
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.tls.certificates import NO_CERTIFICATES
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.ca_state import CA_PATHS
 
+from tests.support.fast_yaml import load_yaml
+
 ROLE = Path(__file__).resolve().parents[6] / "roles" / "etcd_cluster"
 DEFAULTS = {
     name.removeprefix("etcd_cluster_"): "" if "{{" in str(value) else value
-    for name, value in yaml.safe_load((ROLE / "defaults" / "main.yml").read_text()).items()
+    for name, value in load_yaml((ROLE / "defaults" / "main.yml").read_text()).items()
 }
 DEBIAN = {"architecture": "x86_64", "name": "Debian 13", "ids": ["debian"], "version": "13"}
 HOSTS = ("h1", "h2", "h3")

@@ -11,12 +11,12 @@ from collections.abc import Iterator
 
 import jinja2
 import jinja2.meta
-import yaml
 from ansible.plugins.filter import core
 from ansible_collections.quorum.etcd.plugins.filter import settings_as_environment
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.state import Run
 from ansible_collections.quorum.etcd.plugins.plugin_utils._role_values import VALUES
 
+from tests.support.fast_yaml import load_yaml
 from tests.unit.plugins.module_utils._core.role.runs import ROLE
 
 
@@ -46,7 +46,7 @@ def role_variables():
     """Returns the role's defaults and internal variables, unrendered."""
     variables = {}
     for path in (ROLE / "defaults/main.yml", *(ROLE / "vars/main").glob("*.yml")):
-        variables.update(yaml.safe_load(path.read_text()))
+        variables.update(load_yaml(path.read_text()))
     return variables
 
 
