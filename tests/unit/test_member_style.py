@@ -14,11 +14,10 @@ ROOT = Path(__file__).resolve().parents[2]
 PATTERNS = (
     "plugins/modules/etcd_member.py",
     "plugins/module_utils/_module/etcd_member.py",
-    "plugins/module_utils/*/member/*.py",
-    "tests/unit/plugins/module_utils/*/member/*.py",
+    "plugins/module_utils/*/member/**/*.py",
+    "tests/unit/plugins/module_utils/*/member/**/*.py",
     "tests/integration/modules/test_member_*.py",
 )
-TESTS_OF_OTHER_MODULES = {"test_member_data.py", "test_member_preflight.py"}
 VAGUE_NAMES = {"one", "other"}
 
 
@@ -51,7 +50,7 @@ def style_problems(source: str) -> list[str]:
 
 @pytest.mark.parametrize("pattern", PATTERNS)
 def test_files_follow_the_style_rules(pattern):
-    paths = [path for path in sorted(ROOT.glob(pattern)) if path.name not in TESTS_OF_OTHER_MODULES]
+    paths = sorted(ROOT.glob(pattern))
     assert paths
     for path in paths:
         assert style_problems(path.read_text()) == [], path
