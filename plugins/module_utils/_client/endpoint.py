@@ -106,7 +106,7 @@ class Endpoint(abc.ABC):
 
     @abc.abstractmethod
     def member_add(
-        self, peer_urls: t.Sequence[str], is_learner: bool, timeout: float | None = None
+        self, peer_urls: t.Sequence[str], *, is_learner: bool, timeout: float | None = None
     ) -> tuple[int, MemberList]:
         """Adds a member. Returns its ID and the new member list."""
 

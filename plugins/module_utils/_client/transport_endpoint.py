@@ -69,7 +69,7 @@ class TransportEndpoint(Endpoint):
         return self._call(rpcs.MEMBER_LIST, {"linearizable": True}, deadline, responses.member_list)
 
     def member_add(
-        self, peer_urls: t.Sequence[str], is_learner: bool, timeout: float | None = None
+        self, peer_urls: t.Sequence[str], *, is_learner: bool, timeout: float | None = None
     ) -> tuple[int, MemberList]:
         request = {"peerURLs": list(peer_urls), "isLearner": is_learner}
         return self._call(rpcs.MEMBER_ADD, request, self._deadline(timeout), responses.added_member)

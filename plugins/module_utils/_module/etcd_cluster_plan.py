@@ -12,10 +12,9 @@ from dataclasses import replace
 
 from .._core.deploy.deployment import BOOTSTRAP, WIPE, Deployment, deploy, deploy_dual_scheme
 from .._core.deploy.move import DOWNGRADE, RESTART, RESTORE
-from .._core.member.leadership import without_nospace
-from .._core.member.masking import is_masked, masked_result
 from .._core.member.plan_warnings import unlisted_warning
 from .._core.output.deployment_text import DueCertificate, plan_text
+from .._core.output.masking import is_masked, masked_result
 from .._core.output.report import cluster_data, finding_data, member_data, move_data
 from .._core.refusals.duplicates import check_endpoints_distinct, check_hosts_distinct
 from .._core.refusals.refusal import MEMBER_NOT_FOUND, Refusal
@@ -24,6 +23,7 @@ from .._core.rollout.limit import limited
 from .._core.rollout.upgrade import UPGRADE, upgrade
 from .._core.state.hosts import DataDir, Host, InitialClusterConfig, Overrides, PriorConfig, RaftFiles, SettingChange
 from .._core.state.model import Cluster
+from .._core.state.projection import without_nospace
 from .._core.state.quorum import is_healthy, is_healthy_cluster
 from .._operations.admin.deployment import Decision, Planner, decide
 from .._operations.cluster.endpoint_pool import EndpointPool

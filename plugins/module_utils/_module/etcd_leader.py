@@ -34,7 +34,9 @@ def move_leadership(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
         )
     with EndpointPool(connection_of(params)) as pool:
         goal = Goal(state, _identity(pool, text))
-        return outcome_data(apply(pool, goal, params["wait_timeout"], params["wait_timeout"], check_mode), check_mode)
+        timeout = params["wait_timeout"]
+        outcome = apply(pool, goal, wait_timeout=timeout, stall_timeout=timeout, check_mode=check_mode)
+    return outcome_data(outcome, check_mode)
 
 
 def _identity(pool: EndpointPool, text: str) -> Identity:

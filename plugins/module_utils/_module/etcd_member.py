@@ -9,7 +9,9 @@ from __future__ import annotations
 
 import typing as t
 
-from .._core.member.plan import PROMOTED, Goal
+from .._core.member.identity import Identity
+from .._core.member.plan import PRESENT, PROMOTED, Goal, MemberCheck
+from .._core.output.masking import join_settings_check
 from .._core.output.report import joining_data
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.member.apply import apply
@@ -23,22 +25,36 @@ def ensure_member(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     """Ensures the requested state. Raises Refused, ApplyFailed, EtcdError, InvalidEndpoint."""
     goal = goal_of(params, check_mode)
     with EndpointPool(connection_of(params)) as pool:
-        outcome = apply(pool, goal, params["wait_timeout"], params["stall_timeout"], check_mode)
+        outcome = apply(
+            pool,
+            goal,
+            wait_timeout=params["wait_timeout"],
+            stall_timeout=params["stall_timeout"],
+            check_mode=check_mode,
+        )
     joining = joining_data(outcome.after, outcome.target, goal.identity.name)
     return {**outcome_data(outcome, check_mode), **joining}
 
 
 def goal_of(params: t.Mapping[str, t.Any], check_mode: bool) -> Goal:
     """Returns the goal that a task's parameters describe. Raises Refused for invalid peer URLs and IDs."""
+    identity = identity_of(params)
     return Goal(
         state=params["state"],
-        identity=identity_of(params),
+        identity=identity,
         learner=params["learner"],
         move_leader=params["move_leader"],
         min_fault_tolerance=params["min_fault_tolerance"],
         accept=frozenset(params["accept"]),
         release=params["release"] or "",
         assumes_join=check_mode and params["state"] == PROMOTED,
-        password=params.get("password") or "",
-        previous_password=params.get("previous_password") or "",
+        check_result=_masking_check(params, identity),
     )
+
+
+def _masking_check(params: t.Mapping[str, t.Any], identity: Identity) -> MemberCheck | None:
+    """Returns the check that Ansible masks no password in the settings that a registration returns."""
+    passwords = [params[name] for name in ("password", "previous_password") if params.get(name)]
+    if params["state"] != PRESENT or not passwords:
+        return None
+    return join_settings_check(identity, passwords)

@@ -9,11 +9,11 @@ from __future__ import annotations
 
 import typing as t
 
-from ..member.leadership import without_nospace
 from ..refusals import refusal as codes
 from ..refusals.preconditions import check_single_cluster
 from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member
+from ..state.projection import without_nospace
 from ..state.quorum import applied_index, is_healthy, quorum_of, unhealthy_reason
 
 SECONDS_PER_DAY = 86400

@@ -17,7 +17,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, replace
 
-from ..member.assumptions import assume_caught_up, assume_started
+from ..member.best_case import assume_caught_up, assume_started
 from ..member.decision import plan
 from ..member.identity import Identity
 from ..member.plan import ABSENT, PRESENT, PROMOTED, Goal

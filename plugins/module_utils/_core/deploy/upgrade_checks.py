@@ -13,7 +13,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass
 
-from ..member import gate
+from ..member.rolling import gate
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import Advice, Text, advise

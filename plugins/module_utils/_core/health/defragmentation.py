@@ -14,8 +14,8 @@ from __future__ import annotations
 import typing as t
 
 from ..member.identity import Identity
-from ..member.leadership import is_catching_up, not_ready_reason, without_nospace
 from ..member.plan import Plan, Verdict
+from ..member.rolling.leadership import not_ready_reason
 from ..member.suggestions import suggestion
 from ..refusals import refusal as codes
 from ..refusals import terms
@@ -25,7 +25,8 @@ from ..refusals.quorum import endpoints_remedy, links_remedy, snapshot_remedy
 from ..refusals.refusal import Refusal, run_checks
 from ..rollout.rolling import leader_last
 from ..state.model import Cluster, Member, Status
-from ..state.quorum import has_lost_vote, most_caught_up, quorum_of
+from ..state.projection import without_nospace
+from ..state.quorum import has_lost_vote, is_catching_up, most_caught_up, quorum_of
 from ..state.steps import DEFRAGMENT, MOVE_LEADER, Step
 from ..state.versions import REVISION_DIFFERS_AFTER_DEFRAG, affected
 

@@ -18,7 +18,6 @@ from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member
 from ..state.quorum import READY_LAG, has_lost_vote, lag_of
 from .identity import find
-from .masking import check_join_settings_unmasked
 from .plan import PRESENT, PROMOTED, Goal, Plan, Verdict, has_peer_urls, needs_release_check
 
 _CODES_EXPLAINED_BY_PROBES = (
@@ -82,26 +81,16 @@ def _predict_promotion(cluster: Cluster, goal: Goal, refusal: Refusal) -> Verdic
 
 def _plan_for_member(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict:
     """Plans for the member that the goal selects, without the preconditions."""
-    masked = _check_masking(cluster, goal, target)
-    if masked:
-        return masked
+    if goal.check_result is not None:
+        refusal = goal.check_result(cluster, target)
+        if refusal:
+            return refusal
     if target is not None and _is_reached(cluster, goal, target):
         return Plan(target=target, warnings=_unchanged_member_warnings(cluster, target))
     # Imported lazily: most tasks change nothing, and each import slows down every task.
     from .planner import plan_change  # pylint: disable=import-outside-toplevel
 
     return plan_change(cluster, goal, target)
-
-
-def _check_masking(cluster: Cluster, goal: Goal, target: Member | None) -> Refusal | None:
-    """Refuses if Ansible would mask one of the task's passwords in the settings of a joining member."""
-    if goal.state != PRESENT:
-        return None
-    for password in (goal.password, goal.previous_password):
-        refusal = check_join_settings_unmasked(cluster, target, goal.identity.name, goal.identity.peer_urls, password)
-        if refusal:
-            return refusal
-    return None
 
 
 def _unchanged_member_warnings(cluster: Cluster, target: Member) -> tuple[str, ...]:

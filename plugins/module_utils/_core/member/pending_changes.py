@@ -10,13 +10,13 @@ from __future__ import annotations
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import advise
-from ..refusals.refusal import Refusal
+from ..refusals.refusal import Refusal, Stall
 from ..state.model import Cluster, Member
-from ..state.quorum import (
-    quorum_of,
-)
-from ..state.steps import ADD_LEARNER, Step
-from .patience import join_stall
+from ..state.quorum import is_catching_up, quorum_of
+from ..state.steps import ADD_LEARNER, REMOVE, Step
+
+# A promotion takes up to 11 s to test the connections to the learner (link_evidence.PROBE_SECONDS).
+STALLED_JOIN_SECONDS = 15.0
 
 
 def no_pending_join(cluster: Cluster, step: Step, target: Member | None) -> Refusal | None:
@@ -30,7 +30,7 @@ def no_pending_join(cluster: Cluster, step: Step, target: Member | None) -> Refu
             f"cannot {step}: {learner.label} is a learner that has not been promoted yet",
             terms.or_removal(advise("Start and promote it ({}).", terms.promotion(learner)), learner),
             before=quorum_of(cluster),
-            stall=join_stall(cluster, step, learner),
+            stall=_join_stall(cluster, step, learner),
         )
     return no_unstarted_voter(cluster, step)
 
@@ -44,9 +44,27 @@ def no_unstarted_voter(cluster: Cluster, step: Step) -> Refusal | None:
                 f"cannot {step}: the {voter.label} has not started yet",
                 terms.or_removal(terms.FIRST_START + ".", voter),
                 before=quorum_of(cluster),
-                stall=join_stall(cluster, step, voter),
+                stall=_join_stall(cluster, step, voter),
             )
     return None
+
+
+def _join_stall(cluster: Cluster, step: Step, joiner: Member) -> Stall | None:
+    """Limits the wait for a join that makes no progress, if its member has stopped or it delays a repair.
+
+    Other changes wait for `wait_timeout`, because an abandoned join looks like one whose play is between two tasks.
+    """
+    is_running = cluster.is_running(joiner.member_id)
+    transfer = cluster.transfer_to(joiner.member_id)
+    # A learner that loads its database serves no clients. Only the leader's metrics tell it from a stopped one.
+    is_loading = not is_running and transfer is not None and transfer.is_connected
+    if is_loading or is_catching_up(cluster, joiner):
+        return None
+    has_stopped = joiner.is_started and not is_running and transfer is not None
+    is_repair = step.action == REMOVE and not cluster.is_running(step.member_id)
+    if not has_stopped and not is_repair:
+        return None
+    return Stall(STALLED_JOIN_SECONDS, (joiner.member_id, is_running))
 
 
 def no_downgrade(cluster: Cluster, step: Step) -> Refusal | None:

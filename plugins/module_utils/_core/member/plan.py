@@ -8,7 +8,7 @@
 from __future__ import annotations
 
 import typing as t
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 
 from ..refusals.advice import Text
 from ..refusals.refusal import Refusal
@@ -28,6 +28,9 @@ STARTED = "started"
 LEADER = "leader"
 FOLLOWER = "follower"
 
+# A check of the member that a goal selects, which is None if there is no such member.
+MemberCheck = t.Callable[[Cluster, t.Optional[Member]], t.Optional[Refusal]]
+
 
 @dataclass(frozen=True)
 class Goal:
@@ -38,7 +41,7 @@ class Goal:
     is_log_clean: whether etcd 3.7 can read every entry that the other members would send it; None if unknown.
     local_member_id: the ID of the member on the host that is about to restart etcd; 0 if unknown.
     assumes_join: in check mode, a promotion assumes that earlier tasks have registered and started the member.
-    password, previous_password: the task's passwords, which Ansible masks in the result.
+    check_result: refuses, before any change, if the caller could not return its result for the member.
     """
 
     state: str
@@ -51,8 +54,7 @@ class Goal:
     is_log_clean: bool | None = None
     local_member_id: int = 0
     assumes_join: bool = False
-    password: str = field(default="", repr=False)
-    previous_password: str = field(default="", repr=False)
+    check_result: MemberCheck | None = None
 
 
 def has_peer_urls(target: Member, goal: Goal) -> bool:

@@ -13,12 +13,12 @@ from ..deploy.move import START
 from ..refusals.quorum import vote_lost
 from ..refusals.refusal import FINAL, WAIT, Check, Refusal, run_checks
 from ..state.model import Cluster, Member
+from ..state.projection import without_nospace
 from ..state.quorum import most_caught_up, progress_of, quorum_of
 from ..state.steps import ADD_LEARNER, ADD_VOTER, MOVE_LEADER, PROMOTE, REMOVE, UPDATE_PEER_URLS, Step
 from . import (
     addition,
     copies,
-    gate,
     join_version,
     pending_changes,
     plan_warnings,
@@ -28,10 +28,8 @@ from . import (
     update,
     url_conflicts,
 )
-from .assumptions import assume_ready
+from .best_case import after_waiting, assume_ready
 from .identity import Identity
-from .leadership import plan_follower, plan_leader, without_nospace
-from .patience import after_waiting
 from .plan import (
     ABSENT,
     FOLLOWER,
@@ -47,6 +45,8 @@ from .plan import (
     has_peer_urls,
     needs_release_check,
 )
+from .rolling import gate
+from .rolling.leadership import plan_follower, plan_leader
 
 
 def plan_change(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict:

@@ -16,7 +16,7 @@ from ..refusals.quorum import awaited_voters
 from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member
 from ..state.projection import project_all
-from .assumptions import assume_ready
+from .best_case import assume_ready
 from .identity import find
 from .plan import PRESENT, Goal
 from .planner import plan_change

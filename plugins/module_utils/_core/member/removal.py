@@ -13,7 +13,7 @@ from ..refusals.advice import advise
 from ..refusals.quorum import would_lose_quorum
 from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member
-from ..state.projection import project
+from ..state.projection import project, without_nospace
 from ..state.quorum import (
     Quorum,
     is_healthy,
@@ -22,7 +22,6 @@ from ..state.quorum import (
 )
 from ..state.steps import Step
 from .identity import Identity
-from .leadership import without_nospace
 from .suggestions import is_rounded_id, suggestion
 
 

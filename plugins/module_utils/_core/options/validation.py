@@ -10,7 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from ..config import settings
-from ..member.masking import is_masked
+from ..output.masking import is_masked
 from . import deprecated_names, parser, unit_settings
 from .converters import QUOTE_IT
 from .relations import RELATIONS

@@ -14,8 +14,8 @@ from dataclasses import dataclass
 from ..deploy.deployment import Deployment, Verdict
 from ..deploy.move import DOWNGRADE, Move
 from ..deploy.storage_version import is_storage_downgraded
-from ..member import gate
 from ..member.plan_warnings import promotion_warnings
+from ..member.rolling import gate
 from ..refusals import refusal as codes
 from ..refusals.preconditions import check_changeable
 from ..refusals.refusal import Check, Refusal, run_checks

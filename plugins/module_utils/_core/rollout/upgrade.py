@@ -21,8 +21,9 @@ from ..deploy import upgrade_checks
 from ..deploy.deployment import TAKE_SNAPSHOT, Deployment, Verdict
 from ..deploy.move import Move
 from ..deploy.upgrade_checks import UpgradeRequest
-from ..member import gate, pending_changes
+from ..member import pending_changes
 from ..member.plan_warnings import promotion_warnings, untested_warnings
+from ..member.rolling import gate
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import advise

@@ -10,8 +10,9 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from .model import Cluster, Member
+from .model import NOSPACE, Cluster, Member
 from .peer_urls import comparable
+from .quorum import alarms_of
 from .steps import ADD_LEARNER, ADD_VOTER, MOVE_LEADER, PROMOTE, REMOVE, UPDATE_PEER_URLS, Step
 
 
@@ -96,3 +97,16 @@ _EFFECTS: t.Mapping[str, t.Callable[[Cluster, Step], Cluster]] = {
     MOVE_LEADER: _leader_moved,
     REMOVE: _removed,
 }
+
+
+def without_nospace(cluster: Cluster) -> Cluster:
+    """Returns the cluster without its NOSPACE alarms.
+
+    A member with this alarm counts as unhealthy, but it can still lead and be defragmented.
+    """
+    alarms = tuple(alarm for alarm in alarms_of(cluster) if alarm.kind != NOSPACE)
+    statuses = []
+    for status in cluster.statuses:
+        errors = tuple(error for error in status.errors if NOSPACE not in error)
+        statuses.append(replace(status, errors=errors))
+    return replace(cluster, alarms=alarms, statuses=tuple(statuses))

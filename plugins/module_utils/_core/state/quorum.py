@@ -277,6 +277,17 @@ def lag_of(cluster: Cluster, status: Status) -> int:
     return max(leader_raft_index(cluster) - status.raft_index, 0)
 
 
+def is_catching_up(cluster: Cluster, member: Member) -> bool:
+    """Returns whether the member is receiving a snapshot, or responds but lags by more than READY_LAG.
+
+    Both are transient.
+    """
+    if cluster.is_receiving_snapshot(member.member_id):
+        return True
+    status = cluster.status_of(member.member_id)
+    return status is not None and lag_of(cluster, status) > READY_LAG
+
+
 class Progress(t.NamedTuple):
     """A member's raft index, which is None if it does not respond, and the leader's."""
 

@@ -16,7 +16,7 @@ from ..._core.state.quorum import is_settled
 from .exceptions import Refused, Wait
 
 if t.TYPE_CHECKING:
-    from ..._core.member.stall import Watch
+    from ..._core.member.learner_progress import Watch
 
 # Three default election timeouts plus a margin, which is enough for any election that can succeed.
 ELECTION_WAIT_SECONDS = 5.0
@@ -112,14 +112,14 @@ class Waiter:
     def _watch_progress(self, refusal: Refusal, cluster: Cluster, learner_id: int, now: float) -> None:
         """Raises Refused if the learner has stalled. One that has never started may still be started."""
         # Imported lazily: only a promotion needs it.
-        from ..._core.member import stall  # pylint: disable=import-outside-toplevel
+        from ..._core.member import learner_progress  # pylint: disable=import-outside-toplevel
 
-        watch = stall.updated(self._watch or stall.Watch(now), cluster, learner_id, now)
+        watch = learner_progress.updated(self._watch or learner_progress.Watch(now), cluster, learner_id, now)
         self._watch = watch
-        if not stall.is_stalled(watch, cluster, learner_id, now, self._stall_timeout):
+        if not learner_progress.is_stalled(watch, cluster, learner_id, now, self._stall_timeout):
             return
         if refusal.code != codes.LEARNER_NOT_STARTED:
-            stalled = stall.stalled_refusal(refusal, watch, cluster, learner_id, now)
+            stalled = learner_progress.stalled_refusal(refusal, watch, cluster, learner_id, now)
             raise Refused(self._with_duration(stalled, now - self._code_since))
 
     @staticmethod

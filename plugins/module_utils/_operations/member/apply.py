@@ -53,13 +53,15 @@ class Outcome(t.NamedTuple):
 def apply(
     pool: EndpointPool,
     goal: Goal,
+    *,
     wait_timeout: float,
     stall_timeout: float,
     check_mode: bool,
     clock: Clock = time,
 ) -> Outcome:
     """Converges the cluster to the goal. Timeouts are in seconds. Raises ApplyFailed."""
-    return _Loop(pool, goal, Waiter(clock, wait_timeout, stall_timeout), check_mode, clock).run()
+    waiter = Waiter(clock, wait_timeout=wait_timeout, stall_timeout=stall_timeout)
+    return _Loop(pool, goal, waiter, clock, check_mode=check_mode).run()
 
 
 class _Progress:
@@ -88,7 +90,7 @@ class _Progress:
 class _Loop:
     """One run of `apply`."""
 
-    def __init__(self, pool: EndpointPool, goal: Goal, waiter: Waiter, check_mode: bool, clock: Clock) -> None:
+    def __init__(self, pool: EndpointPool, goal: Goal, waiter: Waiter, clock: Clock, *, check_mode: bool) -> None:
         self._pool = pool
         self._goal = goal
         self._waiter = waiter

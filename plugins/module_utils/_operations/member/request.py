@@ -59,8 +59,8 @@ def request(endpoint: Endpoint, step: Step) -> None:
 
 
 _REQUESTS: t.Mapping[str, t.Callable[[Endpoint, Step], t.Any]] = {
-    steps.ADD_LEARNER: lambda endpoint, step: endpoint.member_add(step.peer_urls, True),
-    steps.ADD_VOTER: lambda endpoint, step: endpoint.member_add(step.peer_urls, False),
+    steps.ADD_LEARNER: lambda endpoint, step: endpoint.member_add(step.peer_urls, is_learner=True),
+    steps.ADD_VOTER: lambda endpoint, step: endpoint.member_add(step.peer_urls, is_learner=False),
     steps.UPDATE_PEER_URLS: lambda endpoint, step: endpoint.member_update(step.member_id, step.peer_urls),
     steps.PROMOTE: lambda endpoint, step: endpoint.member_promote(step.member_id),
     steps.MOVE_LEADER: lambda endpoint, step: endpoint.move_leader(step.member_id),

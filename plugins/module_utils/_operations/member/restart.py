@@ -65,7 +65,7 @@ def restart(
     `goal` is the condition for stopping it. `restart_unit` returns when the new process is ready; it raises Refused if
     it did nothing and EtcdError if it failed. Raises ApplyFailed.
     """
-    precheck = apply(pool, goal, *timeouts, check_mode, clock)
+    precheck = apply(pool, goal, **timeouts._asdict(), check_mode=check_mode, clock=clock)
     member = t.cast("Member", precheck.target)
     step = Step(RESTART, member.member_id, member.name, member.peer_urls)
     planned = precheck._replace(plan=precheck.plan._replace(steps=(*precheck.plan.steps, step)))
@@ -117,7 +117,7 @@ def _wait_for_rejoin(pool: EndpointPool, goal: Goal, restarted: Outcome, timeout
     """Waits for the member to rejoin, and returns the combined outcome."""
     try:
         wait_for_response(pool, timeouts.wait_timeout, clock)
-        rejoined = apply(pool, goal, *timeouts, False, clock)
+        rejoined = apply(pool, goal, **timeouts._asdict(), check_mode=False, clock=clock)
     except ApplyFailed as failure:
         waits = (*restarted.waits, *failure.waits)
         raise ApplyFailed(failure.cause, restarted.done, waits, failure.cluster or restarted.after) from failure.cause
@@ -140,7 +140,7 @@ def roll_back(
     def verify() -> None:
         try:
             wait_for_response(pool, timeouts.wait_timeout)
-            apply(pool, Goal(STARTED, goal.identity), *timeouts, False, time)
+            apply(pool, Goal(STARTED, goal.identity), **timeouts._asdict(), check_mode=False)
         except (ApplyFailed, Refused) as cause:
             raise EtcdError(RESTART_FAILED, str(cause)) from cause
 

@@ -10,6 +10,7 @@ from dataclasses import replace
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.decision import plan
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import RUNNING, STARTED, STOPPABLE, Goal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.output.masking import join_settings_check
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import terms
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import ELECTION, WAIT
 
@@ -53,7 +54,7 @@ def test_awaited_voter_is_present(observed, goal):
 
 def test_release_and_masking_are_still_checked():
     assert verdict(OUTAGE, replace(JOIN, release="3.4.23")) == "version_unsupported"
-    assert verdict(OUTAGE, replace(JOIN, password="m9")) == "masked_result"
+    assert verdict(OUTAGE, replace(JOIN, check_result=join_settings_check(JOIN.identity, ["m9"]))) == "masked_result"
 
 
 @pytest.mark.parametrize(

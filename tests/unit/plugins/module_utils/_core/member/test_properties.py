@@ -12,7 +12,6 @@ from dataclasses import replace
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.decision import plan
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.identity import Identity, find
-from ansible_collections.quorum.etcd.plugins.module_utils._core.member.leadership import without_nospace
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import ACCEPTABLE, CODES, Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Cluster, Member
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.peer_urls import (
@@ -21,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.peer_urls 
     normalise,
     normalise_one,
 )
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.projection import project
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.projection import project, without_nospace
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum import Quorum, is_healthy, quorum_of
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.steps import (
     ADD_LEARNER,

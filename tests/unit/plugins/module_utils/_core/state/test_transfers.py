@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.convergence import DesiredMember, moves
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health.concerns import concerns
-from ansible_collections.quorum.etcd.plugins.module_utils._core.member import stall
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member import learner_progress
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import LEADER, RUNNING, STOPPABLE, Goal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.report import member_status_data, refusal_data
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice import MODULE, wording
@@ -78,7 +78,7 @@ def test_a_transfer_is_progress_before_the_first_probe_has_confirmed_it():
     observed = cluster(*voters(2), dead_learner("m3"), transfers=(Transfer(M3, True, is_unconfirmed=True),))
     refused = refusal(observed, promoted("m3"))
     assert (refused.code, "stall_timeout" in wording(refused.next_step, MODULE)) == ("learner_not_live", False)
-    assert stall.updated(stall.Watch(0), observed, M3, 5).progress_at == 5
+    assert learner_progress.updated(learner_progress.Watch(0), observed, M3, 5).progress_at == 5
 
 
 def test_nothing_is_known_without_the_metrics_of_the_leader():
@@ -133,9 +133,9 @@ def test_the_failures_of_a_previous_leader_do_not_count():
     def observed(leader, failures):
         return cluster(*voters(2), dead_learner("m3"), leader=leader, transfers=(Transfer(M3, True, True, failures),))
 
-    watch = stall.updated(stall.Watch(0), observed("m1", 0), M3, 1)
-    assert stall.updated(watch, observed("m1", 3), M3, 2).progress_at == 1
-    assert stall.updated(watch, observed("m2", 3), M3, 2).progress_at == 2
+    watch = learner_progress.updated(learner_progress.Watch(0), observed("m1", 0), M3, 1)
+    assert learner_progress.updated(watch, observed("m1", 3), M3, 2).progress_at == 1
+    assert learner_progress.updated(watch, observed("m2", 3), M3, 2).progress_at == 2
 
 
 @pytest.mark.parametrize("responds", [False, True])

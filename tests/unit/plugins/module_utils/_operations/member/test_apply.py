@@ -11,7 +11,7 @@ from unittest import mock
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.identity import Identity
-from ansible_collections.quorum.etcd.plugins.module_utils._core.member.patience import STALLED_JOIN_SECONDS
+from ansible_collections.quorum.etcd.plugins.module_utils._core.member.pending_changes import STALLED_JOIN_SECONDS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import ABSENT, PRESENT, PROMOTED, Goal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal, Stall
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.server import login_unavailable
@@ -50,7 +50,14 @@ class Result:
 
 def run(cluster: ScriptedCluster, goal: Goal, wait_timeout: float = 60.0, check_mode: bool = False) -> Result:
     try:
-        outcome = apply_module.apply(cluster.pool(), goal, wait_timeout, 30.0, check_mode, cluster.clock)
+        outcome = apply_module.apply(
+            cluster.pool(),
+            goal,
+            wait_timeout=wait_timeout,
+            stall_timeout=30.0,
+            check_mode=check_mode,
+            clock=cluster.clock,
+        )
     except ApplyFailed as stop:
         code = stop.cause.refusal.code if isinstance(stop.cause, Refused) else stop.cause.code
         return Result(code, steps(stop.done), tuple(wait.code for wait in stop.waits), str(stop.cause))
@@ -518,7 +525,9 @@ def test_accepted_quorum_loss_ends_the_run_without_waiting():
 def test_propagation_timeout_warns_about_the_lagging_member():
     cluster = ScriptedCluster(3)
     cluster.behind[2] = tuple(cluster.members.values())
-    outcome = apply_module.apply(cluster.pool(), ADD, 60.0, 30.0, False, cluster.clock)
+    outcome = apply_module.apply(
+        cluster.pool(), ADD, wait_timeout=60.0, stall_timeout=30.0, check_mode=False, clock=cluster.clock
+    )
     assert steps(outcome.done) == ("add_learner",)
     (warning,) = outcome.warnings
     assert warning == "The request to add m9 as a learner succeeded, but has not propagated to m2 yet."
@@ -602,7 +611,7 @@ def test_the_lock_is_renewed_while_a_link_is_undecided():
     pool = cluster.pool()
     pool.connection = replace(pool.connection, request_timeout=1.5)
 
-    outcome = apply_module.apply(pool, REMOVE, 60, 30, False, cluster.clock)
+    outcome = apply_module.apply(pool, REMOVE, wait_timeout=60, stall_timeout=30, check_mode=False, clock=cluster.clock)
 
     assert (steps(outcome.done), outcome.waits) == (("remove",), ())
 

@@ -9,10 +9,10 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ..refusals import refusal as codes
-from ..refusals import terms
-from ..refusals.advice import advise
-from ..refusals.quorum import (
+from ...refusals import refusal as codes
+from ...refusals import terms
+from ...refusals.advice import advise
+from ...refusals.quorum import (
     describe_unhealthy,
     endpoints_remedy,
     links_remedy,
@@ -20,11 +20,11 @@ from ..refusals.quorum import (
     vote_lost,
     vote_remedy,
 )
-from ..refusals.refusal import Refusal
-from ..state.model import Cluster, Member, hex_id
-from ..state.quorum import has_lost_vote, quorum_of, unhealthy_reason, without_vote
-from .identity import Identity
-from .suggestions import suggestion
+from ...refusals.refusal import Refusal
+from ...state.model import Cluster, Member, hex_id
+from ...state.quorum import has_lost_vote, quorum_of, unhealthy_reason, without_vote
+from ..identity import Identity
+from ..suggestions import suggestion
 
 
 def runs_on_host(cluster: Cluster, member: Member, local_member_id: int) -> Refusal | None:

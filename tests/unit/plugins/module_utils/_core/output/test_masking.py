@@ -5,17 +5,19 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 from ansible.module_utils.common.parameters import remove_values
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.decision import plan
-from ansible_collections.quorum.etcd.plugins.module_utils._core.member.masking import is_masked
 from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan import Plan
+from ansible_collections.quorum.etcd.plugins.module_utils._core.output.masking import is_masked, join_settings_check
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import refusal as codes
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ..clusters import absent, cluster, present, unstarted_learner, url, voters
+from ..clusters import cluster, present, unstarted_learner, url, voters
 
 LETTERS = st.text(alphabet='ab"\\ 1', max_size=4)
 VALUES = st.recursive(
@@ -45,13 +47,18 @@ def test_only_strings_and_numbers_in_values_are_masked(value, secret, expected):
     assert is_masked(value, secret) is expected
 
 
+def join(name, number, *passwords):
+    goal = present(name, [url(number)])
+    return replace(goal, check_result=join_settings_check(goal.identity, passwords))
+
+
 MASKED = [
-    (present("m4", [url(4)], password="m4"), "m4"),  # its name
-    (present("m4", [url(4)], password="m"), "m"),  # a part of every name
-    (present("m4", [url(4)], password="http"), "http"),
-    (present("m4", [url(4)], password="0.0.2"), "0.0.2"),  # another member's address
-    (present("m4", [url(4)], password="existing"), "existing"),
-    (present("", [url(4)], password="beef"), "beef"),  # an id that is not known yet
+    (join("m4", 4, "m4"), "m4"),  # its name
+    (join("m4", 4, "m"), "m"),  # a part of every name
+    (join("m4", 4, "http"), "http"),
+    (join("m4", 4, "0.0.2"), "0.0.2"),  # another member's address
+    (join("m4", 4, "existing"), "existing"),
+    (join("", 4, "beef"), "beef"),  # an id that is not known yet
 ]
 
 
@@ -65,15 +72,14 @@ def test_member_with_masked_settings_is_not_added(goal):
 @pytest.mark.parametrize(
     "goal",
     [
-        present("m4", [url(4)], password=""),
-        present("m4", [url(4)], password="m44"),
-        present("m4", [url(4)], password="M4"),
-        present("m4", [url(4)], password="beef"),
-        present("", [url(4)], password="beer"),
-        present("m3", [url(3)], password="m3"),  # already started
-        absent("m3"),
+        join("m4", 4, ""),
+        join("m4", 4, "m44"),
+        join("m4", 4, "M4"),
+        join("m4", 4, "beef"),
+        join("", 4, "beer"),
+        join("m3", 3, "m3"),  # already started
     ],
-    ids=["none", "longer", "other case", "no id", "no digits of an id", "started", "removal"],
+    ids=["none", "longer", "other case", "no id", "no digits of an id", "started"],
 )
 def test_other_passwords_are_allowed(goal):
     assert isinstance(plan(cluster(*voters(3)), goal), Plan)
@@ -81,16 +87,16 @@ def test_other_passwords_are_allowed(goal):
 
 def test_masking_is_checked_for_an_unstarted_member():
     observed = cluster(*voters(3), unstarted_learner(4))
-    found = plan(observed, present("m4", [url(4)], password="m4"))
+    found = plan(observed, join("m4", 4, "m4"))
     assert isinstance(found, Refusal)
     assert found.code == codes.MASKED_RESULT
-    assert isinstance(plan(observed, present("m4", [url(4)], password="other")), Plan)
+    assert isinstance(plan(observed, join("m4", 4, "other")), Plan)
 
 
-def test_previous_password_is_also_checked():
-    goal = present("m4", [url(4)], password="unrelated", previous_password="m4")
+def test_every_password_is_checked():
+    goal = join("m4", 4, "unrelated", "m4")
     assert plan(cluster(*voters(3)), goal).code == codes.MASKED_RESULT
 
 
 def test_goal_repr_omits_the_password():
-    assert "hunter2" not in repr(present("m4", [url(4)], password="hunter2"))
+    assert "hunter2" not in repr(join("m4", 4, "hunter2"))

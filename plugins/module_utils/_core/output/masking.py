@@ -18,10 +18,12 @@ import re
 import typing as t
 from dataclasses import replace
 
+from ..member.identity import Identity
+from ..member.join import environment
+from ..member.plan import MemberCheck
 from ..refusals import refusal as codes
 from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member
-from .join import environment
 
 # A secret of this form could occur in the ID that etcd assigns, and so in a name based on that ID.
 _ID_FRAGMENT = re.compile(r"[0-9a-f]{1,16}")
@@ -38,21 +40,27 @@ def is_masked(value: t.Any, secret: str) -> bool:
     return secret in str(value)
 
 
-def check_join_settings_unmasked(
-    cluster: Cluster, joiner: Member | None, name: str, peer_urls: tuple[str, ...], secret: str
-) -> Refusal | None:
-    """Refuses if the member's initial settings would be masked. `joiner` is None if it has not been added yet."""
-    if not secret or (joiner is not None and joiner.is_started):
-        return None
-    id_may_be_masked = False
-    if joiner is None:
-        joiner = Member(0, name, peer_urls)
-        cluster = replace(cluster, members=(*cluster.members, joiner))
-        id_may_be_masked = not name and bool(_ID_FRAGMENT.fullmatch(secret))
-    if id_may_be_masked or is_masked(environment(cluster, joiner, name), secret):
-        attempt = f"cannot return the initial settings for {name or 'a new member'}"
+def join_settings_check(identity: Identity, secrets: t.Sequence[str]) -> MemberCheck:
+    """Returns a check that refuses if one of the secrets would be masked in the member's initial settings."""
+
+    def check(cluster: Cluster, joiner: Member | None) -> Refusal | None:
+        if not any(_masks_join_settings(cluster, joiner, identity, secret) for secret in secrets):
+            return None
+        attempt = f"cannot return the initial settings for {identity.name or 'a new member'}"
         return masked_result(attempt, "initial_cluster and environment")
-    return None
+
+    return check
+
+
+def _masks_join_settings(cluster: Cluster, joiner: Member | None, identity: Identity, secret: str) -> bool:
+    """Returns whether the secret may occur in the initial settings. `joiner` is None if it has not been added yet."""
+    if joiner is not None:
+        return not joiner.is_started and is_masked(environment(cluster, joiner, identity.name), secret)
+    if not identity.name and _ID_FRAGMENT.fullmatch(secret):
+        return True
+    joiner = Member(0, identity.name, identity.peer_urls)
+    registered = replace(cluster, members=(*cluster.members, joiner))
+    return is_masked(environment(registered, joiner, identity.name), secret)
 
 
 def masked_result(attempt: str, results: str) -> Refusal:

@@ -3,15 +3,29 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""The cluster as it would be after events that are not requests to etcd, such as the start of a member."""
+"""Predicts the cluster in the best case: after its joining or lagging members have started and caught up."""
 
 from __future__ import annotations
 
 from dataclasses import replace
 
 from ..state.model import Cluster, Member, Status
+from ..state.projection import project
 from ..state.quorum import leader_raft_index, most_caught_up, quorum_of
+from ..state.steps import PROMOTE, Step
 from .join import initial_cluster_names
+
+
+def after_waiting(cluster: Cluster, excluded: Member | None) -> Cluster:
+    """Returns the best state that waiting can reach: every member except `excluded` has joined and caught up."""
+    for member in cluster.members:
+        if member == excluded:
+            continue
+        if member.is_learner or not member.is_started:
+            cluster = project(assume_ready(cluster, member), Step(PROMOTE, member.member_id))
+        else:
+            cluster = assume_caught_up(cluster, member)
+    return cluster
 
 
 def assume_caught_up(cluster: Cluster, member: Member) -> Cluster:

@@ -7,18 +7,17 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
-from ..refusals import refusal as codes
-from ..refusals import terms
-from ..refusals.advice import advise
-from ..refusals.quorum import endpoints_remedy, labels, links_remedy, snapshot_remedy, vote_lost
-from ..refusals.refusal import Refusal
-from ..state.model import NOSPACE, Cluster, Member
-from ..state.quorum import READY_LAG, alarms_of, lag_of, most_caught_up, quorum_of, unhealthy_reason
-from ..state.steps import MOVE_LEADER, Step
+from ...refusals import refusal as codes
+from ...refusals import terms
+from ...refusals.advice import advise
+from ...refusals.quorum import endpoints_remedy, labels, links_remedy, snapshot_remedy, vote_lost
+from ...refusals.refusal import Refusal
+from ...state.model import Cluster, Member
+from ...state.projection import without_nospace
+from ...state.quorum import is_catching_up, lag_of, most_caught_up, quorum_of, unhealthy_reason
+from ...state.steps import MOVE_LEADER, Step
+from ..plan import Goal, Plan, Verdict
 from . import gate
-from .plan import Goal, Plan, Verdict
 
 
 def plan_leader(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict:
@@ -68,19 +67,6 @@ def _pick_successor(cluster: Cluster, leader: Member) -> Member | Refusal:
     )
 
 
-def without_nospace(cluster: Cluster) -> Cluster:
-    """Returns the cluster without its NOSPACE alarms.
-
-    A member with this alarm counts as unhealthy, but it can still lead and be defragmented.
-    """
-    alarms = tuple(alarm for alarm in alarms_of(cluster) if alarm.kind != NOSPACE)
-    statuses = []
-    for status in cluster.statuses:
-        errors = tuple(error for error in status.errors if NOSPACE not in error)
-        statuses.append(replace(status, errors=errors))
-    return replace(cluster, alarms=alarms, statuses=tuple(statuses))
-
-
 def _move_to(member: Member) -> Step:
     return Step(MOVE_LEADER, member.member_id, member.name, member.peer_urls)
 
@@ -123,19 +109,7 @@ def not_ready_reason(cluster: Cluster, member: Member) -> str:
     reason = unhealthy_reason(cluster, member)
     if reason:
         return reason
-    if is_catching_up(cluster, member):
-        return f"is {_lag(cluster, member)} raft entries behind the leader"
-    return ""
-
-
-def is_catching_up(cluster: Cluster, member: Member) -> bool:
-    """Returns whether the member is receiving a snapshot, or responds but lags by more than READY_LAG.
-
-    Both are transient.
-    """
-    return cluster.is_receiving_snapshot(member.member_id) or _lag(cluster, member) > READY_LAG
-
-
-def _lag(cluster: Cluster, member: Member) -> int:
     status = cluster.status_of(member.member_id)
-    return lag_of(cluster, status) if status else 0
+    if status is not None and is_catching_up(cluster, member):
+        return f"is {lag_of(cluster, status)} raft entries behind the leader"
+    return ""
