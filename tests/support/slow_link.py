@@ -15,9 +15,15 @@ CHUNK_BYTES = 8192
 
 
 class SlowLink:
-    """Listens at `url`. The rate applies to each connection. A connection ends after `reset_after` bytes."""
+    """Listens at `url`. The rate applies to each connection. A connection ends after `reset_after` bytes.
 
-    def __init__(self, target_url: str, bytes_per_second: float, reset_after: float = float("inf")) -> None:
+    The target sees connections from `source_address`, if it is set.
+    """
+
+    def __init__(
+        self, target_url: str, bytes_per_second: float, reset_after: float = float("inf"), source_address: str = ""
+    ) -> None:
+        self._source = (source_address, 0)
         target = urlsplit(target_url)
         self._target = (target.hostname, target.port)
         self.bytes_per_second = bytes_per_second
@@ -40,7 +46,7 @@ class SlowLink:
             except OSError:
                 return
             try:
-                target = socket.create_connection(self._target)
+                target = socket.create_connection(self._target, source_address=self._source)
             except OSError:
                 caller.close()
                 continue

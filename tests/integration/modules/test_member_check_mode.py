@@ -133,6 +133,8 @@ def test_refusal_is_the_same_in_check_mode_and_changes_nothing(cluster: Cluster,
         assert recording.mutating == []
     assert predicted.refusal == real.refusal == code
     assert predicted["refusal"]["arithmetic"] == real["refusal"]["arithmetic"]
+    # An earlier task may resolve each of them.
+    assert predicted["refusal"]["next_step"].endswith(f" Otherwise: {real['refusal']['next_step']}")
 
 
 @pytest.mark.etcd(size=1, strict=False)

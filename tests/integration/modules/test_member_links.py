@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import math
+import re
 import socket
 
 import pytest
@@ -13,6 +15,7 @@ from etcd_testbed import Cluster, Member, certificates, waiting
 from etcd_testbed.backend import CUT
 from tests.support.differences import on_releases, one_of_each_minor
 from tests.support.next_steps import options_in, step_of
+from tests.support.slow_link import SlowLink
 
 from .driver import ensure, join, listed, peer_urls, run_main, untouched, voters, writable
 
@@ -90,6 +93,26 @@ def test_a_learner_with_its_client_port_as_peer_url_is_not_promoted(cluster: Clu
 def test_the_client_port_is_refused_on_each_minor_version(version: str, tls: bool):
     with Cluster(size=1, version=version, tls=tls, timing="default") as cluster:
         refuse_the_client_port_and_follow_the_next_step(cluster)
+
+
+@pytest.mark.follows("peer_url_unreachable")
+@pytest.mark.expensive
+@pytest.mark.slow
+@pytest.mark.parametrize("version", on_releases(one_of_each_minor("3.4")))
+def test_a_learner_behind_a_proxy_is_told_of_the_source_address_check(version: str):
+    with Cluster(size=1, version=version, tls=True, timing="default") as cluster:
+        host = cluster.spare()
+        # The certificates list only 127.0.0.1.
+        with SlowLink(host.peer_url, math.inf, source_address="127.0.0.2") as proxy:
+            register_and_start(cluster, proxy.url, host)
+
+            run = ensure(cluster, name=host.name, peer_urls=[proxy.url], **REFUSED)
+
+            assert run.refusal == "peer_url_unreachable", run
+            flag, old_flag = re.findall(r"[a-z-]+-san-verification", run["refusal"]["next_step"])
+            is_old = version.startswith(("3.4", "3.5"))
+            host.restart(**{(old_flag if is_old else flag).replace("-", "_"): "true"})
+            assert ensure(cluster, name=host.name, peer_urls=[proxy.url], state="promoted").done == ["promote"]
 
 
 @pytest.mark.slow

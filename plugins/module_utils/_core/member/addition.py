@@ -9,16 +9,13 @@ from __future__ import annotations
 
 from ..refusals import alarms, terms
 from ..refusals import refusal as codes
-from ..refusals.advice import Advice, advise, either
+from ..refusals.advice import Advice, advise, either, joined
 from ..refusals.quorum import endpoints_remedy, labels, unhealthy_voters, would_lose_quorum
 from ..refusals.refusal import Refusal
 from ..state import versions
 from ..state.model import CORRUPT, Cluster, hex_id
 from ..state.quorum import (
-    FOREIGN,
-    NOT_FOLLOWING,
-    UNRESPONSIVE,
-    UNSTARTED,
+    DISCONNECTED,
     Quorum,
     alarms_of,
     has_alarm,
@@ -27,9 +24,6 @@ from ..state.quorum import (
 from ..state.steps import ADD_LEARNER, Step
 from .identity import Identity
 from .suggestions import listing, suggestion
-
-# Diagnoses that suggest a member has no connection to its peers.
-DISCONNECTED = frozenset((UNSTARTED, UNRESPONSIVE, FOREIGN, NOT_FOLLOWING))
 
 
 def add_target_not_found(cluster: Cluster, identity: Identity) -> Refusal:
@@ -42,11 +36,25 @@ def add_target_not_found(cluster: Cluster, identity: Identity) -> Refusal:
         codes.MEMBER_NOT_FOUND,
         f"{identity} is not a member, and {reason}",
         Advice(
-            f"{suggestion(cluster, identity)}To add a member, set peer_urls and omit member_id. Otherwise, use the "
-            f"name or ID of an existing member: {listing(cluster)}.",
+            advise(
+                "{}To add a member, {}. Otherwise, use the name or ID of an existing member: {}.",
+                suggestion(cluster, identity),
+                _lacking_options(identity),
+                listing(cluster),
+            ),
             "The member list has changed. Run the playbook again.",
         ),
     )
+
+
+def _lacking_options(identity: Identity) -> Advice:
+    """Returns the changes with which a module's task describes a new member."""
+    changes = []
+    if not identity.peer_urls:
+        changes.append(Advice("set peer_urls", ""))
+    if identity.member_ids:
+        changes.append(Advice("omit member_id", ""))
+    return joined(" and ", changes)
 
 
 def learners_supported(cluster: Cluster, step: Step) -> Refusal | None:

@@ -56,7 +56,7 @@ def _plan_without_quorum(cluster: Cluster, goal: Goal, no_quorum: Refusal) -> Ve
     from . import outage  # pylint: disable=import-outside-toplevel
 
     if outage.waits_for_first_start(cluster, goal):
-        return no_quorum._replace(passing=True)
+        return outage.first_start_refusal(cluster, no_quorum)
     target = outage.already_added_voter(cluster, goal)
     if target is None:
         return no_quorum
@@ -106,6 +106,12 @@ def _is_reached(cluster: Cluster, goal: Goal, target: Member) -> bool:
     if goal.state == PRESENT:
         return has_peer_urls(target, goal) and not needs_release_check(goal, target)
     return goal.state == PROMOTED and target.is_voter and target.is_started and not has_lost_vote(cluster, target)
+
+
+def target_of(cluster: Cluster, goal: Goal) -> Member | None:
+    """Returns the member that the goal selects; None if there is none, or if its identity is ambiguous."""
+    match = find(cluster, goal.identity, updates_urls=goal.state == PRESENT)
+    return match if isinstance(match, Member) else None
 
 
 def needs_verification(cluster: Cluster, goal: Goal) -> bool:

@@ -10,7 +10,10 @@ The tasks of that member's join must still run, because they end the outage. Non
 
 from __future__ import annotations
 
+from ..refusals import terms
+from ..refusals.advice import Advice
 from ..refusals.quorum import awaited_voters
+from ..refusals.refusal import Refusal
 from ..state.model import Cluster, Member
 from .identity import find
 from .plan import PRESENT, PROMOTED, RUNNING, STARTED, Goal, has_peer_urls
@@ -30,6 +33,13 @@ def waits_for_first_start(cluster: Cluster, goal: Goal) -> bool:
         # An unstarted member has no name by which a gate could find it.
         return target is None
     return goal.state == PROMOTED and target in awaited
+
+
+def first_start_refusal(cluster: Cluster, no_quorum: Refusal) -> Refusal:
+    """Returns the temporary refusal for a task that waits for the member whose start restores quorum."""
+    joiner = awaited_voters(cluster)[0]
+    next_step = f"The first start of the {joiner.label} ends the outage. " + terms.CHECK_FIRST_START
+    return no_quorum._replace(next_step=Advice(next_step, no_quorum.next_step), passing=True)
 
 
 def already_added_voter(cluster: Cluster, goal: Goal) -> Member | None:

@@ -9,11 +9,11 @@ from __future__ import annotations
 
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import advise
+from ..refusals.advice import Advice, Text, advise
 from ..refusals.refusal import Refusal, Stall
 from ..state.model import Cluster, Member
 from ..state.quorum import is_catching_up, quorum_of
-from ..state.steps import ADD_LEARNER, REMOVE, Step
+from ..state.steps import ADD_LEARNER, ADD_VOTER, REMOVE, Step
 
 # A promotion takes up to 11 s to test the connections to the learner (link_evidence.PROBE_SECONDS).
 STALLED_JOIN_SECONDS = 15.0
@@ -28,7 +28,7 @@ def no_pending_join(cluster: Cluster, step: Step, target: Member | None) -> Refu
         return Refusal(
             codes.ANOTHER_LEARNER,
             f"cannot {step}: {learner.label} is a learner that has not been promoted yet",
-            terms.or_removal(advise("Start and promote it ({}).", terms.promotion(learner)), learner),
+            _join_remedy(cluster, step, learner),
             before=quorum_of(cluster),
             stall=_join_stall(cluster, step, learner),
         )
@@ -42,11 +42,27 @@ def no_unstarted_voter(cluster: Cluster, step: Step) -> Refusal | None:
             return Refusal(
                 codes.MEMBER_UNSTARTED,
                 f"cannot {step}: the {voter.label} has not started yet",
-                terms.or_removal(terms.FIRST_START + ".", voter),
+                _join_remedy(cluster, step, voter),
                 before=quorum_of(cluster),
                 stall=_join_stall(cluster, step, voter),
             )
     return None
+
+
+def _join_remedy(cluster: Cluster, step: Step, joiner: Member) -> Text:
+    """Returns the next step for a change that another member's join blocks."""
+    if joiner.is_voter:
+        completion = terms.FIRST_START + "."
+    elif cluster.is_running(joiner.member_id):
+        completion = advise("Promote it ({}).", terms.promotion(joiner))
+    else:
+        completion = advise("Start and promote it ({}).", terms.promotion(joiner))
+    next_step = terms.or_removal(completion, joiner)
+    if step.action not in (ADD_LEARNER, ADD_VOTER):
+        return next_step
+    # Without serial, the tasks that complete that join wait for this one.
+    serial = "If this play also adds that member, set serial: 1, so that the hosts join one at a time. Otherwise: "
+    return Advice(serial, "") + next_step
 
 
 def _join_stall(cluster: Cluster, step: Step, joiner: Member) -> Stall | None:

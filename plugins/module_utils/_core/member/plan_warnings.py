@@ -14,7 +14,7 @@ from ..refusals.advice import Advice, Text, advise
 from ..state import versions
 from ..state.model import Cluster, Member, hex_id
 from ..state.projection import project
-from ..state.quorum import alarms_of, quorum_of, unhealthy_reason
+from ..state.quorum import DISCONNECTED, alarms_of, diagnosis, quorum_of, unhealthy_reason
 from ..state.steps import Step
 from .identity import Identity
 from .suggestions import suggestion
@@ -114,28 +114,20 @@ def leadership_warnings(cluster: Cluster, target: Member) -> tuple[str, ...]:
 
 
 def absence_warnings(cluster: Cluster, identity: Identity) -> tuple[Text, ...]:
-    """Warns when a removal matches no member but may have been meant for one."""
+    """Warns when a removal matches no member but may have been meant for one: a similar one, or one that is down."""
+    not_found = f"No member matches {identity}, so nothing was removed."
+    warnings: list[Text] = []
     question = suggestion(cluster, identity)
-    if not question:
-        return unnamed_warnings(cluster, identity)
-    next_step = advise("Use the exact name, or the ID ({}).", Advice("member_id", "etcd_cluster_member=0xID"))
-    return (f"No member matches {identity}, so nothing was removed. {question}" + next_step,)
-
-
-def unnamed_warnings(cluster: Cluster, identity: Identity) -> tuple[Text, ...]:
-    """Warns about each unstarted member if the identity is only a name.
-
-    An unstarted member has no name, so a lookup by name cannot rule it out.
-    """
-    if identity.peer_urls or identity.member_ids:
-        return ()
-    warnings = []
+    if question:
+        next_step = advise("Use the exact name, or the ID ({}).", Advice("member_id", "etcd_cluster_member=0xID"))
+        warnings.append(f"{not_found} {question}" + next_step)
     for member in cluster.members:
-        if not member.is_started:
-            next_step = Advice(
-                "set peer_urls or member_id to select it.", advise("to remove it, run {}.", terms.removal(member))
+        problem = diagnosis(cluster, member)
+        if problem is not None and problem.kind in DISCONNECTED:
+            state = f"{member.label} {problem.description}"
+            warnings.append(
+                advise("{} But {}. If that is the member, remove it ({}).", not_found, state, terms.removal(member))
             )
-            warnings.append(f"No member is named {identity.name}, but there is an {member.label}; " + next_step)
     return tuple(warnings)
 
 

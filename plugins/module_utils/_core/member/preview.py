@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Simulates the earlier tasks of a join, which in check mode have not registered or started the member."""
+"""Allows for the earlier tasks of a play, which in check mode have not registered, started or removed a member."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ import typing as t
 from dataclasses import replace
 
 from ..refusals import refusal as codes
+from ..refusals.advice import Advice, advise
 from ..refusals.preconditions import check_changeable
 from ..refusals.quorum import awaited_voters
 from ..refusals.refusal import Refusal
@@ -21,6 +22,26 @@ from .identity import find
 from .plan import PRESENT, Goal
 from .planner import plan_change
 from .suggestions import suggestion
+
+# The refusals that a play can resolve by adding, starting, promoting or removing a member.
+_RESOLVED_BY_EARLIER_TASKS = frozenset(
+    (
+        codes.ANOTHER_LEARNER,
+        codes.BELOW_MIN_FAULT_TOLERANCE,
+        codes.CLUSTER_UNSETTLED,
+        codes.LAST_MEMBER,
+        codes.LEARNER_NOT_LIVE,
+        codes.MEMBER_NOT_FOUND,
+        codes.MEMBER_UNHEALTHY,
+        codes.MEMBER_UNSTARTED,
+        codes.NOT_A_VOTER,
+        codes.NO_QUORUM,
+        codes.PEER_URL_IN_USE,
+        codes.PEER_URL_UNREACHABLE,
+        codes.REMOVE_UNHEALTHY_FIRST,
+        codes.WOULD_LOSE_QUORUM,
+    )
+)
 
 
 class AssumedJoin(t.NamedTuple):
@@ -64,4 +85,39 @@ def _after_start(cluster: Cluster, goal: Goal, joiner: Member, assumption: str) 
     return AssumedJoin(
         cluster=assume_ready(cluster, joiner, goal.identity.name),
         warning=f"{assumption}, and that it catches up. Otherwise, a real run fails.",
+    )
+
+
+def with_check_mode_advice(cluster: Cluster, goal: Goal, refusal: Refusal) -> Refusal:
+    """Returns the refusal with what a task lacks in check mode, because the play may already contain its next step.
+
+    The playbooks plan a whole run at once, so only a module's advice changes.
+    """
+    if refusal.code not in _RESOLVED_BY_EARLIER_TASKS:
+        return refusal
+    next_step = advise("{} Otherwise: {}", _check_mode_remedy(cluster, goal, refusal), refusal.next_step)
+    return refusal._replace(next_step=Advice(next_step, refusal.next_step))
+
+
+def _check_mode_remedy(cluster: Cluster, goal: Goal, refusal: Refusal) -> Advice:
+    """Returns the change to a module's task with which check mode gets past the refusal."""
+    identity = goal.identity
+    is_unregistered = cluster.has_quorum and find(cluster, identity, updates_urls=False) is None
+    if goal.assumes_join and is_unregistered:
+        if not identity.peer_urls or identity.member_ids:
+            return Advice(
+                "If an earlier task registers the member, select it by the same peer_urls, without member_id: check "
+                "mode needs them to assume its registration and start.",
+                "",
+            )
+        if refusal.code != codes.MEMBER_NOT_FOUND:
+            return Advice(
+                "Check mode repeats the checks of the registration. If an earlier task has passed them, give this "
+                "task the same learner and accept.",
+                "",
+            )
+    return Advice(
+        "Check mode has not made the changes of earlier tasks. If they resolve this, add when: not ansible_check_mode "
+        "to this task.",
+        "",
     )

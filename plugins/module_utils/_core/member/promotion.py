@@ -9,9 +9,9 @@ from __future__ import annotations
 
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import Advice, advise, in_order
-from ..refusals.peer_urls import occupied_remedy, replaced_remedy
-from ..refusals.quorum import endpoints_remedy, snapshot_remedy, would_lose_quorum
+from ..refusals.advice import Advice, Text, advise
+from ..refusals.peer_urls import first_start_remedy, replaced_remedy, with_source_address_check
+from ..refusals.quorum import endpoints_remedy, labels, snapshot_remedy, would_lose_quorum
 from ..refusals.refusal import Refusal
 from ..state import versions
 from ..state.model import Cluster, Member, hex_id
@@ -29,22 +29,27 @@ from ..state.quorum import (
 from ..state.sizes import size_text
 from ..state.steps import Step
 from .identity import Identity
-from .suggestions import listing, suggestion
-
-_IF_RUNNING = "If etcd already runs there with other data, first stop it and move its data directory away."
+from .suggestions import listing, suggestion, unnamed_candidates
 
 
 def promote_target_not_found(cluster: Cluster, identity: Identity) -> Refusal:
-    """Returns the refusal for the promotion of a member that does not exist."""
+    """Returns the refusal for the promotion of a member that does not exist, or has no name yet."""
+    unnamed = unnamed_candidates(cluster, identity)
+    if unnamed:
+        problem = f"no member has that name, but the {labels(unnamed)} has none until its first start"
+        next_step = Advice(
+            f"To wait for that member, set peer_urls: [{', '.join(unnamed[0].peer_urls)}] in this task",
+            terms.FIRST_START,
+        )
+    else:
+        problem = "it is not a member"
+        next_step = advise(
+            "Add it first ({}) and start it", Advice("state: present", terms.managed("quorum.etcd.deploy"))
+        )
     return Refusal(
         codes.MEMBER_NOT_FOUND,
-        f"cannot promote {identity}: it is not a member",
-        advise(
-            "{}Add it first ({}) and start it. Members: {}.",
-            suggestion(cluster, identity),
-            Advice("state: present", terms.managed("quorum.etcd.deploy")),
-            listing(cluster),
-        ),
+        f"cannot promote {identity}: {problem}",
+        advise("{}{}. Members: {}.", suggestion(cluster, identity), next_step, listing(cluster)),
         before=quorum_of(cluster),
     )
 
@@ -56,8 +61,7 @@ def voter_started(cluster: Cluster, target: Member) -> Refusal | None:
     return Refusal(
         codes.MEMBER_UNSTARTED,
         f"the {target.label} is a voting member but has not started yet",
-        occupied_remedy(cluster, target, terms.FIRST_START)
-        or in_order(terms.or_removal(terms.FIRST_START + ".", target), _IF_RUNNING),
+        first_start_remedy(cluster, target),
         before=quorum_of(cluster),
     )
 
@@ -83,7 +87,7 @@ def learner_started(cluster: Cluster, target: Member) -> Refusal | None:
     return Refusal(
         codes.LEARNER_NOT_STARTED,
         f"cannot promote the {target.label}: it has never started",
-        occupied_remedy(cluster, target, terms.FIRST_START) or advise("{}. {}", terms.FIRST_START, _IF_RUNNING),
+        first_start_remedy(cluster, target),
         before=quorum_of(cluster),
     )
 
@@ -112,12 +116,13 @@ def learner_live(cluster: Cluster, target: Member) -> Refusal | None:
     )
 
 
-def _silent_learner_remedy(cluster: Cluster, learner: Member) -> Advice:
+def _silent_learner_remedy(cluster: Cluster, learner: Member) -> Text:
     """Returns the next step for a learner that is not known to be receiving a snapshot."""
     transfer = cluster.transfer_to(learner.member_id)
     urls = ", ".join(learner.peer_urls)
     if transfer is not None and not transfer.is_connected:
-        return advise("The leader has no connection to it. Check its log and the network to {}, and restart it.", urls)
+        disconnected = f"The leader has no connection to it. Check its log and the network to {urls}."
+        return with_source_address_check(f"{disconnected} If it has exited, correct the cause and restart it.", learner)
     if transfer is not None and transfer.is_unconfirmed:
         return advise(
             "The leader has begun to send a snapshot to {}, but has no response from there yet. Run this again with a "

@@ -30,6 +30,13 @@ def suggestion(cluster: Cluster, identity: Identity) -> str:
     return f"Did you mean {' or '.join(candidates)}? "
 
 
+def unnamed_candidates(cluster: Cluster, identity: Identity) -> list[Member]:
+    """Returns the members that an identity cannot rule out, because it is only a name and they have none yet."""
+    if identity.peer_urls or identity.member_ids:
+        return []
+    return [member for member in cluster.members if not member.is_started]
+
+
 def _describe(member: Member) -> str:
     if member.name:
         return f"{member.name} (ID {hex_id(member.member_id)})"

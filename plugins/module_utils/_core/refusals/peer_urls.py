@@ -14,12 +14,26 @@ from ..state import model
 from ..state.model import Cluster, Member, Probe, hex_id
 from ..state.peer_urls import addresses
 from . import terms
-from .advice import Advice, Text, advise
+from .advice import Advice, Text, advise, in_order
 from .refusal import PEER_URL_UNREACHABLE
 
 _SET_PEER_URLS = (
     "check etcd_cluster_address, etcd_cluster_peer_port and etcd_cluster_peer_urls, and run quorum.etcd.deploy"
 )
+_START_AGAIN = Advice("Then start it again with the environment that state: present returns", terms.FIRST_START)
+# etcd client/pkg/transport/listener_tls.go checkCertSAN.
+_SOURCE_ADDRESS_CHECK = (
+    "etcd also rejects a TLS peer connection whose source address is not in the sender's certificate, and logs "
+    '"rejected connection". Behind a proxy or NAT, add the translated address to the peer certificates, or set '
+    "peer-skip-client-san-verification (before 3.6, experimental-peer-skip-client-san-verification) on the receiver."
+)
+
+
+def with_source_address_check(next_step: Text, member: Member) -> Text:
+    """Adds the cause of failed peer connections that no probe can show, if the member uses TLS."""
+    if not any(url.startswith("https:") for url in member.peer_urls):
+        return next_step
+    return advise("{} {}", next_step, _SOURCE_ADDRESS_CHECK)
 
 
 def describe_unreachable(cluster: Cluster, member: Member, source_ids: t.Container[int]) -> str:
@@ -51,42 +65,59 @@ def unreachable_remedy(cluster: Cluster, member: Member) -> Text:
         ", and that they trust each other's peer certificates" if url.startswith("https:") else ""
     )
     if probe.listener == model.PEER_PORT:
-        return (
+        next_step: Text = (
             f"A member of this cluster responds to this host at {probe.url}. Check {network}. The members reconnect by "
             "themselves. If they do not, restart the member."
         )
-    return advise(
-        "{}Check {}. If the member has another address in listen-peer-urls, {}.",
-        f"{_finding(probe)} " if probe.reason and not probe.reachable else "",
-        network,
-        correct,
-    )
+    else:
+        next_step = advise(
+            "{}Check {}. If the member has another address in listen-peer-urls, {}.",
+            f"{_finding(probe)} " if probe.reason and not probe.reachable else "",
+            network,
+            correct,
+        )
+    return with_source_address_check(next_step, member)
 
 
-def occupied_remedy(cluster: Cluster, member: Member, start: Text) -> Text:
-    """For a member that does not run, if something else responds at its peer URL. Otherwise empty."""
-    probe, correct = _probe_of(cluster, member), _correction(member)
+def first_start_remedy(cluster: Cluster, member: Member) -> Text:
+    """Returns the next step after a wait for a member's first start.
+
+    An earlier task has usually started etcd, so a module advises a start only after a repair or with a condition.
+    """
+    probe = _probe_of(cluster, member)
+    correct = _correction(member)
     if probe.listener == model.OTHER_CLUSTER:
         return advise(
             "Another cluster responds at {} ({}). If that is the new member's host and the cluster is not needed, "
             "stop etcd there and move its data directory away. {}. If the URL is wrong, {}.",
             probe.url,
             f"cluster ID {probe.cluster_id}, not {hex_id(cluster.cluster_id)}",
-            start,
+            _START_AGAIN,
             correct,
         )
     if probe.listener in (model.CLIENT_PORT, model.OTHER_MEMBER):
         return advise("{} The member needs a peer port of its own: {}.", _finding(probe), correct)
-    if not probe.listener:
-        return ""
-    return advise(
-        "{} If the URL is wrong, {}. Otherwise check which process listens there, and read the log of etcd on that "
-        "host. If etcd runs there with the data of another cluster or of an earlier member, stop it and move its data "
-        "directory away. {}.",
-        f"A process already listens at {probe.url}." if probe.reachable else _finding(probe),
-        correct,
-        start,
-    )
+    if probe.listener:
+        next_step = advise(
+            "{} If the URL is wrong, {}. Otherwise check which process listens there, and read the log of etcd on "
+            "that host. If etcd runs there with the data of another cluster or of an earlier member, stop it and move "
+            "its data directory away. {}.",
+            f"A process already listens at {probe.url}." if probe.reachable else _finding(probe),
+            correct,
+            _START_AGAIN,
+        )
+    else:
+        next_step = _silent_joiner_remedy(member)
+    return with_source_address_check(next_step, member)
+
+
+def _silent_joiner_remedy(member: Member) -> Advice:
+    """Returns the next step for a member that has never started, if nothing is known to listen at its peer URL."""
+    start = terms.CHECK_FIRST_START
+    if member.is_voter:
+        start = terms.or_removal(start, member)
+    discard_data = "If etcd already runs there with other data, first stop it and move its data directory away."
+    return in_order(start, Advice("", discard_data))
 
 
 def replaced_remedy(cluster: Cluster, member: Member) -> Text:

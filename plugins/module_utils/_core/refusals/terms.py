@@ -131,6 +131,13 @@ FIRST_START = Advice(
     advise("Start it ({}, with its host in the group)", playbook("deploy")),
     "Start etcd on its host",
 )
+# After a wait for a first start, which an earlier task of a module's play has usually attempted.
+CHECK_FIRST_START = Advice(
+    "If etcd was started on its host, read its log there: the usual causes are old data in its data directory, an "
+    "outdated ETCD_INITIAL_CLUSTER, and members that it cannot reach. If it was not, start it with the environment "
+    "that state: present returns.",
+    FIRST_START + ".",
+)
 ADD_MEMBER = managed(
     Advice("etcd_member with state: present, then state: promoted", "quorum.etcd.deploy, with a new host in the group")
 )

@@ -135,6 +135,8 @@ NOT_FOLLOWING = "not_following"
 ALARMED = "alarmed"
 LAGGING = "lagging"
 VOTE_LOST = "vote_lost"
+# The kinds that suggest a member has no connection to its peers.
+DISCONNECTED = frozenset((UNSTARTED, UNRESPONSIVE, FOREIGN, NOT_FOLLOWING))
 
 
 class Diagnosis(t.NamedTuple):

@@ -19,9 +19,9 @@ from dataclasses import replace
 
 from ..._client import errors
 from ..._client.errors import EtcdError
-from ..._core.member.decision import needs_verification, peer_urls_to_explain, plan
-from ..._core.member.identity import Identity, find
-from ..._core.member.plan import ABSENT, PRESENT, STOPPABLE, Goal, Plan
+from ..._core.member.decision import needs_verification, plan, target_of
+from ..._core.member.identity import Identity
+from ..._core.member.plan import ABSENT, Goal, Plan
 from ..._core.refusals import refusal as codes
 from ..._core.refusals.advice import Text
 from ..._core.refusals.preconditions import check_changeable
@@ -124,8 +124,7 @@ class _Loop:
                 try:
                     self._wait_out(verdict, cluster)
                 except Refused as refused:
-                    disk_refusal = self._explained_by_disk(refused.refusal, cluster)
-                    raise Refused(disk_refusal or self._explained_by_probes(refused.refusal, cluster)) from refused
+                    raise Refused(self._explained(refused.refusal, cluster)) from refused
                 continue
             cluster = verdict.assumed or cluster
             self._progress.record_plan(cluster, verdict)
@@ -135,39 +134,13 @@ class _Loop:
             if executor.ensure_lock(cluster):
                 self._execute(executor, verdict.steps[0], cluster)
 
-    def _explained_by_disk(self, refusal: Refusal, cluster: Cluster) -> Refusal | None:
-        """Returns the refusal with a slow disk as its cause, or None if no disk explains it.
+    def _explained(self, refusal: Refusal, cluster: Cluster) -> Refusal:
+        """Returns a final refusal with its most likely cause, and records the cluster that shows it."""
+        from .explanation import explain  # pylint: disable=import-outside-toplevel
 
-        The disks are measured only after the wait, because they change the explanation and never the decision.
-        """
-        from ..._core.health import disks  # pylint: disable=import-outside-toplevel
-        from ..cluster.disks import with_slow_disks  # pylint: disable=import-outside-toplevel
-
-        if not disks.may_explain(cluster, refusal):
-            return None
-        cluster = with_slow_disks(self._pool, cluster)
-        self._progress.latest = cluster
-        verdict = plan(cluster, self._goal)
-        if isinstance(verdict, Refusal) and verdict.code == refusal.code:
-            refusal = verdict
-        target_leaves = self._goal.state in (ABSENT, STOPPABLE)
-        return disks.with_disk_as_cause(cluster, refusal, self._target(cluster), target_leaves)
-
-    def _explained_by_probes(self, refusal: Refusal, cluster: Cluster) -> Refusal:
-        """Returns the refusal with a next step that fits what responds at the member's peer URLs.
-
-        They are probed only after the wait, because this host may be barred from a peer port that works.
-        """
-        peer_urls = peer_urls_to_explain(cluster, self._goal, refusal)
-        target = self._target(cluster)
-        if not peer_urls or target is None:
-            return refusal
-        from ..cluster.liveness import with_probes  # pylint: disable=import-outside-toplevel
-
-        verdict = plan(with_probes(self._pool, cluster, peer_urls, target.member_id), self._goal)
-        if isinstance(verdict, Refusal):
-            return refusal._replace(next_step=verdict.next_step)
-        return refusal
+        explanation = explain(self._pool, cluster, self._goal, refusal, check_mode=self._check_mode)
+        self._progress.latest = explanation.cluster
+        return explanation.refusal
 
     def _pin_target(self, cluster: Cluster) -> None:
         """Pins a removal to the member ID that was first observed.
@@ -176,7 +149,7 @@ class _Loop:
         """
         if self._goal.state != ABSENT:
             return
-        target = self._target(cluster)
+        target = target_of(cluster, self._goal)
         if target is not None:
             self._goal = replace(self._goal, identity=Identity(member_ids=(target.member_id,)))
 
@@ -234,7 +207,7 @@ class _Loop:
             return cluster
         from .verification import with_verification  # pylint: disable=import-outside-toplevel
 
-        return with_verification(self._pool, cluster, self._goal, self._target(cluster), self._check_mode)
+        return with_verification(self._pool, cluster, self._goal, target_of(cluster, self._goal), self._check_mode)
 
     # -- execution -----------------------------------------------------------------------------------------------------
 
@@ -273,7 +246,7 @@ class _Loop:
 
     def _wait_out(self, refusal: Refusal, cluster: Cluster, limit: float | None = None) -> None:
         """Waits before the next observation. Raises Refused if the refusal is final or has lasted too long."""
-        target = self._target(cluster)
+        target = target_of(cluster, self._goal)
         if refusal.code != codes.CLUSTER_UNSETTLED:
             self._release_lock()
         learner_id = 0
@@ -286,10 +259,6 @@ class _Loop:
             advance_log(self._pool.voter_of(cluster))
 
     # -- reporting -----------------------------------------------------------------------------------------------------
-
-    def _target(self, cluster: Cluster) -> Member | None:
-        match = find(cluster, self._goal.identity, updates_urls=self._goal.state == PRESENT)
-        return match if isinstance(match, Member) else None
 
     def _outcome(self, cluster: Cluster) -> Outcome:
         """Returns the result of the run. In check mode, the cluster after the change is a prediction."""
@@ -305,7 +274,7 @@ class _Loop:
             done=tuple(progress.done),
             waits=tuple(self._waiter.waits),
             warnings=tuple(progress.warnings),
-            target=self._target(after),
+            target=target_of(after, self._goal),
         )
 
     @staticmethod

@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from ...refusals import refusal as codes
 from ...refusals import terms
-from ...refusals.advice import advise
+from ...refusals.advice import Advice, Text, advise
 from ...refusals.quorum import (
     describe_unhealthy,
     endpoints_remedy,
@@ -24,7 +24,7 @@ from ...refusals.refusal import Refusal
 from ...state.model import Cluster, Member, hex_id
 from ...state.quorum import has_lost_vote, quorum_of, unhealthy_reason, without_vote
 from ..identity import Identity
-from ..suggestions import suggestion
+from ..suggestions import suggestion, unnamed_candidates
 
 
 def runs_on_host(cluster: Cluster, member: Member, local_member_id: int) -> Refusal | None:
@@ -116,18 +116,39 @@ def all_healthy(cluster: Cluster, members: tuple[Member, ...], as_voters: bool =
                 f"{member.label} {problem}",
                 snapshot_remedy(cluster, [member])
                 or endpoints_remedy(cluster, [member])
-                or "Check its log and the network between the peer URLs.",
+                or _unhealthy_remedy(cluster, member),
                 before=quorum_of(cluster),
             )
     return None
 
 
+def _unhealthy_remedy(cluster: Cluster, member: Member) -> Text:
+    """Returns the next step for a member that has not become healthy."""
+    check = "Check its log and the network between the peer URLs."
+    if not member.is_started or cluster.is_running(member.member_id):
+        return check
+    rejoin = advise(
+        " If its host has lost its data, stop etcd there, remove the old member first ({}), and join again with an "
+        "empty data directory.",
+        terms.removal(member),
+    )
+    # The playbooks inspect the host's data.
+    return check + Advice(rejoin, "")
+
+
 def no_such_member(cluster: Cluster, identity: Identity) -> Refusal:
     """Returns the refusal for an identity that matches no member."""
     names = ", ".join(member.label for member in cluster.members)
+    next_step: Text = f"{suggestion(cluster, identity)}Use the name of an existing member: {names}."
+    if unnamed_candidates(cluster, identity):
+        next_step += Advice(
+            " A member has no name until its first start. To wait for that, use etcd_member with state: promoted and "
+            "peer_urls.",
+            "",
+        )
     return Refusal(
         codes.MEMBER_NOT_FOUND,
         f"{identity} is not a member",
-        f"{suggestion(cluster, identity)}Use the name of an existing member: {names}.",
+        next_step,
         before=quorum_of(cluster),
     )

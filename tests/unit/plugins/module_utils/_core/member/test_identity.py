@@ -136,12 +136,6 @@ def test_unstarted_member_is_not_found_by_name():
     assert "10.0.0.3" in " ".join(warnings(waiting, absent("m3")))
 
 
-def test_absence_by_url_or_id_does_not_warn():
-    waiting = cluster(healthy("m1"), healthy("m2"), unstarted(3))
-    assert warnings(waiting, absent("m4", [url(4)])) == ()
-    assert warnings(waiting, absent(member_id="4444")) == ()
-
-
 def test_empty_name_matches_no_member():
     waiting = cluster(healthy("m1"), healthy("m2"), unstarted(3), unstarted_learner(4))
     assert lookup(waiting, name="", peer_urls=[url(5)]) is None

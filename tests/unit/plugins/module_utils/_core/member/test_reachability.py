@@ -269,6 +269,20 @@ def test_the_update_of_a_learner_on_3_5_warns_about_the_upgrade(version, name, c
     assert len(warnings(observed, present(name, [url(9)]))) == count
 
 
+@pytest.mark.parametrize("scheme", ["http", "https"])
+@pytest.mark.parametrize("listener", ["", model.PEER_PORT, model.UNIDENTIFIED, model.OTHER_CLUSTER, model.CLIENT_PORT])
+@pytest.mark.parametrize("is_started", [True, False])
+def test_source_address_check_is_named_with_tls_unless_a_probe_shows_another_cause(scheme, listener, is_started):
+    peer_url = f"{scheme}://10.0.0.4:2380"
+    joiner = learner("m4", peer_urls=[peer_url])
+    if not is_started:
+        joiner = replace(joiner, record=replace(joiner.record, name=""), status=None)
+    observed = joining(BROKEN, joiner=joiner, probes=found_at(peer_url, listener))
+    advice = next_step(observed, promoted(peer_urls=[peer_url]))
+    is_possible = scheme == "https" and listener not in (model.OTHER_CLUSTER, model.CLIENT_PORT)
+    assert ("peer-skip-client-san-verification" in advice) == is_possible
+
+
 def test_peer_certificates_are_suspected_only_with_tls():
     secure = learner("m4", peer_urls=["https://10.0.0.4:2380"])
     assert "certificates" in next_step(joining(BROKEN, joiner=secure), promoted("m4"))
@@ -281,9 +295,9 @@ def test_a_member_is_not_simply_told_to_start_on_an_address_that_is_taken(listen
     observed = joining(joiner=joiner, probes=found_at(url(4), listener))
     goal = promoted(peer_urls=[url(4)])
     advice = next_step(observed, goal)
-    assert advice.startswith("Start etcd") == (not listener)
+    assert advice.startswith("If etcd was started") == (not listener)
     assert advice.startswith("Another cluster") == (listener == model.OTHER_CLUSTER)
-    assert ("move its data" in advice) == (listener not in (model.CLIENT_PORT, model.OTHER_MEMBER))
+    assert ("move its data" in advice) == (listener not in ("", model.CLIENT_PORT, model.OTHER_MEMBER))
     assert peer_urls_to_explain(observed, goal, refusal(observed, goal)) == (url(4),)
 
 

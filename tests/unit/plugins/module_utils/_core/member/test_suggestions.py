@@ -123,7 +123,8 @@ def test_inexact_float_is_not_an_id():
 
 def test_unstarted_member_is_suggested_by_address():
     observed = cluster(healthy("m1"), unstarted_learner(2))
-    assert [suggested(text, observed) for text in warnings(observed, absent("10.0.0.2"))] == [[""]]
+    question, _member_is_down = warnings(observed, absent("10.0.0.2"))
+    assert suggested(question, observed) == [""]
 
 
 @pytest.mark.parametrize("state", [PRESENT, PROMOTED, STOPPABLE, RUNNING, LEADER, FOLLOWER])

@@ -16,6 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.member.plan impo
     PROMOTED,
     Goal,
 )
+from ansible_collections.quorum.etcd.plugins.module_utils._core.output.masking import join_settings_check
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals import refusal as codes
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import (
     ACCEPTABLE,
@@ -74,7 +75,10 @@ PRODUCED = {
         cluster(*voters(3), version="3.6.16"),
         present("m4", [url(4)], release="3.7.3", is_log_clean=False),
     ),
-    "masked_result": (cluster(*voters(3)), present("m4", [url(4)], password="m4")),
+    "masked_result": (
+        cluster(*voters(3)),
+        present("m4", [url(4)], check_result=join_settings_check(Identity("m4"), ["m4"])),
+    ),
     "not_a_voter": (cluster(*voters(3), learner("m4")), Goal(LEADER, Identity("m4"))),
     "member_unhealthy": (cluster(*voters(3, dead_ones=1)), Goal(LEADER, Identity("m3"))),
 }
