@@ -16,6 +16,8 @@ description:
     calculation and the next step in RV(refusal). Some checks can be overridden with O(accept).
   - To add a member, register it with O(state=present), start etcd on its host with RV(environment), and then use
     O(state=promoted). By default, the member joins as a learner, so it does not affect the quorum while it catches up.
+  - A voting member that is down still satisfies O(state=present) and O(state=promoted), with a warning. To verify that
+    it is healthy, end the play with M(quorum.etcd.etcd_gate).
   - At least one of O(name), O(peer_urls) and O(member_id) is required. If they identify different members, the module
     refuses with V(ambiguous_identity).
   - A lock in etcd serializes concurrent changes by this collection, even from different controllers. To complete an
@@ -53,7 +55,7 @@ options:
         ten seconds after the registration to test those connections. The module waits for that even beyond
         O(wait_timeout).
       - V(absent) ensures that the member is removed. The member may be down, and does not have to be listed in
-        O(endpoints).
+        O(endpoints). If no member matches, the module warns about each member that is down or has a similar name.
     type: str
     choices:
       - present
@@ -113,62 +115,94 @@ options:
     default: 0
 seealso:
   - module: quorum.etcd.etcd_cluster_info
+  - module: quorum.etcd.etcd_gate
 """
 
 EXAMPLES = r"""
-- name: Add a new member as a learner
-  quorum.etcd.etcd_member:
-    endpoints:
-      - https://10.0.0.1:2379
-      - https://10.0.0.2:2379
-      - https://10.0.0.3:2379
-    ca_cert: /etc/etcd/ca.crt
-    client_cert: /etc/etcd/client.crt
-    client_key: /etc/etcd/client.key
-    name: n4
-    peer_urls:
-      - https://10.0.0.4:2380
-  register: joining
+- name: Add the member n4, on its host
+  module_defaults:
+    group/quorum.etcd.etcd:
+      endpoints:
+        - https://10.0.0.1:2379
+        - https://10.0.0.2:2379
+        - https://10.0.0.3:2379
+      ca_cert: /etc/etcd/ca.crt
+      client_cert: /etc/etcd/client.crt
+      client_key: /etc/etcd/client.key
+  block:
+    - name: Register it as a learner
+      quorum.etcd.etcd_member:
+        name: n4
+        peer_urls:
+          - https://10.0.0.4:2380
+      register: joining
 
-# Start etcd on the new host with joining.environment, without waiting until it is ready (no_block), then:
+    # A member that has started before and is down may have lost its data, and must then be removed first.
+    - name: Start etcd for the first time, without waiting until it is ready
+      ansible.builtin.command: /usr/local/bin/start-etcd # your own tasks to configure and start the service
+      environment: "{{ joining.environment }}"
+      when: not joining.member.started
 
-- name: Promote the new member once it has caught up
-  quorum.etcd.etcd_member:
-    endpoints:
-      - https://10.0.0.1:2379
-      - https://10.0.0.2:2379
-      - https://10.0.0.3:2379
-    ca_cert: /etc/etcd/ca.crt
-    client_cert: /etc/etcd/client.crt
-    client_key: /etc/etcd/client.key
-    name: n4
-    peer_urls:
-      - https://10.0.0.4:2380
-    state: promoted
+    - name: Promote it once it has caught up
+      quorum.etcd.etcd_member:
+        name: n4
+        peer_urls:
+          - https://10.0.0.4:2380
+        state: promoted
 
-- name: Remove a member only if the cluster still tolerates one failure afterwards
-  quorum.etcd.etcd_member:
-    endpoints:
-      - http://10.0.0.1:2379
-    name: n2
-    state: absent
-    min_fault_tolerance: 1
+    - name: Verify that it is a healthy voting member
+      quorum.etcd.etcd_gate:
+        name: n4
+        state: running
+      when: not ansible_check_mode
 
-- name: Remove an unstarted member by its peer URL
-  quorum.etcd.etcd_member:
-    endpoints:
-      - http://10.0.0.1:2379
-    peer_urls:
-      - http://10.0.0.9:2380
-    state: absent
+- name: Remove the member n2
+  block:
+    - name: Remove it only if the cluster still tolerates one failure afterwards
+      quorum.etcd.etcd_member:
+        endpoints:
+          - http://10.0.0.1:2379
+        name: n2
+        state: absent
+        min_fault_tolerance: 1
+      register: removal
 
-- name: Switch the peer URL to TLS (the member must already listen on the new URL)
-  quorum.etcd.etcd_member:
-    endpoints:
-      - http://10.0.0.1:2379
-    name: n1
-    peer_urls:
-      - https://10.0.0.1:2381
+    - name: Verify that it is gone, and not down under another name
+      ansible.builtin.assert:
+        that: removal is changed or removal.members | map(attribute='healthy') is all
+
+- name: Remove an unstarted member, which has no name
+  block:
+    - name: Remove it by its peer URL
+      quorum.etcd.etcd_member:
+        endpoints:
+          - http://10.0.0.1:2379
+        peer_urls:
+          - http://10.0.0.9:2380
+        state: absent
+      register: removal
+
+    - name: Verify that no unstarted member is left
+      ansible.builtin.assert:
+        that: removal.members | map(attribute='started') is all
+
+- name: Change the peer URL of n2, which must already listen on the new one
+  module_defaults:
+    group/quorum.etcd.etcd:
+      endpoints:
+        - http://10.0.0.1:2379
+  block:
+    - name: Update the member
+      quorum.etcd.etcd_member:
+        name: n2
+        peer_urls:
+          - http://10.0.0.2:2381
+
+    - name: Verify that it is a healthy voting member
+      quorum.etcd.etcd_gate:
+        name: n2
+        state: running
+      when: not ansible_check_mode
 """
 
 RETURN = r"""

@@ -85,7 +85,7 @@ class MemberModule(Operator):
 
     def _play(self, playbook: str, *arguments: str) -> None:
         ended = run(["-i", str(self._hosts.inventory), str(PLAYBOOKS / playbook), *arguments], self._directory)
-        failed = next((task for task in ended if task.outcome != "ok"), None)
+        failed = next((task for task in ended if task.outcome not in ("ok", "skipped")), None)
         if failed is not None or not ended:
             raise RuntimeError(
                 f"{playbook} {' '.join(arguments)}: {failed.result.get('msg') if failed else 'no task was run'}"

@@ -163,36 +163,37 @@ class Script:
     # -- playbooks -----------------------------------------------------------------------------------------------------
 
     def _play(self, playbook: str, *arguments: str, refused: bool = False) -> TaskEnded:
-        """Runs a playbook, prints its tasks and returns the last result. With ``refused``, it must fail."""
+        """Runs a playbook, prints its tasks and returns the first result. With ``refused``, it must fail."""
         command = " ".join(["$ ansible-playbook -i hosts.yml", str((FOLDER / playbook).relative_to(ROOT)), *arguments])
         self._screen.line()
         self._screen.line(f"  {self._screen.paint(command, BOLD)}")
         run = PlaybookRun(["-i", str(self._inventory), str(FOLDER / playbook), *arguments], self._inventory.parent)
-        last = self._follow(run)
-        if last is None:
+        results = self._follow(run)
+        if not results:
             raise Unexpected(f"{playbook} ran no tasks: no host of {arguments} is in the inventory")
+        last = results[-1]
         expected = "a failure" if refused else "success"
         self._expect(
             (run.exit_code != 0) == refused,
             f"{expected} of {playbook}",
             f"exit code {run.exit_code}: {last.result.get('msg', last.outcome)}",
         )
-        return last
+        return results[0]
 
-    def _follow(self, run: PlaybookRun) -> TaskEnded | None:
-        last = None
+    def _follow(self, run: PlaybookRun) -> list[TaskEnded]:
+        results = []
         events = iter(run)
         started = next((event for event in events if isinstance(event, TaskStarted)), None)
         while started is not None:
             with self._screen.waiting(started.name) as set_status:
                 ended = next((event for event in events if isinstance(event, TaskEnded)), None)
                 if ended is not None:
-                    last = ended
+                    results.append(ended)
                     set_status(*_outcome(ended))
             if ended is not None:
                 self._print_task_details(ended)
             started = next((event for event in events if isinstance(event, TaskStarted)), None)
-        return last
+        return results
 
     def _print_task_details(self, ended: TaskEnded) -> None:
         for wait in ended.result.get("waits", ()):

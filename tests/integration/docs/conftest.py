@@ -8,6 +8,8 @@ from pathlib import Path
 
 import pytest
 
+from etcd_testbed.session import current
+from tests.integration.docs.member_site import Site
 from tools.bare_machine import checkout
 
 
@@ -18,3 +20,11 @@ def clone(tmp_path: Path) -> Path:
     checkout.store(repository)
     subprocess.run(["git", "clone", "--quiet", str(repository), str(clone)], check=True)
     return clone
+
+
+@pytest.fixture
+def site():
+    site = Site(current().new_directory())
+    with site.starter:
+        yield site
+    site.kill_all()
