@@ -21,15 +21,17 @@ from .._operations.cluster.exceptions import Refused
 def identity_of(params: t.Mapping[str, t.Any]) -> Identity:
     """The identity from `name`, `peer_urls` and `member_id`. Raises Refused if all are empty or one is invalid."""
     name = (params["name"] or "").strip()
-    identity = Identity(name, peer_urls_of(params["peer_urls"]), member_ids_of(params["member_id"]))
-    if identity == Identity():
+    peer_urls = peer_urls_of(params["peer_urls"])
+    if not name and not peer_urls and not params["member_id"]:
         raise Refused(
             Refusal(
                 codes.AMBIGUOUS_IDENTITY,
-                "name is empty, and no other option identifies the member",
-                "Set name, peer_urls or member_id.",
+                "name, peer_urls and member_id are all empty",
+                "Give one of them a value. Select a new member by peer_urls: it has no name until it starts, and no "
+                "ID in check mode.",
             )
         )
+    identity = Identity(name, peer_urls, member_ids_of(params["member_id"]))
     if params["state"] == PRESENT and not is_valid_member_name(name):
         raise Refused(
             Refusal(
