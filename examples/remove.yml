@@ -19,7 +19,7 @@
         that: removal is changed or member_id is defined or not unhealthy
         quiet: true
         fail_msg: >-
-          Nothing was removed, but an unhealthy member may have another name or none yet.
-          To remove it, use -e member_id=ID. Unhealthy members: {{ unhealthy | join(', ') }}.
+          No member has that name, but an unhealthy member may have another name, or none yet.
+          If you meant one of them, remove it with -e member_id=ID. Unhealthy members: {{ unhealthy | join(', ') }}.
       vars:
         unhealthy: "{{ removal.members | rejectattr('healthy') | map(attribute='id') | list }}"
