@@ -8,5 +8,6 @@ COMMITS = {
     "0.2.0": "728388bf",
     "0.3.0": "0f405614",
     "0.4.0": "b45af43b",
+    "0.5.0": "f43b511f",
 }
 """The commit or tag of each release, the oldest first. A unit test compares the versions with the changelog."""
