@@ -26,9 +26,9 @@ def identity_of(params: t.Mapping[str, t.Any]) -> Identity:
         raise Refused(
             Refusal(
                 codes.AMBIGUOUS_IDENTITY,
-                "name, peer_urls and member_id are all empty",
-                "Give one of them a value. Select a new member by peer_urls: it has no name until it starts, and no "
-                "ID in check mode.",
+                "the name is empty, and there is no peer URL or member ID",
+                "Give name, peer_urls or member_id a value. Select a new member by peer_urls: it has no name until it "
+                "starts, and no ID in check mode.",
             )
         )
     identity = Identity(name, peer_urls, member_ids_of(params["member_id"]))
