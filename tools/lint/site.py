@@ -5,9 +5,12 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 import sys
 from pathlib import Path
+
+import yaml
 
 from .gate import ROOT, GateFailed, run
 
@@ -19,11 +22,26 @@ PAGES = (
     "CONTRIBUTING.md",
     "LICENSE",
     "roles/etcd_cluster/README.md",
+    "molecule/README.md",
 )
 
 BUILT = ROOT / "build" / "docs"
 PUBLISHED = "html"
 """The subdirectory of BUILT to publish."""
+RELATIVE_LINK = re.compile(r"\]\(([\w./-]+)\)")
+
+
+def link_source_code(page: Path, source: Path, repository: str) -> None:
+    """Redirects the page's links to files that are not on the site to the repository."""
+
+    def redirected(link: re.Match[str]) -> str:
+        on_site = (page.parent / link[1]).resolve()
+        path = on_site.relative_to(source.resolve())
+        if on_site.is_file() or not (ROOT / path).exists():
+            return link[0]
+        return f"]({repository}/tree/main/{path})"
+
+    page.write_text(RELATIVE_LINK.sub(redirected, page.read_text(encoding="utf-8")), encoding="utf-8")
 
 
 def lay_out(source: Path) -> None:
@@ -35,6 +53,9 @@ def lay_out(source: Path) -> None:
     for page in PAGES:
         (source / page).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(ROOT / page, source / page)
+    repository = yaml.safe_load((ROOT / "galaxy.yml").read_text(encoding="utf-8"))["repository"]
+    for copy in source.rglob("*.md"):
+        link_source_code(copy, source, repository)
     shutil.copy(ROOT / "docs" / "docsite" / "index.rst", source)
     reference = source / "reference"
     reference.mkdir(mode=0o755)
