@@ -24,6 +24,7 @@ MARKS = (
     "differs(DIFFERENCE, ...): what etcd answers depends on its release; rows of tests.support.differences",
     "expensive: an integration test that needs tens of seconds of CPU time; only `make test-all` runs it",
     "follows(CODE, ..., foreign=False): causes these refusals or errors, does what they say, and succeeds",
+    "option(NAME, ...): takes these module options to their effect; see test_option_coverage.py",
     "sampled(PARAMETER): `make integration` runs each case with only some values of this parameter",
     "several_releases: starts etcd releases that its marks and parameters do not name",
     "slow: takes seconds, for etcd's health interval, a time-out or a program; `make quick` leaves it out",
