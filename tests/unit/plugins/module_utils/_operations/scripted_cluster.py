@@ -8,12 +8,13 @@ It keeps a member list and responds to each change as scripted. Its clock advanc
 
 from __future__ import annotations
 
+import copy
 from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
-from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection, Endpoint
+from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection, Endpoint, KeyspaceHash
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import (
     Alarm,
@@ -21,11 +22,14 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model impo
     Member,
     MemberList,
     PeerCounters,
+    Permission,
     Probe,
     RaftMetrics,
     Status,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.endpoint_pool import EndpointPool
+
+from .scripted_auth import ScriptedAuth
 
 CLUSTER_ID = 0xC1
 OK = "ok"
@@ -34,6 +38,7 @@ LOST = "lost"
 LATE = "late"
 """The response is lost, and the change is applied during the next sleep."""
 
+START_TIME = 100.0
 MAX_PAUSES = 5000
 MAX_CALLS = 20_000
 
@@ -42,9 +47,13 @@ class Clock:
     """A clock that advances only during sleep."""
 
     def __init__(self) -> None:
-        self.now = 100.0
+        self.now = START_TIME
         self.pauses: list[float] = []
         self.on_sleep: list[Callable[[], object]] = []
+
+    @property
+    def elapsed(self) -> float:
+        return self.now - START_TIME
 
     def monotonic(self) -> float:
         return self.now
@@ -60,7 +69,7 @@ class Clock:
 
 class ScriptedPool(EndpointPool):
     def __init__(self, connection: Connection, cluster: ScriptedCluster) -> None:
-        super().__init__(connection, lambda url, _connection, _login: ScriptedEndpoint(cluster, url))
+        super().__init__(connection, lambda url, current, _login: ScriptedEndpoint(cluster, url, current))
         self.clock = cluster.clock
         self._cluster = cluster
 
@@ -99,6 +108,10 @@ class ScriptedCluster:
         self.request_urls: list[str] = []
         self.lease_ends = 0.0
         self.is_silent = False
+        self.stopped: set[int] = set()
+        """The IDs of the members that are down."""
+        self.connections: list[Connection] = []
+        """The settings with which each endpoint was opened."""
         self.confirms_lists = True
         self.raft_indexes: dict[int, int] = {}
         """By member ID; the default is 50."""
@@ -109,10 +122,15 @@ class ScriptedCluster:
         self.revision = 1
         self.compacted = 0
         self.sizes: dict[int, int] = {}
+        self.size_in_use = 10
+        self.quota = 100
+        self.hashes: dict[int, int] = {}
+        """By member ID; the default is 7."""
         self.alarms: set[Alarm] = set()
-        self.users: dict[str, str] = {}
-        self.roles: dict[str, None] = {}
-        self.root_roles: dict[str, None] = {}
+        self.users: dict[str, str | None] = {}
+        """The password of each user; None if it logs in with a certificate."""
+        self.user_roles: dict[str, set[str]] = {}
+        self.roles: dict[str, set[Permission]] = {}
         self.auth_enabled = False
         self.behind: dict[int, tuple[Member, ...]] = {}
         self.up_at: dict[tuple[int, int], float] = {}
@@ -133,7 +151,7 @@ class ScriptedCluster:
 
     def link(self, source: int, target: int) -> PeerCounters:
         """The source's metrics. A stream's heartbeats are counted by the member that has accepted it."""
-        is_up = self.up_at.get((source, target), 0) <= self.clock.now
+        is_up = self.up_at.get((source, target), 0) <= self.clock.now and target not in self.stopped
         streamed = max(self.clock.now - self.up_at.get((target, source), 0), 0)
         return PeerCounters(
             is_up,
@@ -176,8 +194,31 @@ class ScriptedCluster:
     @property
     def has_quorum(self) -> bool:
         """A member without a name has not started."""
-        voters = [member for member in self.members.values() if not member.is_learner]
-        return 2 * sum(1 for voter in voters if voter.name) > len(voters)
+        running = [number for number in self.voters if self.members[number].name and number not in self.stopped]
+        return 2 * len(running) > len(self.voters)
+
+    @property
+    def voters(self) -> list[int]:
+        return [number for number, member in self.members.items() if not member.is_learner]
+
+    @property
+    def learners(self) -> list[int]:
+        return [number for number, member in self.members.items() if member.is_learner]
+
+    @property
+    def is_locked(self) -> bool:
+        return self.lease_ends > self.clock.now
+
+    def state(self) -> dict[str, Any]:
+        """Returns a copy of everything that a request can change, except the membership lock."""
+        names = ("members", "leader", "sizes", "compacted", "alarms", "downgrade_target")
+        auth_names = ("users", "user_roles", "roles", "auth_enabled")
+        return {name: copy.deepcopy(getattr(self, name)) for name in (*names, *auth_names)}
+
+    def requests(self, call: str) -> list[int]:
+        """Returns the IDs of the members that received this mutating call, in order."""
+        mutating = [name for name in self.calls if name not in ("status", "probe")]
+        return [number_of(url) for name, url in zip(mutating, self.request_urls, strict=True) if name == call]
 
     def count(self, call: str) -> int:
         return self.calls.count(call)
@@ -191,25 +232,30 @@ def client_url(number: int) -> str:
     return f"http://10.0.0.{number}:2379"
 
 
-class ScriptedEndpoint(Endpoint):
+def number_of(url: str) -> int:
+    return int(url.partition("10.0.0.")[2].partition(":")[0])
+
+
+class ScriptedEndpoint(ScriptedAuth, Endpoint):
     """One member's endpoint. Implements only the calls that the operations need."""
 
-    def __init__(self, cluster: ScriptedCluster, url: str) -> None:
+    def __init__(self, cluster: ScriptedCluster, url: str, connection: Connection) -> None:
         self._cluster = cluster
+        self._connection = connection
+        self._number = number_of(url)
         self.url = url
-
-    @property
-    def _number(self) -> int:
-        return int(self.url.partition("10.0.0.")[2].partition(":")[0])
+        cluster.connections.append(connection)
 
     def status(self, timeout: float | None = None) -> Status:
         self._cluster.calls.append("status")
         if self._number not in self._cluster.members:
             self._cluster.queried_non_members.append(self._number)
-        if self._cluster.is_silent or self._number not in self._cluster.members:
+        is_stopped = self._cluster.is_silent or self._number in self._cluster.stopped
+        if is_stopped or self._number not in self._cluster.members:
             raise EtcdError(errors.CONNECTION_REFUSED, "connection refused", self.url, sent=False)
         if self._cluster.awaits_snapshot(self._number):
             raise EtcdError(errors.TIMEOUT, "timed out", self.url, sent=False)
+        self._log_in()
         is_learner = self._cluster.members[self._number].is_learner
         index = self._cluster.raft_indexes.get(self._number, 50)
         return Status(
@@ -224,8 +270,8 @@ class ScriptedEndpoint(Endpoint):
             storage_version=self._cluster.storage_version,
             downgrade_target=self._cluster.downgrade_target,
             db_size=self._cluster.sizes.get(self._number, 0),
-            db_size_in_use=min(self._cluster.sizes.get(self._number, 0), 10),
-            db_size_quota=100,
+            db_size_in_use=min(self._cluster.sizes.get(self._number, 0), self._cluster.size_in_use),
+            db_size_quota=self._cluster.quota,
             errors=tuple(f"memberID:{alarm.member_id} alarm:{alarm.kind} " for alarm in self._cluster.alarms),
             is_learner=is_learner,
         )
@@ -252,7 +298,8 @@ class ScriptedEndpoint(Endpoint):
         self._cluster.change(self.url, "compact", lambda: setattr(self._cluster, "compacted", revision))
 
     def defragment(self, timeout: float | None = None) -> None:
-        self._cluster.change(self.url, "defragment", lambda: self._cluster.sizes.update({self._number: 10}))
+        sizes = {self._number: self._cluster.size_in_use}
+        self._cluster.change(self.url, "defragment", lambda: self._cluster.sizes.update(sizes))
 
     def alarm_disarm(self, alarm: Alarm, timeout: float | None = None) -> None:
         self._cluster.change(self.url, "disarm", lambda: self._cluster.alarms.discard(alarm))
@@ -268,7 +315,7 @@ class ScriptedEndpoint(Endpoint):
         self._cluster.change(self.url, "unlock", lambda: setattr(self._cluster, "lease_ends", 0.0))
 
     def _grant(self, ttl: int) -> None:
-        if self._cluster.lease_ends > self._cluster.clock.now:
+        if self._cluster.is_locked:
             raise EtcdError(errors.LEASE_EXISTS, "lease already exists", self.url)
         self._cluster.lease_ends = self._cluster.clock.now + ttl
 
@@ -293,55 +340,16 @@ class ScriptedEndpoint(Endpoint):
     def count_keys(self, key: bytes, range_end: bytes = b"", timeout: float | None = None) -> int:
         raise NotImplementedError
 
-    def hash_kv(self, revision: int = 0, timeout: float | None = None) -> Any:
-        raise NotImplementedError
+    def hash_kv(self, revision: int = 0, timeout: float | None = None) -> KeyspaceHash:
+        return KeyspaceHash(self._number, self._cluster.hashes.get(self._number, 7), self._cluster.revision, 0)
 
     def snapshot(self, silence: float) -> Any:
         raise NotImplementedError
-
-    def requires_users(self, timeout: float | None = None) -> bool:
-        return self._cluster.auth_enabled
-
-    def auth_enable(self, timeout: float | None = None) -> None:
-        self._cluster.change(self.url, "enable", lambda: setattr(self._cluster, "auth_enabled", True))
-
-    def user_list(self, timeout: float | None = None) -> tuple:
-        return tuple(self._cluster.users)
-
-    def user_roles(self, user: str, timeout: float | None = None) -> tuple:
-        return tuple(self._cluster.root_roles)
-
-    def user_add(self, user: str, password: str, timeout: float | None = None) -> None:
-        self._taken(user in self._cluster.users, errors.USER_EXISTS)
-        self._cluster.change(self.url, "add user", lambda: self._cluster.users.update({user: password}))
-
-    def user_change_password(self, user: str, password: str, timeout: float | None = None) -> None:
-        self._cluster.change(self.url, "set password", lambda: self._cluster.users.update({user: password}))
-
-    def user_grant_role(self, user: str, role: str, timeout: float | None = None) -> None:
-        self._cluster.change(self.url, "grant", lambda: self._cluster.root_roles.update({role: None}))
-
-    def role_list(self, timeout: float | None = None) -> tuple:
-        return tuple(self._cluster.roles)
-
-    def role_add(self, role: str, timeout: float | None = None) -> None:
-        self._taken(role in self._cluster.roles, errors.ROLE_EXISTS)
-        self._cluster.change(self.url, "add role", lambda: self._cluster.roles.update({role: None}))
-
-    def role_delete(self, role: str, timeout: float | None = None) -> None:
-        self._taken(role not in self._cluster.roles, errors.ROLE_NOT_FOUND)
-        self._cluster.change(self.url, "delete role", lambda: self._cluster.roles.pop(role))
 
     def _unscripted(self, *_arguments: Any, **_options: Any) -> Any:
         raise NotImplementedError
 
     txn = lease_exists = _unscripted
-    check_password = user_delete = user_revoke_role = _unscripted
-    role_permissions = role_grant_permission = role_revoke_permission = _unscripted
-
-    def _taken(self, is_so: bool, code: str) -> None:
-        if is_so:
-            raise EtcdError(code, f"{self.url}: {code}", self.url)
 
     def close(self) -> None:
         pass

@@ -118,7 +118,7 @@ def test_repeatedly_reverted_steps_fail_the_run():
     def undo() -> None:
         cluster.auth_enabled = False
         cluster.users.clear()
-        cluster.root_roles.clear()
+        cluster.user_roles.clear()
 
     cluster.script("delete role", undo, undo, undo)
     with pytest.raises(ApplyFailed) as caught:
@@ -146,6 +146,6 @@ def test_waits_for_an_election():
 def test_resumed_run_sets_the_current_password():
     cluster = ScriptedCluster(3)
     cluster.users["root"] = "of the killed run"
-    cluster.roles[UNFINISHED_ROLE] = None
+    cluster.roles[UNFINISHED_ROLE] = set()
     enable(cluster)
     assert is_finished(cluster)
