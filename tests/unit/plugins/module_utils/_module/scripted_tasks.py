@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import importlib
 import os
 import socket
@@ -33,13 +34,16 @@ def run_task(module, cluster, check_mode=False, **options):
     implementation = importlib.import_module(f"{IMPLEMENTATIONS}.{module}")
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ETCDCTL_")}
     connect = mock.Mock(side_effect=AssertionError("the module has bypassed the scripted cluster"))
-    with (
+    patches = (
         mock.patch.object(implementation, "EndpointPool", lambda connection: ScriptedPool(connection, cluster)),
         mock.patch.multiple(time, monotonic=cluster.clock.monotonic, sleep=cluster.clock.sleep),
         mock.patch.multiple(socket.socket, connect=connect, connect_ex=connect),
         mock.patch.object(AnsibleModule, "log"),
         mock.patch.dict(os.environ, environment, clear=True),
-    ):
+    )
+    with contextlib.ExitStack() as stack:
+        for patch in patches:
+            stack.enter_context(patch)
         run = run_main(module, {"endpoints": [client_url(1)], **options}, check_mode)
     connect.assert_not_called()
     return run

@@ -48,16 +48,15 @@ class Result:
     message: str = ""
 
 
+def apply(cluster, pool, goal, wait_timeout=60.0, check_mode=False):
+    return apply_module.apply(
+        pool, goal, wait_timeout=wait_timeout, stall_timeout=30.0, check_mode=check_mode, clock=cluster.clock
+    )
+
+
 def run(cluster: ScriptedCluster, goal: Goal, wait_timeout: float = 60.0, check_mode: bool = False) -> Result:
     try:
-        outcome = apply_module.apply(
-            cluster.pool(),
-            goal,
-            wait_timeout=wait_timeout,
-            stall_timeout=30.0,
-            check_mode=check_mode,
-            clock=cluster.clock,
-        )
+        outcome = apply(cluster, cluster.pool(), goal, wait_timeout, check_mode)
     except ApplyFailed as stop:
         code = stop.cause.refusal.code if isinstance(stop.cause, Refused) else stop.cause.code
         return Result(code, steps(stop.done), tuple(wait.code for wait in stop.waits), str(stop.cause))
@@ -179,18 +178,27 @@ CASES = [
     ),
 ]
 ACTIONS = {"add": "add_learner", "promote": "promote", "remove": "remove", "move": "move_leader"}
+# The voters, the learners and the leader after a successful case.
+RESULTS = {
+    "add": ([1], [2], 1),
+    "promote": ([1, 2, 3, 4], [], 1),
+    "remove": ([1, 2], [], 1),
+    "move": ([2, 3], [], 2),
+}
 
 
 def check(case: Case) -> None:
     cluster = case.cluster()
-    before = dict(cluster.members)
+    before = cluster.state()
     result = run(cluster, case.goal)
     done = case.done if case.done is not None else (ACTIONS[case.call],)
     assert result.end == case.end, result
     if case.end == "done":
         assert result.done == done
+        assert (cluster.voters, cluster.learners, cluster.leader) == RESULTS[case.call]
     else:
         assert result.done == ()
+        assert cluster.state() == before
     assert cluster.count(case.call) == case.requests
     if case.goal == PROMOTE:
         # A promotion first waits for the evidence that the voting members can connect to the learner.
@@ -199,8 +207,6 @@ def check(case: Case) -> None:
         assert result.waits == case.waits
     if not case.waits:
         assert [pause for pause in cluster.clock.pauses if pause != 0.02] == list(case.pauses)
-    if case.end != "done":
-        assert cluster.members == before
     check_lock(cluster)
 
 
@@ -272,6 +278,7 @@ def test_concurrent_addition_is_not_reported_as_done():
     cluster.script("add", add_concurrently)
     assert run(cluster, ADD) == Result("done", (), ())
     assert cluster.count("add") == 1
+    assert (cluster.voters, cluster.learners) == ([1], [2])
 
 
 def test_conflict_on_retry_is_reported_as_done():
@@ -284,6 +291,7 @@ def test_conflict_on_retry_is_reported_as_done():
 
     cluster.script("add", errors.TIMEOUT, add_concurrently)
     assert run(cluster, ADD).done == ("add_learner",)
+    assert (cluster.voters, cluster.learners) == ([1], [2])
 
 
 def test_learner_of_a_concurrent_run_is_not_removed():
@@ -317,6 +325,7 @@ def test_change_applied_after_a_rejected_retry_counts_as_done():
 
     cluster.script("remove", errors.TIMEOUT, late)
     assert run(cluster, REMOVE).done == ("remove",)
+    assert cluster.voters == [1, 2]
 
 
 def test_waits_for_the_lock_of_another_run():
@@ -326,6 +335,7 @@ def test_waits_for_the_lock_of_another_run():
     assert (result.end, result.waits) == ("done", ("cluster_unsettled",))
     assert cluster.clock.now >= 104
     assert cluster.count("add") == 1
+    assert (cluster.voters, cluster.learners) == ([1], [2])
 
 
 def test_lock_wait_does_not_shorten_the_wait_for_an_unsettled_cluster():
@@ -334,6 +344,7 @@ def test_lock_wait_does_not_shorten_the_wait_for_an_unsettled_cluster():
     cluster.lease_ends = cluster.clock.now + 20
     result = run(cluster, ADD)
     assert (result.end, result.waits) == ("done", ("cluster_unsettled", "cluster_unsettled"))
+    assert (cluster.voters, cluster.learners) == ([1], [2])
 
 
 def test_lock_wait_times_out():
@@ -343,6 +354,7 @@ def test_lock_wait_times_out():
     assert (result.end, result.done, cluster.count("add")) == ("cluster_unsettled", (), 0)
     assert "another run is changing" in result.message
     assert 107 < cluster.clock.now < 110
+    assert (cluster.learners, cluster.is_locked) == ([], True)
 
 
 def test_lock_with_a_lost_response_is_acquired_after_it_expires():
@@ -350,12 +362,14 @@ def test_lock_with_a_lost_response_is_acquired_after_it_expires():
     result = run(cluster, ADD)
     assert (result.end, result.done) == ("done", ("add_learner",))
     assert result.waits == ("cluster_unsettled",)
+    assert (cluster.voters, cluster.learners) == ([1], [2])
 
 
 def test_alarm_that_blocks_leases_does_not_block_changes():
     cluster = ScriptedCluster(3, lock=[errors.NO_SPACE])
     assert run(cluster, REMOVE).done == ("remove",)
     assert cluster.count("unlock") == 0
+    assert cluster.voters == [1, 2]
 
 
 # -- endpoints ---------------------------------------------------------------------------------------------------------
@@ -366,6 +380,7 @@ def test_rejected_change_is_retried_on_another_member():
     assert run(cluster, ADD).end == "done"
     first, second = (url for url, call in zip(cluster.request_urls, changes(cluster)) if call == "add")
     assert first != second
+    assert (cluster.voters, cluster.learners) == ([1, 2, 3], [4])
 
 
 def test_promotion_is_sent_to_the_leader_despite_nospace():
@@ -374,6 +389,7 @@ def test_promotion_is_sent_to_the_leader_despite_nospace():
     cluster.alarms = {Alarm(1, "NOSPACE")}
     assert run(cluster, PROMOTE).end == "done"
     assert "10.0.0.1:" in dict(zip(changes(cluster), cluster.request_urls))["promote"]
+    assert cluster.voters == [1, 2, 3, 4]
 
 
 def changes(cluster: ScriptedCluster) -> list[str]:
@@ -386,6 +402,7 @@ def test_removal_is_not_sent_to_the_removed_member(move_leader):
     assert run(cluster, replace(REMOVE_LEADER, move_leader=move_leader)).end == "done"
     asked = dict(zip(changes(cluster), cluster.request_urls))
     assert "10.0.0.1:" not in asked["remove"]
+    assert cluster.voters == [2, 3]
 
 
 def test_removed_member_is_not_queried():
@@ -393,6 +410,7 @@ def test_removed_member_is_not_queried():
     cluster = ScriptedCluster(3)
     assert run(cluster, REMOVE).end == "done"
     assert cluster.queried_non_members == []
+    assert cluster.voters == [1, 2]
 
 
 def test_unconfirmed_member_list_is_refused():
@@ -420,6 +438,7 @@ def test_unresponsive_cluster_gets_time_for_an_election():
 
     cluster.script("add", falls_silent, OK)
     assert run(cluster, ADD).done == ("add_learner",)
+    assert (cluster.voters, cluster.learners) == ([1], [2])
 
 
 @pytest.mark.parametrize(("times", "end"), [(3, "done"), (1000, "no_quorum")])
@@ -447,12 +466,14 @@ def test_stalled_learner_fails_before_the_wait_timeout():
     result = run(cluster, PROMOTE, wait_timeout=600.0)
     assert (result.end, result.done) == ("learner_stalled", ())
     assert 130 < cluster.clock.now < 135
+    assert cluster.learners == [4]
 
 
 def test_promotion_waits_for_a_long_snapshot_transfer():
     cluster = ScriptedCluster(3, 1)
     cluster.snapshot_until = {4: cluster.clock.now + 100}
     assert run(cluster, PROMOTE, wait_timeout=900.0).done == ("promote",)
+    assert cluster.voters == [1, 2, 3, 4]
 
 
 @pytest.mark.parametrize(
@@ -472,6 +493,7 @@ def test_the_wait_for_a_snapshot_of_1_gib_ends(fault, end, seconds):
     vars(cluster).update(fault)
     result = run(cluster, PROMOTE, wait_timeout=150.0)
     assert (result.end, cluster.clock.now - 100) == (end, pytest.approx(seconds, abs=2))
+    assert cluster.learners == [4]
 
 
 def test_without_metrics_the_peer_urls_are_probed():
@@ -479,6 +501,7 @@ def test_without_metrics_the_peer_urls_are_probed():
     cluster.serves_metrics = False
     cluster.probes = {peer_url(1): Probe(peer_url(1), True)}
     assert run(cluster, PROMOTE).end == "peer_url_unreachable"
+    assert cluster.learners == [4]
 
 
 @pytest.mark.parametrize("voters", [2, 3])
@@ -497,6 +520,7 @@ def test_a_learner_has_time_to_load_a_large_database():
     result = run(cluster, PROMOTE, wait_timeout=600.0)
     assert result.end == "learner_stalled"
     assert 435 < cluster.clock.now < 440
+    assert cluster.learners == [4]
 
 
 def test_repeated_lock_expiry_fails_the_run():
@@ -520,17 +544,17 @@ def test_accepted_quorum_loss_ends_the_run_without_waiting():
     cluster = ScriptedCluster(1)
     goal = Goal(PRESENT, Identity("m9", NEW), learner=False, accept=frozenset({"would_lose_quorum"}))
     assert run(cluster, goal) == Result("done", ("add_voter",), ())
+    assert (cluster.voters, cluster.learners) == ([1, 2], [])
 
 
 def test_propagation_timeout_warns_about_the_lagging_member():
     cluster = ScriptedCluster(3)
     cluster.behind[2] = tuple(cluster.members.values())
-    outcome = apply_module.apply(
-        cluster.pool(), ADD, wait_timeout=60.0, stall_timeout=30.0, check_mode=False, clock=cluster.clock
-    )
+    outcome = apply(cluster, cluster.pool(), ADD)
     assert steps(outcome.done) == ("add_learner",)
     (warning,) = outcome.warnings
     assert warning == "The request to add m9 as a learner succeeded, but has not propagated to m2 yet."
+    assert (cluster.voters, cluster.learners) == ([1, 2, 3], [4])
 
 
 def test_unresponsive_cluster_fails_the_run_and_reports_completed_steps():
@@ -545,6 +569,7 @@ def test_unresponsive_cluster_fails_the_run_and_reports_completed_steps():
     result = run(cluster, REMOVE_LEADER)
     assert (result.end, result.done) == (errors.CONNECTION_REFUSED, ("move_leader",))
     assert result.waits == ("no_quorum",)
+    assert (cluster.voters, cluster.leader) == ([1, 2, 3], 2)
 
 
 @pytest.mark.parametrize(
@@ -563,6 +588,7 @@ def test_wait_for_a_silent_learner_advances_the_log_and_still_stalls(check_mode,
         assert run(cluster, PROMOTE, 600, check_mode).end == end
     assert alarms.called is writes
     assert sum(cluster.clock.pauses) < 31
+    assert cluster.learners == [4]
 
 
 def test_a_promotion_waits_for_the_evidence_beyond_its_timeout():
@@ -571,6 +597,7 @@ def test_a_promotion_waits_for_the_evidence_beyond_its_timeout():
 
     assert run(cluster, PROMOTE, wait_timeout=0) == Result("done", ("promote",), ("cluster_unsettled",))
     assert cluster.count("probe") == 0
+    assert cluster.voters == [1, 2, 3, 4]
 
 
 def test_a_learner_is_not_promoted_on_metrics_that_do_not_show_the_fault_yet():
@@ -591,6 +618,7 @@ def test_a_broken_link_is_awaited_until_the_stall_timeout_and_then_probed(second
 
     assert (result.end, result.waits[:2]) == (end, ("cluster_unsettled", "peer_url_unreachable"))
     assert cluster.count("probe") == probes
+    assert (4 in cluster.voters) == (end == "done")
 
 
 @pytest.mark.parametrize(("seconds", "end"), [(2, "done"), (60, "would_lose_quorum")])
@@ -599,6 +627,7 @@ def test_followers_that_are_reconnecting_do_not_prevent_the_removal_of_the_leade
     cluster.up_at = dict.fromkeys([(2, 3), (3, 2)], cluster.clock.now + seconds)
 
     assert run(cluster, REMOVE_LEADER).end == end
+    assert (1 not in cluster.voters) == (end == "done")
 
 
 def test_the_lock_is_renewed_while_a_link_is_undecided():
@@ -611,9 +640,10 @@ def test_the_lock_is_renewed_while_a_link_is_undecided():
     pool = cluster.pool()
     pool.connection = replace(pool.connection, request_timeout=1.5)
 
-    outcome = apply_module.apply(pool, REMOVE, wait_timeout=60, stall_timeout=30, check_mode=False, clock=cluster.clock)
+    outcome = apply(cluster, pool, REMOVE)
 
     assert (steps(outcome.done), outcome.waits) == (("remove",), ())
+    assert cluster.voters == [1, 2, 4, 5]
 
 
 def test_repair_does_not_wait_long_for_an_abandoned_join():
@@ -625,6 +655,7 @@ def test_repair_does_not_wait_long_for_an_abandoned_join():
     result = run(cluster, Goal(ABSENT, Identity("m4")), wait_timeout=120)
     assert (result.end, result.done) == ("another_learner", ())
     assert STALLED_JOIN_SECONDS <= cluster.clock.now - began < 2 * STALLED_JOIN_SECONDS
+    assert (cluster.voters, cluster.learners) == ([1, 2, 3, 4], [5])
 
 
 def test_progress_restarts_the_limit_of_a_stalled_wait():

@@ -13,7 +13,7 @@ from tests.unit.plugins.module_utils._operations.scripted_cluster import Scripte
 
 @pytest.fixture(autouse=True)
 def no_background_requests(monkeypatch):
-    """Returns the thread that advances the log would open real connections."""
+    """The thread that advances the log would open real connections."""
     monkeypatch.setattr(restart, "_ADVANCE_SECONDS", 3600)
 
 
@@ -44,6 +44,7 @@ def test_voter_that_never_catches_up_fails_the_restart():
     with pytest.raises(restart.ApplyFailed) as raised:
         restart_m3(cluster, lambda _member: fall_behind(cluster))
     assert [step.action for step in raised.value.done] == ["restart"]
+    assert (raised.value.cause.refusal.code, cluster.voters) == ("cluster_unsettled", [1, 2, 3])
 
 
 @pytest.mark.parametrize(
@@ -55,9 +56,9 @@ def test_awaited_state_depends_on_the_member(monkeypatch, voters, awaits_return,
     goals = []
     apply = restart.apply
 
-    def recording_apply(pool, goal, **options):
+    def recording_apply(pool, goal, *more, **options):
         goals.append(goal)
-        return apply(pool, goal, **options)
+        return apply(pool, goal, *more, **options)
 
     monkeypatch.setattr(restart, "apply", recording_apply)
     restart_m3(ScriptedCluster(voters, learners=3 - voters), lambda _member: None, awaits_return)
@@ -70,11 +71,34 @@ def test_member_is_not_restarted_without_quorum():
     restarted = []
     with pytest.raises(restart.ApplyFailed):
         restart_m3(cluster, restarted.append)
-    assert restarted == []
+    assert (restarted, cluster.request_urls) == ([], [])
 
 
-@pytest.mark.parametrize(("check_mode", "names"), [(False, ["m3"]), (True, [])])
-def test_unit_is_restarted_unless_in_check_mode(check_mode, names):
+@pytest.mark.parametrize(("voters", "stopped"), [(3, {2}), (4, {4})])
+def test_leader_stays_if_at_most_half_of_the_voters_would_remain(voters, stopped):
+    cluster = ScriptedCluster(voters)
+    cluster.leader = 3
+    cluster.stopped = stopped
     restarted = []
-    restart_m3(ScriptedCluster(3), restarted.append, check_mode=check_mode)
-    assert [member.name for member in restarted] == names
+    with pytest.raises(restart.ApplyFailed) as raised:
+        restart_m3(cluster, restarted.append)
+    assert (raised.value.cause.refusal.code, restarted, cluster.leader) == ("would_lose_quorum", [], 3)
+
+
+@pytest.mark.parametrize(("leader", "new_leader"), [(2, 2), (3, 1)])
+def test_member_restarts_as_a_follower_and_nothing_else_changes(leader, new_leader):
+    cluster = ScriptedCluster(4)
+    cluster.leader = leader
+    expected = {**cluster.state(), "leader": new_leader}
+    during = []
+    restart_m3(cluster, lambda _member: during.append(cluster.state()))
+    assert (during, cluster.state(), cluster.is_locked) == ([expected], expected, False)
+
+
+@pytest.mark.parametrize(("check_mode", "names", "leader"), [(False, ["m3"], 1), (True, [], 3)])
+def test_unit_is_restarted_unless_in_check_mode(check_mode, names, leader):
+    cluster = ScriptedCluster(3)
+    cluster.leader = 3
+    restarted = []
+    restart_m3(cluster, restarted.append, check_mode=check_mode)
+    assert ([member.name for member in restarted], cluster.leader) == (names, leader)
