@@ -10,7 +10,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.health import co
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data import key_usage
 
-from tests.support.overridable import every_code_except
+from tests.support.accepted_codes import all_codes_but
 from tests.unit.plugins.module_utils._module.host_leases import give_lease
 from tests.unit.plugins.module_utils._module.scripted_tasks import about, cluster_of, run_task
 
@@ -89,7 +89,7 @@ def test_keys_in_the_data_directory_show_the_space_needed_after_a_compaction(
 def test_refusal_is_overridden_only_by_its_own_code(code, build, options):
     cluster = build()
     before = cluster.state()
-    assert disarm(cluster, **options, accept=every_code_except(code)).refusal == code
+    assert disarm(cluster, **options, accept=all_codes_but(code)).refusal == code
     assert cluster.state() == before
     assert disarm(cluster, **options, accept=[code]).changed
     assert cluster.alarms == set()

@@ -7,7 +7,7 @@ from functools import partial
 
 import pytest
 
-from tests.support.overridable import every_code_except
+from tests.support.accepted_codes import all_codes_but
 from tests.unit.plugins.module_utils._module.scripted_tasks import about, cluster_of, run_task
 
 PASSWORD = "password-of-root"
@@ -61,7 +61,7 @@ def test_password_changes_only_with_the_previous_one():
 )
 def test_refusal_is_overridden_only_by_its_own_code(code, build):
     cluster = build()
-    assert etcd_authentication(cluster, accept=every_code_except(code)).refusal == code
+    assert etcd_authentication(cluster, accept=all_codes_but(code)).refusal == code
     assert cluster.state() == build().state()
     assert etcd_authentication(cluster, accept=[code]).changed
     assert_enabled(cluster)
@@ -70,7 +70,7 @@ def test_refusal_is_overridden_only_by_its_own_code(code, build):
 @pytest.mark.parametrize("code", ["would_lock_out_clients", "root_password_unknown"])
 def test_two_refusals_need_both_codes(code):
     cluster = cluster_of(3, revision=2, users={"root": OLD})
-    assert etcd_authentication(cluster, accept=every_code_except(code)).refusal == code
+    assert etcd_authentication(cluster, accept=all_codes_but(code)).refusal == code
     assert not cluster.auth_enabled
 
 

@@ -7,7 +7,7 @@ from functools import partial
 
 import pytest
 
-from tests.support.overridable import every_code_except
+from tests.support.accepted_codes import all_codes_but
 from tests.unit.plugins.module_utils._module.host_leases import give_lease
 from tests.unit.plugins.module_utils._module.scripted_tasks import about, cluster_of, run_task
 
@@ -93,7 +93,7 @@ def test_each_disk_needs_space_for_a_copy_of_the_data(free, code, expected):
 )
 def test_refusal_is_overridden_only_by_its_own_code(code, build, options):
     cluster = build()
-    assert etcd_defrag(cluster, **options, accept=every_code_except(code)).refusal == code
+    assert etcd_defrag(cluster, **options, accept=all_codes_but(code)).refusal == code
     assert defragmented(cluster) == []
     assert etcd_defrag(cluster, **options, accept=[code]).changed
     assert defragmented(cluster) == cluster.voters

@@ -7,7 +7,7 @@ from functools import partial
 
 import pytest
 
-from tests.support.overridable import every_code_except
+from tests.support.accepted_codes import all_codes_but
 from tests.unit.plugins.module_utils._module.scripted_tasks import about, cluster_of, run_task
 
 etcd_gate = partial(run_task, "etcd_gate")
@@ -67,7 +67,7 @@ def test_member_is_stoppable_if_more_than_half_of_the_voters_remain(voters, stop
 def test_interruption_of_two_voters_is_allowed_only_by_its_own_code():
     cluster = cluster_of(2)
     stoppable = partial(etcd_gate, cluster, state="stoppable", name="m1")
-    assert stoppable(accept=every_code_except("would_lose_quorum")).refusal == "would_lose_quorum"
+    assert stoppable(accept=all_codes_but("would_lose_quorum")).refusal == "would_lose_quorum"
     assert cluster.leader == 1
     assert stoppable(accept=["would_lose_quorum"]).changed
     assert cluster.leader == 2

@@ -9,7 +9,7 @@ from functools import partial
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm, Probe
 
-from tests.support.overridable import every_code_except
+from tests.support.accepted_codes import all_codes_but
 from tests.unit.plugins.module_utils._module.scripted_tasks import about, cluster_of, run_task
 from tests.unit.plugins.module_utils._operations.scripted_cluster import ScriptedCluster, client_url, peer_url
 
@@ -325,7 +325,7 @@ OVERRIDABLE = [
 def test_refusal_is_overridden_only_by_its_own_code(code, build, options, voters, learners):
     cluster = build()
     before = cluster.state()
-    assert etcd_member(cluster, **options, accept=every_code_except(code), wait_timeout=0).refusal == code
+    assert etcd_member(cluster, **options, accept=all_codes_but(code), wait_timeout=0).refusal == code
     assert cluster.state() == before
 
     assert etcd_member(cluster, **options, accept=[code]).changed
@@ -351,12 +351,12 @@ def test_accepted_quorum_loss_does_not_hide_an_earlier_loss():
 def test_quorum_loss_after_a_change_is_reported_unless_it_was_accepted():
     cluster = ScriptedCluster(3)
     cluster.script("remove", lambda: cluster.stopped.add(2))
-    run = etcd_member(cluster, **REMOVE, accept=every_code_except("would_lose_quorum"), wait_timeout=0)
+    run = etcd_member(cluster, **REMOVE, accept=all_codes_but("would_lose_quorum"), wait_timeout=0)
     assert (run.refusal, run["changed"], cluster.voters) == ("no_quorum", True, [1, 2])
 
 
 def test_no_code_allows_the_removal_of_the_last_voter():
     cluster = ScriptedCluster(1)
-    accept = ["would_lose_quorum", *every_code_except("would_lose_quorum")]
+    accept = ["would_lose_quorum", *all_codes_but("would_lose_quorum")]
     assert etcd_member(cluster, **REMOVE_LEADER, accept=accept).refusal == "last_member"
     assert cluster.voters == [1]

@@ -15,7 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.member imp
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.service import dependents, static_pod
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.service.staged_files import open_change
 
-from tests.support.overridable import every_code_except
+from tests.support.accepted_codes import all_codes_but
 from tests.unit.plugins.module_utils._module.host_leases import give_lease
 from tests.unit.plugins.module_utils._module.scripted_tasks import about, cluster_of, run_task
 
@@ -102,7 +102,7 @@ def test_static_pod_is_restarted_instead_of_the_unit(host, monkeypatch, tmp_path
 @pytest.mark.option("accept")
 def test_one_of_two_voters_is_restarted_only_with_its_own_code(host):
     host.cluster = cluster_of(2)
-    assert host.etcd_restart("m2", accept=every_code_except("would_lose_quorum")).refusal == "would_lose_quorum"
+    assert host.etcd_restart("m2", accept=all_codes_but("would_lose_quorum")).refusal == "would_lose_quorum"
     assert host.restarts == []
     assert host.etcd_restart("m2", accept=["would_lose_quorum"]).changed
     assert host.restarts == [("etcd", 1)]

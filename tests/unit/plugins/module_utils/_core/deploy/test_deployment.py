@@ -28,6 +28,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts impo
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Cluster
 
+from tests.support.accepted_codes import all_codes_but
 from tests.support.next_steps import arguments_in, module_step, options_in, playbook_step
 from tests.unit.plugins.module_utils._core.clusters import (
     CLUSTER_ID,
@@ -525,6 +526,8 @@ def test_one_of_two_is_not_restarted_without_consent():
     hosts = (running("m1", outdated=("ETCD_DEBUG",)), running("m2"))
     observed = cluster(*voters(2))
     assert verdict(observed, *hosts) == "would_lose_quorum"
+    other_codes = Overrides(accept=frozenset(all_codes_but("would_lose_quorum")))
+    assert verdict(observed, *hosts, consents=other_codes) == "would_lose_quorum"
     assert verdict(observed, *hosts, consents=Overrides(accept=frozenset({"would_lose_quorum"}))) == "restart m1"
 
 
@@ -565,6 +568,7 @@ def test_a_single_member_is_restarted():
     [
         ("3.4.23", (), "version_bug"),
         ("3.5.7", (), "version_bug"),
+        ("3.5.7", all_codes_but("version_bug"), "version_bug"),
         ("3.5.8", (), "restart m1"),
         ("3.7.3", (), "restart m1"),
         ("3.5.7", ("version_bug",), "restart m1"),

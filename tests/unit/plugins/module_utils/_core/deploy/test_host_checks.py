@@ -22,6 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts impo
     PriorConfig,
 )
 
+from tests.support.accepted_codes import all_codes_but
 from tests.support.next_steps import playbook_step
 from tests.unit.plugins.module_utils._core.clusters import CLUSTER_ID, cluster, dead, id_of, url, voters
 
@@ -143,6 +144,8 @@ def test_a_member_without_its_disk_is_rebuilt_on_request():
     assert verdict(WITHOUT_M3, *hosts, consents=replace(NONE, rebuild="m1")) == "data_lost"
     accepted = replace(NONE, accept=frozenset({"data_lost"}))
     assert verdict(WITHOUT_M3, *hosts, consents=accepted).replace("start m3, ", "") == rebuilt
+    other_codes = replace(NONE, accept=frozenset(all_codes_but("data_lost")))
+    assert verdict(WITHOUT_M3, *hosts, consents=other_codes) == "data_lost"
 
 
 def test_the_others_are_not_started_either_while_a_disk_is_missing():

@@ -31,6 +31,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.steps impo
     Step,
 )
 
+from tests.support.accepted_codes import all_codes_but
+
 from ..clusters import cluster, voters
 
 THREE, WORK = cluster(*voters(3)), Plan((Step(DEFRAGMENT),))
@@ -82,6 +84,7 @@ def test_it_waits_for_a_member_and_needs_one_to_spare():
     found = (unattended(Refusal(code, "", ""), THREE, None, ()) for code in ("member_unhealthy", "version_bug"))
     assert [one.retry_policy for one in found] == [WAIT, FINAL]
     assert unattended(WORK, cluster(*voters(2)), None, ()).code == "would_stop_writes"
+    assert unattended(WORK, cluster(*voters(2)), None, all_codes_but("would_stop_writes")).code == "would_stop_writes"
     assert unattended(WORK, cluster(*voters(2)), None, ["would_stop_writes"]) == WORK
 
 

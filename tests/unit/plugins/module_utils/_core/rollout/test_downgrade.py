@@ -34,6 +34,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts impo
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import Host as FoundHost
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Cluster
 
+from tests.support.accepted_codes import all_codes_but
 from tests.support.next_steps import playbook_step
 from tests.unit.plugins.module_utils._core.clusters import (
     Host,
@@ -170,6 +171,7 @@ def test_plan_for_versions_and_storage(observed, release, expected):
 )
 def test_acceptable_codes(observed, release, code, expected):
     assert verdict(observed, release, (code,)) == expected
+    assert verdict(observed, release, all_codes_but(code)) == code
 
 
 def test_host_mismatch_suggests_deploy():

@@ -27,6 +27,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum imp
 from hypothesis import event, given, settings
 from hypothesis import strategies as st
 
+from tests.support.accepted_codes import all_codes_but
 from tests.support.next_steps import playbook_step
 from tests.support.tested_releases import ETCD_3_5, ETCD_3_6, ETCD_3_7
 from tests.unit.plugins.module_utils._core.anything import clusters
@@ -230,6 +231,9 @@ def test_authentication_blocks_only_when_its_log_format_changes():
 def test_a_version_bug_can_be_accepted_and_is_then_a_warning(running, release):
     found = permitted(of(running, running, running), release, accept=("version_bug",))
     assert found.warnings[0].startswith("Accepted version_bug: cannot upgrade")
+    refused = judged(of(running, running, running), release, accept=all_codes_but("version_bug"))
+    assert refused.code == "version_bug"
+    assert {finding.code for finding in refused.findings if finding.code} == {"version_bug"}
 
 
 def test_unsupported_upgrade_cannot_be_accepted():
@@ -393,6 +397,7 @@ def test_unread_files_are_treated_as_unsafe(observed, release):
     assert found.code == "raft_files_unread"
     assert "m2 (the log is torn); m3 (they were not read)" in found.message
     assert verdict(observed, release, unread, accept=("raft_files_unread",)) == "m2 m3 m1"
+    assert verdict(observed, release, unread, accept=all_codes_but("raft_files_unread")) == "raft_files_unread"
 
 
 @pytest.mark.parametrize("release", ["3.6.17", "3.7.3"])
@@ -478,6 +483,7 @@ def test_refusal_reports_quorum_counts():
 
 def test_two_member_cluster_can_accept_only_the_interruption():
     assert verdict(old(*voters(2)), "3.5.30", accept=("would_lose_quorum",)) == "m2 m1"
+    assert verdict(old(*voters(2)), "3.5.30", accept=all_codes_but("would_lose_quorum")) == "would_lose_quorum"
     assert verdict(old(*voters(3, 1)), "3.5.30", accept=("would_lose_quorum",)) == "would_lose_quorum"
     assert verdict(old(*voters(3), learner("m4")), "3.5.30", accept=("another_learner",)) == "cluster_unsettled"
     assert verdict(old(*voters(4), unstarted(5)), "3.5.30", accept=("member_unstarted",)) == "cluster_unsettled"

@@ -18,6 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.tls.rotatio
     rotation_text,
 )
 
+from tests.support.accepted_codes import all_codes_but
 from tests.unit.plugins.module_utils._core.role.instances import instance
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, PKI, ROLE, Run, member, move
 
@@ -37,6 +38,7 @@ UNREACHABLE = {"unreachable": True}
 DUE = {**CURRENT, "due": "it has expired"}
 OLD_BUNDLE = {**CURRENT, "changed_paths": ["/k/ca.crt"]}
 ACCEPT = ["would_lock_out_clients"]
+OTHER_CODES = all_codes_but("would_lock_out_clients")
 
 
 def with_clients(entry_point="main", *states, **options):
@@ -166,13 +168,14 @@ def test_given_certificates_are_reported_instead_of_issued():
         (with_clients("main", UNREACHABLE), "after"),
         (with_clients("restore"), "after"),
         (with_clients("main", DUE, accept=ACCEPT), "before"),
+        (with_clients("main", DUE, accept=OTHER_CODES), "after"),
     ],
 )
 def test_running_clients_get_their_credentials_before_authentication(run, phase):
     assert clients.client_phase(run.context()) == phase
 
 
-@pytest.mark.parametrize(("accept", "refused"), [([], ACCEPT), (ACCEPT, [])])
+@pytest.mark.parametrize(("accept", "refused"), [([], ACCEPT), (OTHER_CODES, ACCEPT), (ACCEPT, [])])
 def test_a_given_bundle_keeps_the_ca_of_every_client(accept, refused):
     run = with_clients("main", {**OLD_BUNDLE, "loses_trust": True}, certificates="given", accept=accept)
     assert codes(client_checks.client_preflight(run.context())) == refused

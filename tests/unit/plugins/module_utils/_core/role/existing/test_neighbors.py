@@ -8,6 +8,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing im
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.cluster_checks import plan_scope
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.requests import planned_hosts
 
+from tests.support.accepted_codes import all_codes_but
 from tests.support.next_steps import arguments_in, playbook_step
 
 from ..instances import NO_SUPERVISOR, POD, instance
@@ -45,6 +46,10 @@ def test_a_shared_binary_is_replaced_only_with_consent(entry_point, source, fiel
     moved = planned(entry_point, other(**fields), **{"install_from": source, **advised})
     moved.observed()["version"] = None
     assert outcome(moved) == ([], 0)
+
+
+def test_no_other_code_gives_that_consent():
+    assert outcome(planned("upgrade", other(), accept=all_codes_but(CODE))) == ([CODE], 1)
 
 
 def test_a_proxy_shares_the_binary_too():

@@ -11,6 +11,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.ow
     unclaimed_data,
 )
 
+from tests.support.accepted_codes import all_codes_but
 from tests.unit.plugins.module_utils._core.role.instances import NO_SUPERVISOR, POD, cas, instance, packaged
 from tests.unit.plugins.module_utils._core.role.runs import Run
 
@@ -156,7 +157,8 @@ def test_a_schedule_does_not_replace_the_backup_units_of_another_tool(entry_poin
 )
 def test_a_takeover_drops_no_setting(flags, variables, is_dropped):
     found, variables = instance(flags=flags), {"data_dir": "/var/lib/etcd", **variables}
-    assert verdict("main", found, **variables) == ("would_drop_settings" if is_dropped else ())
+    for accept in ([], all_codes_but("would_drop_settings")):
+        assert verdict("main", found, accept=accept, **variables) == ("would_drop_settings" if is_dropped else ())
     assert len(verdict("main", found, accept=["would_drop_settings"], **variables)) == is_dropped
     assert verdict("upgrade", found, upgrade_to="3.6.16", **variables) == ()
 

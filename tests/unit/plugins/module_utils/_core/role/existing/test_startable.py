@@ -12,6 +12,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.cluster
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.host_prerequisites import host_preflight
 
+from tests.support.accepted_codes import all_codes_but
+
 from ..runs import Run
 
 MB = 1_000_000
@@ -60,6 +62,15 @@ def test_only_stopping_a_member_with_a_full_disk_is_refused(kind, stopped, free,
     run.plan[kind] = [stopped]
     run.observed("h2")["disks"] = [{**DISK, "free": free}]
     assert [one.code for one in plan_scope(run.context())] == codes
+
+
+@pytest.mark.parametrize("code", ["disk_full", "disk_read_only"])
+def test_each_disk_problem_needs_its_own_consent(code):
+    run = Run(accept=all_codes_but(code))
+    run.plan["restart"] = ["n1", "n2"]
+    run.observed("h1")["disks"] = [{**DISK, "free": 0}]
+    run.observed("h2")["disks"] = [{**DISK, "read_only": True}]
+    assert [refusal.code for refusal in plan_scope(run.context())] == [code]
 
 
 @pytest.mark.parametrize(

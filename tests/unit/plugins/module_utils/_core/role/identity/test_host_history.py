@@ -9,6 +9,8 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity.host_history import due_record
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.changes import changes, history
 
+from tests.support.accepted_codes import all_codes_but
+
 from ..instances import instance
 from ..runs import HOSTS, PKI, Run
 from ..situations import (
@@ -58,6 +60,12 @@ def test_a_lost_bundle_retires_nothing():
     for host in HOSTS:
         run.observed(host)["contents"][f"{PKI}/ca.crt"] = None
     assert refusal(run) is None
+
+
+def test_no_other_code_accepts_a_stale_ca():
+    run = rotate(Run(accept=all_codes_but("ca_stale")), "after")
+    set_directory(run, "signing")
+    assert refusal(run) == "ca_stale"
 
 
 def test_a_ca_that_is_trusted_again_on_purpose_is_no_longer_retired():

@@ -14,6 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.identity.id
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.operations import OPERATIONS, Operation
 
+from tests.support.accepted_codes import all_codes_but
 from tests.support.next_steps import arguments_in
 
 from ..runs import HOSTS, Run
@@ -176,6 +177,7 @@ def test_a_wiped_host_is_free_for_any_cluster():
 @pytest.mark.parametrize(("entry_point", "code"), [("main", None), ("uninstall", NAME), ("restore", NAME)])
 def test_only_a_deployment_renames_a_cluster(entry_point, code):
     assert refusal(place(Run(entry_point, accept=[NAME]), ALL, "c1", "prod")) == code
+    assert refusal(place(Run(entry_point, accept=all_codes_but(NAME)), ALL, "c1", "prod")) == NAME
 
 
 @pytest.mark.parametrize("entry_point", ["main", "restore", "recover"])

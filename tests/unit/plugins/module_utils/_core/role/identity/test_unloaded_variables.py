@@ -14,6 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.diff
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report.offers import Planners, objection_to
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.operations import OPERATIONS
 
+from tests.support.accepted_codes import all_codes_but
 from tests.support.next_steps import arguments_in, playbook_step
 from tests.unit.plugins.module_utils._core.options.test_sources import FILE, SCHEDULE, SITE, called, deployed
 
@@ -38,7 +39,9 @@ def inputs(run):
 @pytest.mark.parametrize("check_mode", [False, True])
 @pytest.mark.parametrize("entry_point", OPERATIONS)
 def test_every_operation_that_writes_settings_needs_the_variables_or_consent(entry_point, check_mode):
-    assert refusal(after(SITE, entry_point, check_mode=check_mode)) == (None if entry_point in WARN else CODE)
+    for accept in ([], all_codes_but(CODE)):
+        run = after(SITE, entry_point, check_mode=check_mode, accept=accept)
+        assert refusal(run) == (None if entry_point in WARN else CODE)
     assert refusal(after(SITE, entry_point, check_mode=check_mode, accept=[CODE])) is None
     assert refusal(after(SITE, entry_point, SITE, check_mode=check_mode)) is None
 
@@ -82,7 +85,7 @@ def test_one_host_that_remembers_is_enough():
     assert refusal(run) == CODE
 
 
-@pytest.mark.parametrize(("accept", "codes"), [([], [CODE]), ([CODE], ["drift"])])
+@pytest.mark.parametrize(("accept", "codes"), [([], [CODE]), (all_codes_but(CODE), [CODE]), ([CODE], ["drift"])])
 def test_check_names_the_cause_instead_of_the_differences(accept, codes):
     run = after(SITE, "check", accept=accept)
     run.of["h1"]["compared"] = {"differences": [difference("- remove the timer")], "unknown": "", "obstacle": ""}

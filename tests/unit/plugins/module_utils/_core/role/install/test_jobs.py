@@ -11,6 +11,8 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.install import jobs
 from ansible_collections.quorum.etcd.plugins.module_utils._core.service.jobs import KINDS
 
+from tests.support.accepted_codes import all_codes_but
+
 from ..instances import instance
 from ..runs import PKI, ROLE, Run, summarized
 
@@ -63,9 +65,10 @@ def test_the_timer_of_another_tool_is_not_inspected():
 
 
 def test_maintenance_keeps_neither_a_consent_for_one_run_nor_the_previous_tools_key():
-    context = Run("adopt", accept=["corruption_passed", "would_stop_writes"], host_client_key="/old").context(**FILES)
+    context = Run("adopt", accept=all_codes_but("version_bug"), host_client_key="/old").context(**FILES)
     config = json.loads(jobs.config_text(context, context.desired["jobs"]["maintain"]).partition("\n")[2])
-    assert (config["accept"], config["connection"]["client_key"]) == (["would_stop_writes"], f"{PKI}/client.key")
+    assert config["accept"] == ["would_stop_writes", "quota_unknown"]
+    assert config["connection"]["client_key"] == f"{PKI}/client.key"
 
 
 def test_the_summary_names_each_job_once():

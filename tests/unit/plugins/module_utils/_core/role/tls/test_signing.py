@@ -24,6 +24,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.tls.rotatio
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.certificate_plan import Keyless
 from ansible_collections.quorum.etcd.plugins.module_utils._core.tls.trust import TRUST_MARK, bundle_digest
 
+from tests.support.accepted_codes import all_codes_but
 from tests.support.next_steps import playbook_step
 
 from ..clients.test_clients import CURRENT, DUE, OLD_BUNDLE, UNREACHABLE, codes, request, updates, with_clients
@@ -51,9 +52,11 @@ def lost(run, **found):
         *((name, REPLACE_CAS, CUT_OFF, ["ca_lost"]) for name in ("main", "replace", "restore")),
         (ROTATE, {"accept": ["ca_lost"]}, {}, ["ca_lost"]),
         (ROTATE, {"rotate_ca": True}, {}, ["ca_lost"]),
+        (ROTATE, {"rotate_ca": True, "accept": all_codes_but("ca_lost")}, {}, ["ca_lost"]),
         (ROTATE, REPLACE_CAS, {}, []),
         (ROTATE, REPLACE_CAS, VACANT, ["ca_lost"]),
         (ROTATE, REPLACE_CAS, CUT_OFF, ["would_stop_writes"]),
+        (ROTATE, {"rotate_ca": True, "accept": all_codes_but("would_stop_writes")}, CUT_OFF, ["would_stop_writes"]),
         (ROTATE, REPLACE_CAS, {**CUT_OFF, "is_serving": False}, []),
         (ROTATE, {"rotate_ca": True, "accept": ["ca_lost", "would_stop_writes"]}, CUT_OFF, []),
     ],

@@ -1,13 +1,12 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Values for `accept`, to test that a refusal is overridden by its own code and by no other."""
-
-from __future__ import annotations
+"""The values of `accept` that must not override a refusal."""
 
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import ACCEPTABLE
 
 
-def every_code_except(code: str) -> list[str]:
+def all_codes_but(code):
+    """Returns every acceptable code except this one."""
     assert code in ACCEPTABLE
     return [other for other in ACCEPTABLE if other != code]
