@@ -69,9 +69,9 @@ class _Downgrade:
             return refusal
         if not pending:
             return Deployment(release=self.release)
+        accepted = [code for code in _ACCEPTABLE if code in accept]
         warnings = run_checks(
-            (self._check_known_bugs, *checks.member_checks(), *self._host_checks(pending)),
-            [code for code in _ACCEPTABLE if code in accept],
+            (self._check_known_bugs, *checks.member_checks(), *self._host_checks(pending, accepted)), accepted
         )
         if isinstance(warnings, Refusal):
             return warnings
@@ -116,11 +116,11 @@ class _Downgrade:
         warning = f"On etcd {', '.join(old)} {versions.DOWNGRADE_SCANS_OLD_WAL.summary} (etcd PR 22201)"
         return (f"{warning}; if it does not, upgrade to {versions.DOWNGRADE_SCANS_OLD_WAL.fixed_versions} first.",)
 
-    def _host_checks(self, pending: tuple[Member, ...]) -> tuple[Check, ...]:
+    def _host_checks(self, pending: tuple[Member, ...], accept: t.Container[str]) -> tuple[Check, ...]:
         return (
             lambda: next(filter(None, (gate.may_stop(self.cluster, member) for member in pending)), None),
             lambda: rolling.check_hosts_match_members(
-                self.cluster, self.hosts, pending, f"downgrade to {self.release}"
+                self.cluster, self.hosts, pending, f"downgrade to {self.release}", accept
             ),
         )
 

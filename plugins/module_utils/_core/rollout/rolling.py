@@ -25,7 +25,7 @@ def leader_last(cluster: Cluster, members: t.Iterable[Member]) -> tuple[Member, 
 
 
 def check_hosts_match_members(
-    cluster: Cluster, hosts: t.Sequence[Host], pending: t.Sequence[Member], attempt: str
+    cluster: Cluster, hosts: t.Sequence[Host], pending: t.Sequence[Member], attempt: str, accept: t.Container[str]
 ) -> Refusal | None:
     """Requires that the hosts match the members and that each service runs its member, so the right binary is replaced.
 
@@ -34,7 +34,8 @@ def check_hosts_match_members(
     """
     found = deploy(cluster, [replace(host, outdated=(), release="") for host in hosts], Overrides())
     if isinstance(found, Refusal):
-        return found
+        # An accepted code would let a deployment reconcile the group, but the group still differs.
+        return _group_differs(cluster, attempt, [found.message]) if found.is_accepted(accept) else found
     by_name = {host.name: host for host in hosts}
     first_moves = {move.name: move.action for move in reversed(found.moves)}
     mismatches = [_DIFFERENCES.get(action, action + " {}").format(name) for name, action in sorted(first_moves.items())]
@@ -46,6 +47,10 @@ def check_hosts_match_members(
     ]
     if not mismatches:
         return None
+    return _group_differs(cluster, attempt, mismatches)
+
+
+def _group_differs(cluster: Cluster, attempt: str, mismatches: t.Sequence[str]) -> Refusal:
     return Refusal(
         codes.MEMBER_NOT_FOUND,
         f"cannot {attempt}: the group and the cluster differ: {'; '.join(mismatches)}",

@@ -83,7 +83,7 @@ class _Upgrade:
         if not pending:
             return Deployment(release=request.release)
         found = self._findings(pending, accept)
-        warnings = run_checks(self._checks(pending), accept)
+        warnings = run_checks(self._checks(pending, accept), accept)
         if isinstance(warnings, Refusal):
             return warnings._replace(findings=found)
         snapshots = upgrade_checks.required_snapshots(request, pending)
@@ -105,7 +105,7 @@ class _Upgrade:
             cluster, (member for member in cluster.members if not self.request.runs_target(member))
         )
 
-    def _checks(self, pending: tuple[Member, ...]) -> tuple[Check, ...]:
+    def _checks(self, pending: tuple[Member, ...], accept: t.Container[str]) -> tuple[Check, ...]:
         """Permanent problems come first. File checks come last, after the hosts have been matched to the members."""
         cluster, request = self.request.cluster, self.request
         step = Step(UPGRADE, pending[0].member_id, pending[0].name)
@@ -119,7 +119,7 @@ class _Upgrade:
             lambda: next(filter(None, (gate.may_stop(cluster, member) for member in pending)), None),
             lambda: gate.all_healthy(cluster, cluster.members),
             lambda: upgrade_checks.run_check(request, upgrade_checks.KNOWN_VERSION, pending),
-            lambda: rolling.check_hosts_match_members(cluster, request.hosts, pending, f"upgrade to {request.release}"),
+            lambda: self._check_hosts(pending, accept),
             lambda: upgrade_checks.run_check(request, upgrade_checks.STORED_MEMBERS, pending),
             lambda: upgrade_checks.run_check(request, upgrade_checks.NONE_MARKED_REMOVED, pending),
             lambda: upgrade_checks.run_check(request, upgrade_checks.NO_V2_KEYS, pending),
@@ -136,17 +136,17 @@ class _Upgrade:
             ("no downgrade is on", lambda: pending_changes.no_downgrade(cluster, step)),
             (f"{request.release} is a sound release", self._check_known_bugs),
             ("no member is joining", lambda: pending_changes.no_pending_join(cluster, step, None)),
-            (
-                "its members are those of the group",
-                lambda: rolling.check_hosts_match_members(
-                    cluster, request.hosts, pending, f"upgrade to {request.release}"
-                ),
-            ),
+            ("its members are those of the group", lambda: self._check_hosts(pending, accept)),
         )
         return (
             *(upgrade_checks.finding_of("", title, check(), accept) for title, check in cluster_checks),
             *upgrade_checks.findings(request, pending, accept),
         )
+
+    def _check_hosts(self, pending: tuple[Member, ...], accept: t.Container[str]) -> Refusal | None:
+        request = self.request
+        attempt = f"upgrade to {request.release}"
+        return rolling.check_hosts_match_members(request.cluster, request.hosts, pending, attempt, accept)
 
     # Versions
 

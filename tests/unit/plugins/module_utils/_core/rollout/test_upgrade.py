@@ -20,7 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.check_t
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import CODES, FINAL, WAIT, Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.rollout.upgrade import UPGRADE, upgrade
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state import versions
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import DATA, DataDir, RaftFiles
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import DATA, DataDir, PriorConfig, RaftFiles
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import Host as FoundHost
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Cluster
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.quorum import is_healthy, quorum_of
@@ -520,6 +520,14 @@ def test_hosts_that_are_not_exactly_the_members_are_refused(hosts, code, words):
     found = refusal(old(*voters(3)), "3.5.30", hosts)
     assert found.code == code
     assert words in found.message
+
+
+@pytest.mark.parametrize(("accept", "code"), [((), "data_lost"), (("data_lost",), "member_not_found")])
+def test_accepted_data_loss_does_not_allow_hosts_that_differ_from_the_members(accept, code):
+    emptied = host("m3", data_dir=DataDir("empty"), past=PriorConfig(files=("/etc/etcd/etcd.env",)))
+    found = judged(old(*voters(3)), "3.5.30", [host("m1"), emptied], accept)
+    assert found.code == code
+    assert [finding.code for finding in found.findings if finding.code] == [code]
 
 
 def test_outdated_settings_do_not_affect_an_upgrade():
