@@ -56,9 +56,9 @@ def test_awaited_state_depends_on_the_member(monkeypatch, voters, awaits_return,
     goals = []
     apply = restart.apply
 
-    def recording_apply(pool, goal, *more, **options):
+    def recording_apply(pool, goal, **options):
         goals.append(goal)
-        return apply(pool, goal, *more, **options)
+        return apply(pool, goal, **options)
 
     monkeypatch.setattr(restart, "apply", recording_apply)
     restart_m3(ScriptedCluster(voters, learners=3 - voters), lambda _member: None, awaits_return)

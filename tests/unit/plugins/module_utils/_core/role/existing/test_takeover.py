@@ -18,7 +18,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run import 
     requests,
 )
 
-from tests.unit.plugins.module_utils._core.role.instances import cas, instance
+from tests.support.accepted_codes import all_codes_but
+from tests.unit.plugins.module_utils._core.role.instances import cas, instance, pem
 from tests.unit.plugins.module_utils._core.role.runs import Run, member, move
 
 UNIT = "[Unit]\nAfter=a.mount\n[Service]\nEnvironment=QUORUM_ETCD_UNIT= GOGC=1\nProtectHome=read-only\nNice=1\n"
@@ -120,6 +121,16 @@ def test_adoption_updates_the_peer_url_of_a_single_member_or_on_request(size, ex
 )
 def test_what_the_new_unit_lacks_is_refused_unless_it_is_harmless(taken_over, is_lost):
     assert getattr(check_losses(taken_over, UNIT), "code", None) == ("would_drop_settings" if is_lost else None)
+
+
+@pytest.mark.parametrize(
+    ("accept", "codes"),
+    [(["would_drop_settings"], set()), (all_codes_but("would_drop_settings"), {"would_drop_settings"})],
+)
+def test_a_ca_is_dropped_from_the_bundle_only_with_that_consent(accept, codes):
+    run = Run(accept=accept).discover(instance(cas=cas(text=pem("A", "B"))))
+    run.ca["bundles"] = {"ca": pem("A"), "peer-ca": pem("A")}
+    assert {refusal.code for refusal in host_prerequisites.host_preflight(run.context(), list)} == codes
 
 
 def test_the_plan_lists_what_changes_goes_and_stays():
