@@ -15,6 +15,8 @@ import hashlib
 import itertools
 import typing as t
 
+from ..state.quorum import Quorum
+
 T = t.TypeVar("T")
 
 # etcd is not tested with more than seven voting members.
@@ -41,7 +43,7 @@ def wrong_copies(sides: t.Sequence[t.Sequence[T]], voters: t.Collection[T], inde
     unseen = sum(all(one not in side for side in sides) for one in voters)
     witnesses = [max(1, sum(one in independent for one in side)) for side in sides]
     for right, count in zip(sides, witnesses):
-        is_majority = 2 * sum(one in voters for one in right) > len(voters)
+        is_majority = Quorum(len(voters), sum(copy in voters for copy in right)).holds
         if is_majority and sum(other + unseen >= count for other in witnesses) == 1:
             return [one for side in sides if side is not right for one in side]
     return []

@@ -17,6 +17,7 @@ from ...refusals import refusal as codes
 from ...refusals import terms
 from ...refusals.advice import advise
 from ...refusals.refusal import Refusal
+from ...state.quorum import Quorum
 from ..run.pending import changes_version, has_target_version
 from ..run.state import Run
 from .selection import describe, is_unit
@@ -138,7 +139,8 @@ def _check_quorum(run: Run) -> t.Iterator[Refusal]:
     found = [(host, one) for host in run.reachable for one in _neighbors(run.of(host))]
     for own in (one for one in _neighbors(run) if one["running"] and one["supervisor"]["name"]):
         running = {host: one["running"] for host, one in found if one["supervisor"] == own["supervisor"]}
-        if len(running) >= _FAULT_TOLERANT_SIZE and sum(running.values()) == len(running) // 2 + 1:
+        quorum = Quorum(len(running), sum(running.values()))
+        if quorum.voters >= _FAULT_TOLERANT_SIZE and quorum.healthy == quorum.size:
             stopped = ", ".join(host for host, is_running in running.items() if not is_running)
             yield Refusal(
                 _CODE,

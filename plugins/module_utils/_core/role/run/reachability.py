@@ -14,6 +14,7 @@ from ...refusals import refusal as codes
 from ...refusals import terms
 from ...refusals.advice import Advice, Text, advise, in_order, joined
 from ...refusals.refusal import Refusal
+from ...state.quorum import Quorum
 from .state import Run
 
 _ERROR_LENGTH = 500
@@ -85,9 +86,9 @@ def _choices(run: Run, hosts: str, members: t.Sequence[MemberData]) -> Text:
     voters = [one for one in members if not one["is_learner"]]
     if not absent:
         return f"The cluster has no member there, so you can also {leave}."
-    if 2 * sum(one not in dead for one in voters) <= len(voters):
+    if not Quorum(len(voters), sum(voter not in dead for voter in voters)).holds:
         return "The other members are no majority. If the loss is permanent, " + recover
-    if 2 * sum(one["healthy"] for one in voters) <= len(voters):
+    if not Quorum(len(voters), sum(voter["healthy"] for voter in voters)).holds:
         return advise("To restore quorum meanwhile, {} and start the other members ({}).", leave, terms.START)
     if not dead:
         return f"etcd is still healthy there ({', '.join(map(_name, absent))}), so check Ansible's address and login."

@@ -127,3 +127,10 @@ def test_the_cluster_must_confirm_that_the_host_is_no_member(member_id, healthy,
     run.host()["data_dir"]["member_id"], run.plan["quorum"]["healthy"] = member_id, healthy
     assert [one.code for one in former_hosts.check_former(run.context())] == codes
     assert query_host(run.context()) == "h2"
+
+
+def test_half_of_the_running_members_confirm_the_cas():
+    run = Run()
+    run.host("h3")["running"] = False
+    run.observed("h1")["contents"] = {f"{PKI}/ca.crt": "CA"}
+    assert former_hosts.may_be_former(run.context(), ["n2"])

@@ -3,6 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What a run may do to the other etcd instances on its hosts."""
 
+import copy
+
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing import neighbors
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.cluster_checks import plan_scope
@@ -110,3 +112,14 @@ def test_a_reboot_names_the_other_members_and_keeps_their_quorum():
     assert outcome(run) == ([CODE], 3)
     run.of["h2"]["options"]["neighbors"] = [other(running=False)]
     assert outcome(run) == ([], 3)
+
+
+@pytest.mark.parametrize(("size", "running", "codes"), [(2, 2, []), (2, 1, []), (4, 4, []), (4, 3, [CODE]), (4, 2, [])])
+def test_a_reboot_is_refused_only_if_it_takes_the_last_vote_of_a_fault_tolerant_cluster(size, running, codes):
+    run = planned("reboot", other())
+    run.of["h4"] = copy.deepcopy(run.of["h3"])
+    hosts = ["h1", "h2", "h3", "h4"]
+    run.variables.update(groups={"etcd": hosts}, ansible_play_hosts_all=hosts)
+    for index, host in enumerate(hosts):
+        run.of[host]["options"]["neighbors"] = [other(running=index < running)] if index < size else []
+    assert [refusal.code for refusal in neighbors.check_neighbors(run.context())] == codes
