@@ -24,10 +24,14 @@ def refusal(code: str) -> EtcdError:
 class Asked:
     """One call as the transport got it."""
 
-    method: str
+    rpc: Rpc
     request: dict[str, Any]
     token: str | None
     deadline: float
+
+    @property
+    def method(self) -> str:
+        return self.rpc.method
 
 
 @dataclass
@@ -40,7 +44,7 @@ class Scripted(Transport):
     closed: bool = False
 
     def unary(self, rpc: Rpc, request: dict[str, Any], deadline: float, token: str | None) -> dict[str, Any]:
-        call = Asked(rpc.method, request, token, deadline)
+        call = Asked(rpc, request, token, deadline)
         self.asked.append(call)
         answer = self.answers[rpc.method]
         if callable(answer):

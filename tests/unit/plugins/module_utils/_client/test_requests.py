@@ -17,6 +17,32 @@ JOBS = Permission(b"/jobs/", b"/jobs0", "write")
 RANGE = {"key": b"/jobs/", "range_end": b"/jobs0"}
 RESPONSE = {"ID": "7", "member": {"ID": "7"}, "members": [{"ID": "7"}]}
 
+GATEWAY_PATHS = {
+    "MemberAdd": "/cluster/member/add",
+    "MemberUpdate": "/cluster/member/update",
+    "MemberPromote": "/cluster/member/promote",
+    "MemberRemove": "/cluster/member/remove",
+    "MoveLeader": "/maintenance/transfer-leadership",
+    "LeaseGrant": "/lease/grant",
+    "LeaseRevoke": "/kv/lease/revoke",
+    "Alarm": "/maintenance/alarm",
+    "Compact": "/kv/compaction",
+    "Defragment": "/maintenance/defragment",
+    "Downgrade": "/maintenance/downgrade",
+    "AuthEnable": "/auth/enable",
+    "UserAdd": "/auth/user/add",
+    "UserDelete": "/auth/user/delete",
+    "UserChangePassword": "/auth/user/changepw",
+    "UserGrantRole": "/auth/user/grant",
+    "UserRevokeRole": "/auth/user/revoke",
+    "RoleAdd": "/auth/role/add",
+    "RoleDelete": "/auth/role/delete",
+    "RoleGrantPermission": "/auth/role/grant",
+    "RoleRevokePermission": "/auth/role/revoke",
+}
+# Only these may be repeated after a lost connection.
+READS = ("alarms", "downgrade_validate")
+
 REQUESTS = [
     ("member_add", {"peer_urls": PEERS, "is_learner": True}, "MemberAdd", {"peerURLs": PEERS, "isLearner": True}),
     ("member_add", {"peer_urls": PEERS, "is_learner": False}, "MemberAdd", {"peerURLs": PEERS, "isLearner": False}),
@@ -72,3 +98,5 @@ def test_request_has_its_arguments_and_timeout(monkeypatch, call, arguments, met
         getattr(endpoint, call)(**arguments, timeout=timeout)
     (sent,) = transport.asked
     assert (sent.method, sent.request, sent.deadline) == (method, fields, 100 + seconds)
+    assert sent.rpc.path == GATEWAY_PATHS[method]
+    assert (sent.rpc.is_read, sent.rpc.needs_leader) == (call in READS, call != "defragment")

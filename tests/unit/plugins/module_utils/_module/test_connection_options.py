@@ -6,7 +6,9 @@
 from dataclasses import replace
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._client import open_endpoint
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import Connection
+from ansible_collections.quorum.etcd.plugins.module_utils._client.grpc import transport_grpc
 
 from tests.unit.plugins.module_utils._module.scripted_tasks import cluster_of, run_task
 from tests.unit.plugins.module_utils._operations.scripted_cluster import client_url
@@ -67,6 +69,17 @@ def test_one_responding_endpoint_is_enough(numbers, error, voters):
     cluster = cluster_of(3, stopped={1}, leader=2)
     run = run_task("etcd_member", cluster, name="m1", state="absent", endpoints=list(map(client_url, numbers)))
     assert (run.error, cluster.voters) == (error, voters)
+
+
+@pytest.mark.option("transport")
+@pytest.mark.parametrize(
+    ("transport", "name"), [("auto", "AutoTransport"), ("gateway", "GatewayTransport"), ("grpc", "GrpcTransport")]
+)
+def test_transport_selects_the_protocol(monkeypatch, transport, name):
+    monkeypatch.setattr(transport_grpc, "_import", lambda _url: (None, None))
+    monkeypatch.setattr(open_endpoint, "TransportEndpoint", lambda _connection, opened, *_others: opened)
+    opened = open_endpoint.open_endpoint("http://127.0.0.1:2379", Connection(transport=transport))
+    assert type(opened).__name__ == name
 
 
 @pytest.mark.option("root_password_file")

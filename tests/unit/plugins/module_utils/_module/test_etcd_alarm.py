@@ -7,7 +7,7 @@ from functools import partial
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.health import consistency
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm, EndpointMetrics
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data import key_usage
 
 from tests.support.accepted_codes import all_codes_but
@@ -54,6 +54,12 @@ def test_history_is_discarded_only_with_compact(options, compacted):
     assert not disarm(cluster, **options).changed
 
 
+def test_quota_is_read_from_the_metrics_if_the_status_lacks_it():
+    cluster = full(quota=0, metrics=lambda _url: EndpointMetrics(quota=100 * MIB))
+    assert disarm(cluster).changed
+    assert (cluster.alarms, cluster.sizes[2]) == (set(), 40 * MIB)
+
+
 @pytest.mark.parametrize("compact", [False, True])
 def test_alarm_stays_if_no_space_is_freed(compact):
     cluster = full(size_in_use=100 * MIB)
@@ -92,7 +98,7 @@ def test_refusal_is_overridden_only_by_its_own_code(code, build, options):
     assert disarm(cluster, **options, accept=all_codes_but(code)).refusal == code
     assert cluster.state() == before
     assert disarm(cluster, **options, accept=[code]).changed
-    assert cluster.alarms == set()
+    assert (cluster.alarms, cluster.compacted) == (set(), 0)
 
 
 @pytest.mark.parametrize(

@@ -64,6 +64,14 @@ def test_only_selected_members_above_both_thresholds_are_defragmented(options, e
     assert {member["name"] for member in run["left_alone"]} == selected - {f"m{number}" for number in expected}
 
 
+def test_membership_lock_outlasts_the_defragmentation_of_the_largest_database():
+    cluster = fragmented([100, 100, 900])
+    remaining = []
+    cluster.script("defragment", lambda: remaining.append(cluster.lease_ends - cluster.clock.now))
+    assert etcd_defrag(cluster).changed
+    assert remaining == [15 + 90]
+
+
 def test_unknown_name_is_refused():
     cluster = fragmented()
     assert etcd_defrag(cluster, members=["m2", "m9"]).refusal == "member_not_found"

@@ -111,9 +111,10 @@ def test_invalid_identity_is_refused_before_any_request(options, code):
 
 @pytest.mark.option("peer_urls")
 def test_peer_urls_of_an_existing_member_are_updated():
-    cluster = with_reachable_new_url()
-    expected = {**cluster.members, 3: replace(cluster.members[3], peer_urls=(NEW_URL,))}
-    assert etcd_member(cluster, **MOVE).changed
+    urls = (peer_url(8), peer_url(9))
+    cluster = cluster_of(3, probes={url: Probe(url, True) for url in urls})
+    expected = {**cluster.members, 3: replace(cluster.members[3], peer_urls=urls)}
+    assert etcd_member(cluster, name="m3", peer_urls=list(urls)).changed
     assert cluster.members == expected
 
 
@@ -288,6 +289,21 @@ def test_only_check_mode_assumes_that_earlier_tasks_added_the_member(check_mode,
     assert (run.ok, run.refusal, list(cluster.members)) == (check_mode, code, [1, 2, 3])
 
 
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_result_describes_the_cluster_after_the_change(check_mode):
+    run = etcd_member(cluster_of(3), check_mode=check_mode, **REMOVE_LEADER)
+    assert (run["member"], run["leader"]["name"], run["quorum"]["voters"]) == (None, "m2", 2)
+    assert [member["name"] for member in run["members"]] == ["m2", "m3"]
+
+
+def test_result_describes_the_member_after_the_change():
+    cluster = cluster_of(3, 1)
+    cluster.script("promote", lambda: setattr(cluster, "leader", 4))
+    run = etcd_member(cluster, **PROMOTE)
+    assert (run["member"]["id"], run["member"]["is_learner"], run["member"]["role"]) == ("4", False, "leader")
+    assert run.waited_for == ["cluster_unsettled"]
+
+
 def test_failure_reports_the_steps_that_were_done():
     cluster = ScriptedCluster(3, remove=["permission_denied"])
     run = etcd_member(cluster, **REMOVE_LEADER)
@@ -328,7 +344,8 @@ def test_refusal_is_overridden_only_by_its_own_code(code, build, options, voters
     assert etcd_member(cluster, **options, accept=all_codes_but(code), wait_timeout=0).refusal == code
     assert cluster.state() == before
 
-    assert etcd_member(cluster, **options, accept=[code]).changed
+    run = etcd_member(cluster, **options, accept=[code])
+    assert (run.changed, code in run.warnings) == (True, True)
     assert (cluster.voters, cluster.learners) == (voters, learners)
     assert cluster.state() != before
 

@@ -12,7 +12,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_re
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.host_files import Access, File
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.lease import lease_file
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.member import restart
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.service import dependents, static_pod
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.service import activation, dependents, static_pod
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.service.staged_files import open_change
 
 from tests.support.accepted_codes import all_codes_but
@@ -152,6 +152,7 @@ def settings(tmp_path):
     (tmp_path / "data" / "member").mkdir(parents=True)
     with open_change(str(tmp_path / "change.json"), "etcd", 0) as change:
         change.data_dir = str(tmp_path / "data")
+        change.settings_file = str(path)
         change.stage([], [File(str(path), b"new", Access(str(os.getuid()), str(os.getgid()), 0o644))], [])
     return path
 
@@ -174,6 +175,39 @@ def test_files_are_rolled_back_if_the_member_does_not_return(host, settings):
     host.on_restart = start
     run = host.etcd_restart(change_record=str(settings.with_name("change.json")), wait_timeout=1)
     assert (run.error, settings.read_text(), host.cluster.stopped) == ("rolled_back", "old", set())
+
+
+@pytest.mark.parametrize(
+    ("fault", "refusal", "error", "content"),
+    [
+        ({"stopped": {3}}, None, "rollback_failed", "old"),
+        ({"raft_indexes": {1: 90_000, 2: 90_000}}, "cluster_unsettled", None, "new"),
+    ],
+    ids=["down", "lagging"],
+)
+def test_rollback_is_verified_and_spares_a_member_that_only_lags(host, settings, fault, refusal, error, content):
+    host.on_restart = partial(vars(host.cluster).update, fault)
+    run = host.etcd_restart(change_record=str(settings.with_name("change.json")), wait_timeout=1)
+    assert (run.refusal, run.error, settings.read_text()) == (refusal, error, content)
+
+
+def test_files_are_rolled_back_if_the_process_runs_with_other_settings(host, settings, monkeypatch):
+    monkeypatch.setattr(activation, "read_environment_file", lambda _path: {"ETCD_SNAPSHOT_COUNT": "100"})
+    monkeypatch.setattr(activation, "command_line", lambda _pid: ["etcd", "--snapshot-count=5"])
+    monkeypatch.setattr(activation, "environment", lambda _pid: {})
+    run = host.etcd_restart(change_record=str(settings.with_name("change.json")))
+    assert (run.error, settings.read_text(), len(host.restarts)) == ("rolled_back", "old", 2)
+
+
+@pytest.mark.option("wait_for_return", "check_mode")
+@pytest.mark.parametrize(
+    ("options", "starts"), [({}, [("etcd", 7)]), ({"wait_for_return": False}, []), ({"check_mode": True}, [])], ids=str
+)
+def test_dependent_units_are_started_once_the_member_has_returned(host, monkeypatch, options, starts):
+    started = []
+    monkeypatch.setattr(module, "start_dependents", lambda _run, unit, seconds: started.append((unit, seconds)))
+    assert host.etcd_restart(wait_timeout=7, **options).changed
+    assert started == starts
 
 
 @pytest.mark.option("check_mode")

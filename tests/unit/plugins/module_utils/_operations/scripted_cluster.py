@@ -32,6 +32,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.en
 from .scripted_auth import ScriptedAuth
 
 CLUSTER_ID = 0xC1
+LOCK_LEASE_ID = 0x71726D2E65746364
+"""Runs of different collection versions exclude each other only if they use the same lease."""
 OK = "ok"
 LOST = "lost"
 """The change is applied, but the response is lost."""
@@ -308,10 +310,12 @@ class ScriptedEndpoint(ScriptedAuth, Endpoint):
         self._cluster.change(self.url, "move", lambda: setattr(self._cluster, "leader", target_id))
 
     def lease_grant(self, lease_id: int, ttl: int, timeout: float | None = None) -> int:
+        assert lease_id == LOCK_LEASE_ID
         self._cluster.change(self.url, "lock", lambda: self._grant(ttl))
         return lease_id
 
     def lease_revoke(self, lease_id: int, timeout: float | None = None) -> None:
+        assert lease_id == LOCK_LEASE_ID
         self._cluster.change(self.url, "unlock", lambda: setattr(self._cluster, "lease_ends", 0.0))
 
     def _grant(self, ttl: int) -> None:

@@ -8,7 +8,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.lock import MembershipLock
 
-from ..scripted_cluster import LOST, ScriptedCluster, client_url
+from ..scripted_cluster import LOST, OK, ScriptedCluster, client_url
 
 REQUEST_TIMEOUT = 5
 TTL = 15
@@ -109,6 +109,11 @@ def test_third_lost_response_in_a_row_is_an_error(cluster, endpoint, lock):
     assert (lock.is_held, lock.may_be_our_own) == (False, True)
     with pytest.raises(EtcdError):
         lock.acquire(endpoint)
+
+
+def test_successful_grant_forgets_the_lost_responses(cluster, endpoint, lock):
+    cluster.script("lock", errors.TIMEOUT, errors.TIMEOUT, OK, errors.TIMEOUT)
+    assert [lock.acquire(endpoint) for _attempt in range(4)] == [False, False, True, False]
 
 
 @pytest.mark.parametrize("code", [errors.NO_SPACE, errors.CORRUPT_CLUSTER])
