@@ -9,6 +9,7 @@ from functools import partial
 
 from .data_faults import DATA_FAULTS
 from .fault import Fault
+from .option_faults import OPTION_FAULTS
 from .step_faults import STEP_FAULTS
 from .value_faults import VALUE_FAULTS
 
@@ -430,4 +431,14 @@ TRAFFIC = (
     ),
 )
 
-FAULTS = (*ARITHMETIC, *PLANNER, *APPLY_LOOP, *EXHAUSTIVE_CHECK, *TRAFFIC, *STEP_FAULTS, *VALUE_FAULTS, *DATA_FAULTS)
+FAULTS = (
+    *ARITHMETIC,
+    *PLANNER,
+    *APPLY_LOOP,
+    *EXHAUSTIVE_CHECK,
+    *TRAFFIC,
+    *STEP_FAULTS,
+    *VALUE_FAULTS,
+    *DATA_FAULTS,
+    *OPTION_FAULTS,
+)

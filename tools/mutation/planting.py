@@ -20,6 +20,7 @@ from tempfile import TemporaryDirectory
 from . import step_faults
 from .data_faults import DATA_FAULTS
 from .fault import Fault
+from .option_faults import OPTION_FAULTS
 
 ROOT = Path(__file__).resolve().parents[2]
 NOT_COPIED = {ROOT / name for name in (".git", ".venv", ".ansible", ".cache", ".hypothesis", "build", "tests/output")}
@@ -88,8 +89,13 @@ PARTS = (
     ),
     Part("The role's steps", step_faults.DIRECTORY, ((STEP_TESTS,),)),
 )
-# It overlaps the directories above, so its faults are selected by their list.
+# These overlap the directories above, so their faults are selected by their lists.
 DATA_PART = Part("Deletion and replacement", "plugins/module_utils", ((f"{UNIT}/_operations", f"{UNIT}/_module"),))
+OPTION_PART = Part(
+    "Options and requests",
+    "plugins/module_utils",
+    ((f"{UNIT}/_operations/cluster/test_lock.py", f"{UNIT}/_module/test_etcd_member.py"), (f"{UNIT}/_module",)),
+)
 
 ALL_PASSED, SOME_FAILED = 0, 1
 FAILURE = re.compile(r"(?:FAILED|ERROR) (tests/.+?::.+?)(?: - .*)?")
@@ -167,6 +173,8 @@ def first_failure(checkout: Path, arguments: Sequence[str], seconds: float) -> s
 def part_of(fault: Fault) -> Part:
     if fault in DATA_FAULTS:
         return DATA_PART
+    if fault in OPTION_FAULTS:
+        return OPTION_PART
     return next(part for part in PARTS if fault.file.startswith(f"{part.directory}/"))
 
 
