@@ -49,6 +49,11 @@ def run_task(module, cluster, check_mode=False, **options):
     return run
 
 
+def among_unrelated(code):
+    """Returns a value for `accept` that has the code between two that no module on a scripted cluster reads."""
+    return ["ca_lost", code, "v2_keys"]
+
+
 def about(seconds):
     """Matches the duration of a wait, which ends with the first poll after its timeout."""
     return pytest.approx(seconds + 0.5, abs=0.5)

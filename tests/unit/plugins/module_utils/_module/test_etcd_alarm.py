@@ -12,7 +12,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.data impor
 
 from tests.support.accepted_codes import all_codes_but
 from tests.unit.plugins.module_utils._module.host_leases import give_lease
-from tests.unit.plugins.module_utils._module.scripted_tasks import about, cluster_of, run_task
+from tests.unit.plugins.module_utils._module.scripted_tasks import about, among_unrelated, cluster_of, run_task
 
 etcd_alarm = partial(run_task, "etcd_alarm")
 disarm = partial(etcd_alarm, state="absent")
@@ -97,7 +97,7 @@ def test_refusal_is_overridden_only_by_its_own_code(code, build, options):
     before = cluster.state()
     assert disarm(cluster, **options, accept=all_codes_but(code)).refusal == code
     assert cluster.state() == before
-    assert disarm(cluster, **options, accept=[code]).changed
+    assert disarm(cluster, **options, accept=among_unrelated(code)).changed
     assert (cluster.alarms, cluster.compacted) == (set(), 0)
 
 

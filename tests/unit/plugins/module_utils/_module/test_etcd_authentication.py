@@ -8,7 +8,7 @@ from functools import partial
 import pytest
 
 from tests.support.accepted_codes import all_codes_but
-from tests.unit.plugins.module_utils._module.scripted_tasks import about, cluster_of, run_task
+from tests.unit.plugins.module_utils._module.scripted_tasks import about, among_unrelated, cluster_of, run_task
 
 PASSWORD = "password-of-root"
 OLD = "old-root-password"
@@ -63,7 +63,7 @@ def test_refusal_is_overridden_only_by_its_own_code(code, build):
     cluster = build()
     assert etcd_authentication(cluster, accept=all_codes_but(code)).refusal == code
     assert cluster.state() == build().state()
-    assert etcd_authentication(cluster, accept=[code]).changed
+    assert etcd_authentication(cluster, accept=among_unrelated(code)).changed
     assert_enabled(cluster)
 
 

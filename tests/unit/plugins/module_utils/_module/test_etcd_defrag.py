@@ -4,12 +4,14 @@
 """The options of etcd_defrag, and their effect on the cluster."""
 
 from functools import partial
+from unittest import mock
 
 import pytest
 
 from tests.support.accepted_codes import all_codes_but
 from tests.unit.plugins.module_utils._module.host_leases import give_lease
-from tests.unit.plugins.module_utils._module.scripted_tasks import about, cluster_of, run_task
+from tests.unit.plugins.module_utils._module.scripted_tasks import about, among_unrelated, cluster_of, run_task
+from tests.unit.plugins.module_utils._operations.scripted_cluster import ScriptedEndpoint
 
 etcd_defrag = partial(run_task, "etcd_defrag")
 
@@ -72,6 +74,12 @@ def test_membership_lock_outlasts_the_defragmentation_of_the_largest_database():
     assert remaining == [15 + 90]
 
 
+def test_timeout_of_the_request_grows_with_the_database():
+    with mock.patch.object(ScriptedEndpoint, "defragment") as defragment:
+        assert etcd_defrag(fragmented([100, 100, 900]), members=["m3"]).changed
+    defragment.assert_called_once_with(timeout=30 + 90)
+
+
 def test_unknown_name_is_refused():
     cluster = fragmented()
     assert etcd_defrag(cluster, members=["m2", "m9"]).refusal == "member_not_found"
@@ -103,7 +111,7 @@ def test_refusal_is_overridden_only_by_its_own_code(code, build, options):
     cluster = build()
     assert etcd_defrag(cluster, **options, accept=all_codes_but(code)).refusal == code
     assert defragmented(cluster) == []
-    assert etcd_defrag(cluster, **options, accept=[code]).changed
+    assert etcd_defrag(cluster, **options, accept=among_unrelated(code)).changed
     assert defragmented(cluster) == cluster.voters
 
 

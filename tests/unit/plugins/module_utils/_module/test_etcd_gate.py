@@ -8,7 +8,7 @@ from functools import partial
 import pytest
 
 from tests.support.accepted_codes import all_codes_but
-from tests.unit.plugins.module_utils._module.scripted_tasks import about, cluster_of, run_task
+from tests.unit.plugins.module_utils._module.scripted_tasks import about, among_unrelated, cluster_of, run_task
 
 etcd_gate = partial(run_task, "etcd_gate")
 
@@ -69,7 +69,7 @@ def test_interruption_of_two_voters_is_allowed_only_by_its_own_code():
     stoppable = partial(etcd_gate, cluster, state="stoppable", name="m1")
     assert stoppable(accept=all_codes_but("would_lose_quorum")).refusal == "would_lose_quorum"
     assert cluster.leader == 1
-    assert stoppable(accept=["would_lose_quorum"]).changed
+    assert stoppable(accept=among_unrelated("would_lose_quorum")).changed
     assert cluster.leader == 2
 
 

@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm, Probe
 
 from tests.support.accepted_codes import all_codes_but
-from tests.unit.plugins.module_utils._module.scripted_tasks import about, cluster_of, run_task
+from tests.unit.plugins.module_utils._module.scripted_tasks import about, among_unrelated, cluster_of, run_task
 from tests.unit.plugins.module_utils._operations.scripted_cluster import ScriptedCluster, client_url, peer_url
 
 etcd_member = partial(run_task, "etcd_member")
@@ -109,6 +109,13 @@ def test_invalid_identity_is_refused_before_any_request(options, code):
     assert cluster.calls == []
 
 
+def test_member_with_an_invalid_name_can_be_removed():
+    cluster = ScriptedCluster(3)
+    cluster.members[3] = replace(cluster.members[3], name="a,b")
+    assert etcd_member(cluster, name="a,b", state="absent").changed
+    assert cluster.voters == [1, 2]
+
+
 @pytest.mark.option("peer_urls")
 def test_peer_urls_of_an_existing_member_are_updated():
     urls = (peer_url(8), peer_url(9))
@@ -179,18 +186,19 @@ def test_half_of_the_voters_is_no_quorum(voters, stopped, options, code, size):
 
 @pytest.mark.option("release")
 @pytest.mark.parametrize(
-    ("release", "code", "learners"),
+    ("release", "code", "size"),
     [
-        (None, None, [4]),
-        ("3.5.30", None, [4]),
-        ("3.4.40", "version_unsupported", []),
-        ("3.7.3", "version_unsupported", []),
+        (None, None, 4),
+        ("3.5.30", None, 4),
+        ("3.4.40", "version_unsupported", 3),
+        ("3.7.3", "version_unsupported", 3),
     ],
 )
-def test_release_must_be_able_to_join(release, code, learners):
+@pytest.mark.parametrize("learner", [True, False])
+def test_release_must_be_able_to_join(release, code, size, learner):
     cluster = ScriptedCluster(3)
-    assert etcd_member(cluster, **ADD, release=release).refusal == code
-    assert cluster.learners == learners
+    assert etcd_member(cluster, **ADD, release=release, learner=learner).refusal == code
+    assert len(cluster.members) == size
 
 
 @pytest.mark.parametrize("option", ["password", "previous_password"])
@@ -344,7 +352,7 @@ def test_refusal_is_overridden_only_by_its_own_code(code, build, options, voters
     assert etcd_member(cluster, **options, accept=all_codes_but(code), wait_timeout=0).refusal == code
     assert cluster.state() == before
 
-    run = etcd_member(cluster, **options, accept=[code])
+    run = etcd_member(cluster, **options, accept=among_unrelated(code))
     assert (run.changed, code in run.warnings) == (True, True)
     assert (cluster.voters, cluster.learners) == (voters, learners)
     assert cluster.state() != before

@@ -17,7 +17,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.service.st
 
 from tests.support.accepted_codes import all_codes_but
 from tests.unit.plugins.module_utils._module.host_leases import give_lease
-from tests.unit.plugins.module_utils._module.scripted_tasks import about, cluster_of, run_task
+from tests.unit.plugins.module_utils._module.scripted_tasks import about, among_unrelated, cluster_of, run_task
+from tests.unit.plugins.module_utils._operations.scripted_cluster import peer_url
 
 UNTESTED_OPTIONS = {"stall_timeout": "It limits only the waits of a promotion, and a restart promotes no member."}
 
@@ -104,7 +105,7 @@ def test_one_of_two_voters_is_restarted_only_with_its_own_code(host):
     host.cluster = cluster_of(2)
     assert host.etcd_restart("m2", accept=all_codes_but("would_lose_quorum")).refusal == "would_lose_quorum"
     assert host.restarts == []
-    assert host.etcd_restart("m2", accept=["would_lose_quorum"]).changed
+    assert host.etcd_restart("m2", accept=among_unrelated("would_lose_quorum")).changed
     assert host.restarts == [("etcd", 1)]
 
 
@@ -189,6 +190,15 @@ def test_rollback_is_verified_and_spares_a_member_that_only_lags(host, settings,
     host.on_restart = partial(vars(host.cluster).update, fault)
     run = host.etcd_restart(change_record=str(settings.with_name("change.json")), wait_timeout=1)
     assert (run.refusal, run.error, settings.read_text()) == (refusal, error, content)
+
+
+def test_new_peer_url_is_rolled_back_while_the_old_one_is_registered(host, settings, monkeypatch):
+    urls = {"old": peer_url(3), "new": peer_url(9)}
+    variable = "ETCD_INITIAL_ADVERTISE_PEER_URLS"
+    monkeypatch.setattr(activation, "read_environment_file", lambda _path: {variable: urls[settings.read_text()]})
+    monkeypatch.setattr(activation, "_listens", lambda _url: False)
+    run = host.etcd_restart(change_record=str(settings.with_name("change.json")))
+    assert (run.error, settings.read_text()) == ("rolled_back", "old")
 
 
 def test_files_are_rolled_back_if_the_process_runs_with_other_settings(host, settings, monkeypatch):

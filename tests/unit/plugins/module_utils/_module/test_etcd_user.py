@@ -83,6 +83,7 @@ def test_user_changes_its_own_password_and_can_repeat_the_task():
         ({}, {"reader"}),
         ({"roles": []}, set()),
         ({"roles": ["writer"]}, {"writer"}),
+        ({"roles": ["writer"], "no_password_changes": True, "update_password": "on_create"}, {"writer"}),
         ({"roles": ["writer"], "append": True}, {"reader", "writer"}),
     ],
     ids=str,

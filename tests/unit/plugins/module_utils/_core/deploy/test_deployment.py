@@ -305,6 +305,20 @@ def test_removal_is_not_offered_for_an_unreachable_member_outside_the_group_that
     assert "quorum.etcd.remove" not in playbook_step(found)
 
 
+@pytest.mark.parametrize(("release", "code"), [("3.6.16", "raft_files_unread"), ("3.5.1", "version_bug")])
+def test_version_of_a_new_member_is_accepted_only_by_its_own_code(release, code):
+    observed = cluster(*voters(3), version="3.5.30")
+    hosts = (running("m1"), running("m2"), running("m3"), fresh("m4", release=release))
+    assert verdict(observed, *hosts, consents=Overrides(accept=frozenset(all_codes_but(code)))) == code
+    assert verdict(observed, *hosts, consents=Overrides(accept=frozenset({code}))).startswith("add_learner m4")
+
+
+def test_no_code_lets_a_join_risk_the_quorum():
+    hosts = (running("m1"), running("m2"), fresh("m4"))
+    consents = Overrides(accept=frozenset(all_codes_but("data_lost")))
+    assert verdict(cluster(*voters(3, dead_ones=1)), *hosts, consents=consents) == "would_lose_quorum"
+
+
 def test_a_dead_host_is_replaced_by_another():
     observed = cluster(*voters(3, dead_ones=1))
     hosts = (running("m1"), running("m2"), fresh("m4"))

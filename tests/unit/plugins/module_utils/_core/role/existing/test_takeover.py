@@ -8,6 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.units import directives_of
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.adopted_variables import adopted_variables
+from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.adoption import saved_variables
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.existing.takeover import (
     check_losses,
     takeover_notes,
@@ -162,3 +163,11 @@ def test_a_deployment_is_refused_if_its_settings_would_not_apply(name, value, is
     found = [one.code for one in host_prerequisites.host_preflight(Run(own=own).context(), list)]
     assert found == (["settings_overridden"] if is_refused else [])
     assert list(host_prerequisites.host_preflight(Run("restart", own=own).context(), list)) == []
+
+
+def test_a_value_that_only_half_of_the_hosts_have_is_not_saved_for_the_group():
+    run = Run("adopt")
+    run.variables["groups"]["etcd"] = ["h1", "h2"]
+    for host in ("h1", "h2"):
+        run.of[host]["options"]["adopted"] = {"data_dir": {"value": f"/{host}", "is_default": False}}
+    assert saved_variables(run.context())["groups"]["etcd"] == {}
