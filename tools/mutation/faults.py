@@ -320,7 +320,7 @@ APPLY_LOOP = (
     ),
     in_waiting(
         "a learner without progress is waited for to the end",
-        "        if not stall.is_stalled(watch, cluster, learner_id, now, self._stall_timeout):\n",
+        "        if not learner_progress.is_stalled(watch, cluster, learner_id, now, self._stall_timeout):\n",
         "        if True:\n",
     ),
 )
