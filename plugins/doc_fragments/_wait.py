@@ -25,6 +25,7 @@ options:
     description:
       - Time in seconds after which the module fails if a learner makes no progress, even if O(wait_timeout) has not
         expired. It also limits the wait for a learner to which the voting members cannot connect.
+      - Applies only while a task waits to promote a learner.
       - A learner makes progress while it is receiving a snapshot from the leader, or while its Raft index advances.
       - While a learner may be loading the database, or if the leader serves no metrics, this timeout is extended by one
         second per 10 MiB of database size.

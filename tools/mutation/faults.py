@@ -80,7 +80,7 @@ PLANNER = (
     ),
     in_plans(
         "a dead learner is promoted",
-        "            lambda: promotion.learner_live(cluster, target),\n",
+        "            lambda: promotion.learner_live(cluster, target, goal.accept),\n",
         "",
     ),
     in_plans(
@@ -110,7 +110,7 @@ PLANNER = (
     ),
     in_plans(
         "two members join at once",
-        "            lambda: pending_changes.no_pending_join(cluster, step, None),\n",
+        "            *pending_changes.pending_join_checks(cluster, step),\n",
         "",
     ),
     in_plans(
@@ -156,7 +156,7 @@ PLANNER = (
     ),
     in_plans(
         "a voter is removed while another one is still joining",
-        "            lambda: pending_changes.no_pending_join(cluster, remove, target),\n",
+        "            *pending_changes.pending_join_checks(cluster, remove, target),\n",
         "",
     ),
     in_plans(
@@ -187,7 +187,7 @@ PLANNER = (
     ),
     in_decision(
         "no learner is proven to follow",
-        "    if status is None or lag_of(cluster, status) > READY_LAG:\n",
+        "    if lag_of(cluster, status) > READY_LAG and codes.LEARNER_NOT_READY not in goal.accept:\n",
         "    if True:\n",
     ),
     in_promotion(
@@ -300,7 +300,7 @@ APPLY_LOOP = (
     ),
     in_liveness(
         "a learner that is cut off counts as one that follows",
-        "    replicated = is_same_member and status.raft_index >= newest.raft_index\n",
+        "    replicated = is_same_member and status.raft_index >= wanted_index\n",
         "    replicated = is_same_member\n",
     ),
     in_observe(

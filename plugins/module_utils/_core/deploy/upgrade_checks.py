@@ -196,8 +196,10 @@ def check_v2_keys(request: UpgradeRequest, members: t.Sequence[Member]) -> Refus
     changing_minor = request.changing_minor(members)
     by_member = [(member, request.raft_files_of(member).v2_keys) for member in changing_minor]
     listed = "; ".join(sorted(f"{member.label} ({', '.join(keys)})" for member, keys in by_member if keys))
-    if not listed:
-        return _check_files_read(request, changing_minor)
+    unread = _check_files_read(request, changing_minor)
+    # Snapshots fix the listed entries, which must not hide files that were not read.
+    if not listed or (unread and request.takes_snapshots):
+        return unread
     return request.refused(
         codes.V2_KEYS,
         f"it does not start with keys in the v2 store, which exist on {listed}",

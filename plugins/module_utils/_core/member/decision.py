@@ -177,13 +177,18 @@ def baseline_peer_url(cluster: Cluster, member_id: int, peer_urls: tuple[str, ..
 
 
 def learner_to_verify(cluster: Cluster, goal: Goal) -> Member | None:
-    """Returns the learner whose liveness must be verified before its promotion; None until it has caught up."""
+    """Returns the learner whose liveness must be verified before its promotion.
+
+    Returns None until it has caught up, unless its lag is accepted.
+    """
     if goal.state != PROMOTED:
         return None
     target = find(cluster, goal.identity, updates_urls=False)
     if not isinstance(target, Member) or target.is_voter or not cluster.has_quorum:
         return None
     status = cluster.status_of(target.member_id)
-    if status is None or lag_of(cluster, status) > READY_LAG:
+    if status is None:
+        return None
+    if lag_of(cluster, status) > READY_LAG and codes.LEARNER_NOT_READY not in goal.accept:
         return None
     return target

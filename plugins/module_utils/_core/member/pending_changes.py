@@ -10,7 +10,7 @@ from __future__ import annotations
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import Advice, Text, advise
-from ..refusals.refusal import Refusal, Stall
+from ..refusals.refusal import Check, Refusal, Stall
 from ..state.model import Cluster, Member
 from ..state.quorum import is_catching_up, quorum_of
 from ..state.steps import ADD_LEARNER, ADD_VOTER, REMOVE, Step
@@ -19,20 +19,28 @@ from ..state.steps import ADD_LEARNER, ADD_VOTER, REMOVE, Step
 STALLED_JOIN_SECONDS = 15.0
 
 
-def no_pending_join(cluster: Cluster, step: Step, target: Member | None) -> Refusal | None:
-    """Refuses a change while a member is joining, unless the change is to a joining member."""
-    if target is not None and (target.is_learner or not target.is_started) and step.action != ADD_LEARNER:
+def pending_join_checks(cluster: Cluster, step: Step, target: Member | None = None) -> tuple[Check, ...]:
+    """Returns the checks that no member is joining; none if the change is to a joining member.
+
+    They are separate so that accepting one refusal does not accept the other.
+    """
+    if target is not None and (target.is_learner or not target.is_started):
+        return ()
+    return (lambda: no_learner(cluster, step), lambda: no_unstarted_voter(cluster, step))
+
+
+def no_learner(cluster: Cluster, step: Step) -> Refusal | None:
+    """Refuses a change while a learner has not been promoted."""
+    if not cluster.learners:
         return None
-    if cluster.learners:
-        learner = cluster.learners[0]
-        return Refusal(
-            codes.ANOTHER_LEARNER,
-            f"cannot {step}: {learner.label} is a learner that has not been promoted yet",
-            _join_remedy(cluster, step, learner),
-            before=quorum_of(cluster),
-            stall=_join_stall(cluster, step, learner),
-        )
-    return no_unstarted_voter(cluster, step)
+    learner = cluster.learners[0]
+    return Refusal(
+        codes.ANOTHER_LEARNER,
+        f"cannot {step}: {learner.label} is a learner that has not been promoted yet",
+        _join_remedy(cluster, step, learner),
+        before=quorum_of(cluster),
+        stall=_join_stall(cluster, step, learner),
+    )
 
 
 def no_unstarted_voter(cluster: Cluster, step: Step) -> Refusal | None:

@@ -7,6 +7,8 @@
 
 from __future__ import annotations
 
+import typing as t
+
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import Advice, Text, advise
@@ -92,15 +94,17 @@ def learner_started(cluster: Cluster, target: Member) -> Refusal | None:
     )
 
 
-def learner_live(cluster: Cluster, target: Member) -> Refusal | None:
+def learner_live(cluster: Cluster, target: Member, accept: t.Container[str]) -> Refusal | None:
     """Refuses to promote a learner that is unhealthy, or that no longer receives raft entries.
 
     etcd would promote a learner that caught up and then died, which loses quorum if another member is down.
     """
     problem = diagnosis(cluster, target)
+    # Unless the lag is accepted, learner_ready waits for a learner that is behind, and notices a stall.
+    is_awaited = _is_behind(cluster, target) and codes.LEARNER_NOT_READY not in accept
     if problem and problem.kind != LAGGING:
         description = problem.description
-    elif _is_behind(cluster, target) or target.member_id in cluster.live_learner_ids:
+    elif is_awaited or target.member_id in cluster.live_learner_ids:
         return None
     elif delaying_disks(cluster, target):
         description = "responds, but a slow disk delays its raft entries"
@@ -198,7 +202,10 @@ def promotion_keeps_quorum(cluster: Cluster, step: Step, target: Member) -> Refu
     """Refuses a promotion after which the healthy members would not be a quorum."""
     before = quorum_of(cluster)
     verified = is_healthy(cluster, target) and target.member_id in cluster.live_learner_ids
-    if verified:
+    if _is_behind(cluster, target):
+        after = Quorum(before.voters + 1, before.healthy)
+        reason = "a learner that has not caught up counts as down"
+    elif verified:
         after = Quorum(before.voters + 1, before.healthy + 1)
         reason = ""
     else:

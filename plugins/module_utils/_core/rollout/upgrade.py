@@ -115,7 +115,7 @@ class _Upgrade:
             lambda: upgrade_checks.run_check(request, upgrade_checks.WITHOUT_AUTHENTICATION, pending),
             lambda: upgrade_checks.run_check(request, upgrade_checks.NEW_ENOUGH, pending),
             self._check_known_bugs,
-            lambda: pending_changes.no_pending_join(cluster, step, None),
+            *pending_changes.pending_join_checks(cluster, step),
             lambda: next(filter(None, (gate.may_stop(cluster, member) for member in pending)), None),
             lambda: gate.all_healthy(cluster, cluster.members),
             lambda: upgrade_checks.run_check(request, upgrade_checks.KNOWN_VERSION, pending),
@@ -135,13 +135,18 @@ class _Upgrade:
         cluster_checks: tuple[tuple[str, Check], ...] = (
             ("no downgrade is on", lambda: pending_changes.no_downgrade(cluster, step)),
             (f"{request.release} is a sound release", self._check_known_bugs),
-            ("no member is joining", lambda: pending_changes.no_pending_join(cluster, step, None)),
+            ("no member is joining", lambda: self._check_joins(step, accept)),
             ("its members are those of the group", lambda: self._check_hosts(pending, accept)),
         )
         return (
             *(upgrade_checks.finding_of("", title, check(), accept) for title, check in cluster_checks),
             *upgrade_checks.findings(request, pending, accept),
         )
+
+    def _check_joins(self, step: Step, accept: t.Container[str]) -> Refusal | None:
+        """Returns the first refusal for a joining member that is not accepted."""
+        verdict = run_checks(pending_changes.pending_join_checks(self.request.cluster, step), accept)
+        return verdict if isinstance(verdict, Refusal) else None
 
     def _check_hosts(self, pending: tuple[Member, ...], accept: t.Container[str]) -> Refusal | None:
         request = self.request

@@ -18,6 +18,7 @@ from ..._client.errors import EtcdError
 from ..._client.net.addresses import InvalidEndpoint, parse_endpoint
 from ..._client.parallel import in_parallel
 from ..._core.state.model import BROKEN, OTHER_MEMBER, Cluster, Member, PeerView, Probe, Status
+from ..._core.state.quorum import READY_LAG
 from .endpoint_pool import SHORT_TIMEOUT_SECONDS, EndpointPool
 
 # A live learner applies an entry within one or two heartbeats; a partitioned one never does.
@@ -113,15 +114,19 @@ def with_live_learner(pool: EndpointPool, cluster: Cluster, learner: Member, che
         alarms = cluster.alarms if check_mode else leader.alarms()
         newest = leader.status()
         status = endpoint.status()
+        wanted_index = newest.raft_index
+        if wanted_index - status.raft_index > READY_LAG:
+            # A learner that is far behind cannot reach the new entry in time, so any progress counts.
+            wanted_index = status.raft_index + 1
         deadline = time.monotonic() + REPLICATION_TIMEOUT_SECONDS
-        while status.raft_index < newest.raft_index and time.monotonic() < deadline:
+        while status.raft_index < wanted_index and time.monotonic() < deadline:
             time.sleep(_POLL_SECONDS)
             status = endpoint.status()
     except EtcdError:
         return cluster
     # Behind a load balancer, another member may have responded.
     is_same_member = (status.cluster_id, status.member_id) == (cluster.cluster_id, learner.member_id)
-    replicated = is_same_member and status.raft_index >= newest.raft_index
+    replicated = is_same_member and status.raft_index >= wanted_index
     live = (*cluster.live_learner_ids, learner.member_id) if replicated else cluster.live_learner_ids
     return replace(
         cluster,

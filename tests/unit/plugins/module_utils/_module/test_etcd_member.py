@@ -8,6 +8,7 @@ from functools import partial
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm, Probe
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster import liveness
 
 from tests.support.accepted_codes import all_codes_but
 from tests.unit.plugins.module_utils._module.scripted_tasks import about, among_unrelated, cluster_of, run_task
@@ -25,6 +26,12 @@ REMOVE_LEADER = {"name": "m1", "state": "absent"}
 
 def with_lagging_learner():
     return cluster_of(3, 1, raft_indexes={1: 2000, 2: 2000, 3: 2000})
+
+
+def with_learner_catching_up():
+    cluster = with_lagging_learner()
+    cluster.catching_up.add(4)
+    return cluster
 
 
 def with_reachable_new_url():
@@ -336,7 +343,7 @@ OVERRIDABLE = [
     ("member_unstarted", with_unstarted_voter, REMOVE, [1, 2, 4], []),
     ("member_unstarted", lambda: with_unstarted_voter(learners=1), PROMOTE, [1, 2, 3, 4, 5], []),
     ("learner_not_live", lambda: cluster_of(3, 1, stopped={4}), PROMOTE, [1, 2, 3, 4], []),
-    ("learner_not_ready", with_lagging_learner, PROMOTE, [1, 2, 3, 4], []),
+    ("learner_not_ready", with_learner_catching_up, PROMOTE, [1, 2, 3, 4], []),
     ("peer_url_unreachable", lambda: cluster_of(3, 1, up_at={(2, 4): float("inf")}), PROMOTE, [1, 2, 3, 4], []),
     ("peer_url_unreachable", lambda: cluster_of(3), MOVE, [1, 2, 3], []),
     ("version_bug", lambda: cluster_of(3), {**ADD, "release": "3.5.1"}, [1, 2, 3], [4]),
@@ -358,13 +365,29 @@ def test_refusal_is_overridden_only_by_its_own_code(code, build, options, voters
     assert cluster.state() != before
 
 
-@pytest.mark.xfail(reason="no_pending_join returns only the first of its two refusals")
 @pytest.mark.parametrize("options", [ADD, REMOVE], ids=["add", "remove"])
 def test_accepting_a_learner_does_not_accept_an_unstarted_voter(options):
     cluster = with_unstarted_voter(learners=1)
     before = cluster.state()
     assert etcd_member(cluster, **options, accept=["another_learner"], wait_timeout=0).refusal == "member_unstarted"
     assert cluster.state() == before
+
+
+def test_accepting_the_lag_does_not_accept_a_learner_that_receives_nothing(monkeypatch):
+    monkeypatch.setattr(liveness, "REPLICATION_TIMEOUT_SECONDS", 0)
+    cluster = with_lagging_learner()
+    run = etcd_member(cluster, **PROMOTE, accept=all_codes_but("learner_not_live"), wait_timeout=0)
+    assert (run.refusal, cluster.learners) == ("learner_not_live", [4])
+
+    assert etcd_member(cluster, **PROMOTE, accept=["learner_not_ready", "learner_not_live"]).changed
+    assert cluster.voters == [1, 2, 3, 4]
+
+
+def test_accepting_the_lag_does_not_count_the_learner_towards_quorum():
+    cluster = with_learner_catching_up()
+    cluster.stopped.add(3)
+    run = etcd_member(cluster, **PROMOTE, accept=all_codes_but("would_lose_quorum"), wait_timeout=0)
+    assert (run.refusal, cluster.learners) == ("would_lose_quorum", [4])
 
 
 def test_accepted_quorum_loss_does_not_hide_an_earlier_loss():

@@ -117,6 +117,8 @@ class ScriptedCluster:
         self.confirms_lists = True
         self.raft_indexes: dict[int, int] = {}
         """By member ID; the default is 50."""
+        self.catching_up: set[int] = set()
+        """The IDs of the members that receive one more entry before each status request."""
         self.queried_non_members: list[int] = []
         """The IDs of non-members that received a status request."""
         self.version = "3.5.30"
@@ -260,6 +262,9 @@ class ScriptedEndpoint(ScriptedAuth, Endpoint):
         self._log_in()
         is_learner = self._cluster.members[self._number].is_learner
         index = self._cluster.raft_indexes.get(self._number, 50)
+        if self._number in self._cluster.catching_up:
+            index += 1
+            self._cluster.raft_indexes[self._number] = index
         return Status(
             CLUSTER_ID,
             self._number,

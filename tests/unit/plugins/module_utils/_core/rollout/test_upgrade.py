@@ -355,6 +355,13 @@ def test_v2_reads_block_3_6_and_are_fixed_by_snapshots():
     assert verdict(of("3.4.23", "3.4.23", "3.4.23"), "3.5.34", files(LOOKED_AT, LOOKED_AT, LOOKED_AT)) == "m2 m3 m1"
 
 
+def test_snapshots_for_one_member_do_not_hide_the_unread_files_of_another():
+    hosts = files(LOOKED_AT, RaftFiles(), None)
+    assert upgrade(FIVE, hosts, "3.6.16", takes_snapshots=True).code == "raft_files_unread"
+    assert isinstance(upgrade(FIVE, hosts, "3.6.16", takes_snapshots=True, accept=("raft_files_unread",)), Deployment)
+    assert verdict(FIVE, "3.6.16", hosts, accept=("raft_files_unread",)) == "v2_requests_in_log"
+
+
 def test_v2_keys_block_3_6_even_with_snapshots():
     held = files(LOOKED_AT, RaftFiles(v2_keys=("/foo",)), RaftFiles())
     found = upgrade(FIVE, held, "3.6.16", takes_snapshots=True)
