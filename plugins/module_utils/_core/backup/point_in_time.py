@@ -17,6 +17,7 @@ from ..records.snapshots import LogData
 from ..refusals import refusal as codes
 from ..refusals.advice import joined
 from ..refusals.refusal import Refusal
+from ..state.quorum import Quorum
 
 END = "end"
 _WITHOUT_REPLAY = "To restore the backup as it is, unset etcd_cluster_restore_until."
@@ -75,11 +76,18 @@ def _is_of(backup: Backup, log: LogData) -> bool:
 
 
 def _committed(log: LogData, logs: t.Sequence[LogData]) -> int:
-    same = [one for one in logs if one["last_term"] == log["last_term"]]
-    ends = {one["member_id"]: one["last_index"] for one in same if one["member_id"] in log["voters"]}
-    on_quorum = sorted(ends.values(), reverse=True)[len(log["voters"]) // 2 :]
-    known = [*on_quorum, *(min(one["commit"], one["last_index"]) for one in same)]
-    return max(log["commit"], min(log["last_index"], max(known)))
+    """Returns the last entry of `log` that is on a quorum, or that a log of the same term records as committed."""
+    same_term = [other for other in logs if other["last_term"] == log["last_term"]]
+    ends = {other["member_id"]: other["last_index"] for other in same_term if other["member_id"] in log["voters"]}
+    on_quorum = [index for index in ends.values() if _is_on_quorum(index, ends.values(), len(log["voters"]))]
+    recorded = [min(other["commit"], other["last_index"]) for other in same_term]
+    return max(log["commit"], min(log["last_index"], max([*on_quorum, *recorded])))
+
+
+def _is_on_quorum(index: int, ends: t.Iterable[int], voters: int) -> bool:
+    """Returns whether a quorum has the entry. `ends` has the last index of each voting member whose log is known."""
+    copies = sum(1 for end in ends if end >= index)
+    return Quorum(voters, copies).holds
 
 
 def _no_log(backup: Backup, logs: t.Sequence[tuple[str, LogData]], kept: t.Sequence[tuple[str, LogData]]) -> Refusal:

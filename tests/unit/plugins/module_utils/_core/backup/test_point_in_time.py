@@ -49,6 +49,24 @@ def test_end_is_the_last_entry_that_is_known_to_be_committed(logs, expected):
 
 
 @pytest.mark.parametrize(
+    ("size", "last_indexes", "committed"),
+    [
+        (2, [22], 10),
+        (2, [22, 21], 21),
+        (4, [24, 23], 10),
+        (4, [24, 23, 22], 22),
+        (4, [21, 22, 23, 24], 22),
+        (5, [24, 23], 10),
+        (5, [24, 23, 22], 22),
+    ],
+)
+def test_an_entry_is_committed_once_more_than_half_of_the_voters_have_it(size, last_indexes, committed):
+    voters = [f"a{number}" for number in range(1, size + 1)]
+    logs = [log(number, last_index, 10, voters=voters) for number, last_index in enumerate(last_indexes, 1)]
+    assert choose(*logs)[0] == committed
+
+
+@pytest.mark.parametrize(
     ("until", "expected"),
     [("7", "invalid_variable"), ("8", (8, ["h1"])), ("19", (19, ["h1"])), ("20", "entry_not_committed")],
 )

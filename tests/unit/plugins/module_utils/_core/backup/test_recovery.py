@@ -85,6 +85,19 @@ def test_recoverable_quorum_names_the_members_to_start():
     assert "Start m2" in playbook_step(found)
 
 
+@pytest.mark.parametrize(
+    ("size", "intact", "expected"),
+    [(2, 1, "recover m1"), (2, 2, "quorum_can_return"), (4, 2, "recover m1"), (4, 3, "quorum_can_return")],
+)
+def test_half_of_the_voters_cannot_regain_quorum(size, intact, expected):
+    hosts = [left(member.name, members=FOUR[:size]) for member in FOUR[:intact]]
+    assert verdict(hosts, "m1") == expected
+
+
+def test_a_learner_does_not_count_towards_a_returning_quorum():
+    assert verdict([left(name, members=WITH_LEARNER) for name in ("m1", "m4")], "m1") == "recover m1"
+
+
 def test_refusal_points_to_the_logs_if_all_members_run():
     found = refused([left("m1", running=True), left("m2", running=True)])
     assert found.code == "quorum_can_return"
@@ -241,6 +254,7 @@ def test_unstarted_restored_member_is_behind_started_ones():
     ("members", "read", "is_possible"),
     [
         (THREE, 1, True),
+        (FOUR, 1, True),
         (FOUR, 2, False),
         (FIVE, 2, True),
         (FIVE, 3, False),

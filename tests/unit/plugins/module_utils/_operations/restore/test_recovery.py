@@ -15,6 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.ex
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import recovery
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.recovery import decide
 
+from tests.unit.plugins.module_utils._core import clusters
 from tests.unit.plugins.module_utils._core.backup.test_recovery import blank, left
 
 from ..scripted_cluster import ScriptedCluster, ScriptedEndpoint
@@ -93,6 +94,16 @@ def test_waits_for_an_election():
     cluster.clock.on_sleep.append(lambda: cluster.members.update(members))
     assert refused(cluster, SURVIVOR, LOST, survivor="m1").refusal.code == "quorum_alive"
     assert len(cluster.clock.pauses) == 1
+
+
+@pytest.mark.parametrize(("size", "responding", "waits"), [(2, 1, False), (2, 2, True), (4, 2, False), (4, 3, True)])
+def test_an_election_is_awaited_only_if_more_than_half_of_the_voters_respond(monkeypatch, size, responding, waits):
+    names = [f"m{number}" for number in range(1, size + 1)]
+    observed = clusters.cluster(*map(clusters.leaderless, names[:responding]), *map(clusters.dead, names[responding:]))
+    monkeypatch.setattr(recovery, "observe", lambda _pool: observed)
+    cluster = silent()
+    refused(cluster, SURVIVOR, LOST)
+    assert bool(cluster.clock.pauses) is waits
 
 
 def test_unfinished_election_counts_as_lost_quorum():
