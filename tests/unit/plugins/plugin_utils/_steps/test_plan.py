@@ -6,6 +6,7 @@
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data import disposal
 
+from tests.support.accepted_codes import all_codes_but
 from tests.support.module_results import refused
 from tests.support.recorder import Recorder
 from tests.unit.plugins.module_utils._core.role.clients.test_clients import DUE, UNREACHABLE, with_clients
@@ -59,7 +60,10 @@ def test_the_plan_says_what_happens_to_the_data_that_it_discards():
     assert (result["disposal"]["fates"], "h3" in result["diff"]["prepared"]) == ({"h3": disposal.SET_ASIDE}, True)
 
 
-@pytest.mark.parametrize(("accept", "outcome", "warnings"), [([], "v2_keys", 0), (["v2_keys"], "ok", 1)])
+@pytest.mark.parametrize(
+    ("accept", "outcome", "warnings"),
+    [([], "v2_keys", 0), (all_codes_but("v2_keys"), "v2_keys", 0), (["v2_keys"], "ok", 1)],
+)
 def test_a_restore_that_loses_v2_keys_needs_consent(accept, outcome, warnings):
     state = restoring(accept=accept).context()
     step = play("plan.cluster", state, etcd_cluster_plan=RESTORE, member_data={"data": {"v2_keys": ["/flannel"]}})

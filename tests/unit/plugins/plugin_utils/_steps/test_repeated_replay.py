@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps.plan import restored_id
 
+from tests.support.accepted_codes import all_codes_but
 from tests.support.module_results import REPLAYED, merged, refused
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS
 from tests.unit.plugins.plugin_utils._steps.checked import play
@@ -129,6 +130,7 @@ def test_a_restore_has_begun_once_old_data_is_renamed(state, suffix, running, is
         ({}, RESULT_REVISION, "already_restored"),
         ({}, RESULT_REVISION + 1, "ok"),
         ({"accept": ["already_restored"]}, RESULT_REVISION, "ok"),
+        ({"accept": all_codes_but("already_restored")}, RESULT_REVISION, "already_restored"),
         ({"unfinished": True}, RESULT_REVISION, "ok"),
     ],
 )

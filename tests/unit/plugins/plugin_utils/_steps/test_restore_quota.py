@@ -9,6 +9,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data.quota import quota_of
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps.plan import restored_id
 
+from tests.support.accepted_codes import all_codes_but
 from tests.unit.plugins.module_utils._core.role.runs import Run
 from tests.unit.plugins.plugin_utils._steps.checked import play
 from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT, foreign, restoring
@@ -35,6 +36,7 @@ def plan(run):
         (32 * MIB - 4096, {"settings": {FLAG: 32 * MIB}}, "quota_exceeded"),
         (2040 * MIB, {}, "ok"),
         (2048 * MIB, {}, "quota_exceeded"),
+        (2048 * MIB, {"accept": all_codes_but("quota_exceeded")}, "quota_exceeded"),
         (2048 * MIB, {"settings": {FLAG: 0}}, "quota_exceeded"),
         (2048 * MIB, {"settings": {FLAG: -1}}, "ok"),
         (2048 * MIB, {"preset": "ssd"}, "ok"),

@@ -14,6 +14,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup imp
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _plaintext
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import controller
 
+from tests.support.accepted_codes import all_codes_but
 from tests.support.module_results import refused
 from tests.support.next_steps import arguments_in, step_of
 from tests.unit.plugins.module_utils._core.role.runs import Run
@@ -152,6 +153,7 @@ def test_the_temporary_directory_is_deleted(monkeypatch):
         ("backup", {"rehearse_from": "/old.db"}, False),
         ("status", {}, False),
         ("restore_keys", {}, False),
+        ("restore_keys", {"accept": all_codes_but("keys_differ")}, False),
         ("restore_keys", {"accept": ["keys_differ"]}, True),
         ("restore_keys", {"accept": ["keys_differ"], "backup_before_change": False}, False),
     ],

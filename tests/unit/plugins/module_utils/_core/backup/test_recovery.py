@@ -19,10 +19,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.recovery 
     unusable_directory,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.recovery_text import recovery_text
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import ACCEPTABLE, Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.data_directory import DataDirectory, Replay
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Member
 
+from tests.support.accepted_codes import all_codes_but
 from tests.support.next_steps import playbook_step
 
 from ..clusters import CLUSTER_ID, cluster, dead, healthy, id_of, leaderless, learner, rejecting
@@ -116,8 +117,25 @@ def test_members_that_reject_us_are_not_lost(code):
     assert verdict([left("m1")], "m1", observed=observed) == "quorum_can_return"
 
 
-def test_quorum_can_return_is_acceptable():
-    assert verdict([left("m1"), left("m2")], "m1", ("quorum_can_return",)) == "recover m1"
+@pytest.mark.parametrize(
+    ("code", "hosts"),
+    [
+        ("quorum_can_return", [left("m1"), left("m2")]),
+        ("survivor_behind", [left("m1", 99, FIVE), left("m2", 100, FIVE)]),
+    ],
+)
+def test_a_refusal_is_overridden_only_by_its_own_code(code, hosts):
+    assert verdict(hosts, "m1", (code,)) == "recover m1"
+    assert verdict(hosts, "m1", all_codes_but(code)) == code
+
+
+def test_no_other_code_hides_that_quorum_can_return_before_a_survivor_is_named():
+    assert verdict([left("m1"), left("m2")], accept=all_codes_but("quorum_can_return")) == "quorum_can_return"
+
+
+def test_no_code_names_the_survivor_or_discards_its_wal():
+    assert verdict([left("m1")], accept=ACCEPTABLE) == "recovery_unconfirmed"
+    assert verdict([without_log("m1")], "m1", ACCEPTABLE) == "data_damaged"
 
 
 def test_the_survivor_is_named_once_quorum_can_return_is_accepted():

@@ -18,7 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.restore_c
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.restore_plan import Source, plan_restore
 from ansible_collections.quorum.etcd.plugins.module_utils._core.deploy.deployment import deploy
 from ansible_collections.quorum.etcd.plugins.module_utils._core.output.deployment_text import plan_text
-from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import Refusal
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import ACCEPTABLE, Refusal
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts import (
     ABSENT,
     DATA,
@@ -31,6 +31,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.state.hosts impo
     PriorConfig,
 )
 
+from tests.support.accepted_codes import all_codes_but
 from tests.support.next_steps import playbook_step
 from tests.unit.plugins.module_utils._core.clusters import (
     CLUSTER_ID,
@@ -177,6 +178,20 @@ def test_snapshot_with_authentication_requires_the_password():
     source = SOURCE._replace(has_authentication=True)
     assert verdict(None, *trio(fresh), source=source) == "root_password_unknown"
     assert verdict(None, *trio(fresh), source=source, has_password=True) == ALL
+
+
+@pytest.mark.parametrize(
+    ("accept", "expected"),
+    [(["root_password_unknown"], ALL), (all_codes_but("root_password_unknown"), "root_password_unknown")],
+)
+def test_only_its_own_code_waives_the_password(accept, expected):
+    consents = replace(NONE, accept=frozenset(accept))
+    source = SOURCE._replace(has_authentication=True)
+    assert verdict(None, *trio(fresh), consents=consents, source=source) == expected
+
+
+def test_no_code_confirms_the_replacement_of_a_cluster():
+    assert verdict(ALIVE, *trio(member), consents=replace(NONE, accept=frozenset(ACCEPTABLE))) == "would_replace_data"
 
 
 @pytest.mark.parametrize("code", ["tls_error", "auth_failed"])

@@ -10,6 +10,8 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.report impo
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run import conditions
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.group import connection
 
+from tests.support.accepted_codes import all_codes_but
+
 from ..install.test_jobs import ALL, FILES, edited, installed
 from ..instances import instance
 from ..report.test_drift_findings import checking, findings, result
@@ -51,8 +53,13 @@ def test_a_restore_has_verified_the_password_only_if_it_has_staged_data(restored
 def test_only_a_deployment_with_a_password_and_this_code_requests_a_reset():
     assert not conditions.can_plan_first(Run(**CONFIRMED).context(**BOTH))
     assert not root_password.is_reset_requested(Run(**CONFIRMED).context())
-    for run in (Run("restart", **CONFIRMED), Run(accept=["root_password_unknown"], accept_is_extra=True)):
+    for run in (Run("restart", **CONFIRMED), Run(accept=all_codes_but(LOST), accept_is_extra=True)):
         assert not root_password.is_reset_requested(run.context(**BOTH))
+
+
+def test_no_other_code_confirms_a_reset():
+    assert root_password.is_reset_confirmed(Run(**CONFIRMED).context())
+    assert not root_password.is_reset_confirmed(Run(accept=all_codes_but(LOST), accept_is_extra=True).context())
 
 
 @pytest.mark.parametrize("options", [{"tls": False}, {"certificates": "given"}, {"accept_is_extra": False}])

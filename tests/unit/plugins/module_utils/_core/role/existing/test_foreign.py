@@ -22,6 +22,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.role.tls.certifi
     required_certificates,
 )
 
+from tests.support.accepted_codes import all_codes_but
 from tests.unit.plugins.module_utils._core.role.instances import POD, cas, instance, pem
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, Run, move, summarized
 
@@ -135,7 +136,10 @@ def test_a_removal_says_where_the_manifest_is(found, names_manifest):
     assert ("/manifests/.etcd.yaml.stopped" in text) is names_manifest
 
 
-@pytest.mark.parametrize(("accept", "expected"), [([], ["unclaimed_data"]), (["unclaimed_data"], [])])
+@pytest.mark.parametrize(
+    ("accept", "expected"),
+    [([], ["unclaimed_data"]), (all_codes_but("unclaimed_data"), ["unclaimed_data"]), (["unclaimed_data"], [])],
+)
 def test_no_cluster_is_created_beside_other_data(accept, expected):
     run = Run(accept=accept)
     run.plan["bootstrap"] = ["n1", "n2", "n3"]
