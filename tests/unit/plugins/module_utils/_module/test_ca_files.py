@@ -6,12 +6,17 @@
 from __future__ import annotations
 
 import json
+import shutil
 import ssl
+import time
+from pathlib import Path
 
 import pytest
+from ansible.module_utils.basic import AnsibleModule
 from cryptography import x509
 
 from tests.support.documentation import ROOT
+from tests.unit.plugins.module_utils._module.host_tasks import fake_function, in_both_modes, mode_of, run_task
 from tests.unit.plugins.module_utils._module.processes import run
 
 STORED = ROOT / "tests/unit/stored_formats/fixtures/ac6f989/ca"
@@ -36,6 +41,7 @@ def profile(path):
     return extensions, certificate.signature_algorithm_oid, certificate.public_key().curve.name
 
 
+@pytest.mark.option("create", "mode", "check_mode")
 def test_new_cas_have_the_profile_of_the_first_release_and_are_created_once(tmp_path):
     assert (call(tmp_path, check_mode=True)["changed"], files(tmp_path)) == (True, {})
     assert call(tmp_path)["changed"]
@@ -48,6 +54,7 @@ def test_new_cas_have_the_profile_of_the_first_release_and_are_created_once(tmp_
     assert (call(tmp_path)["changed"], files(tmp_path)) == (False, before)
 
 
+@pytest.mark.option("encrypt", "passphrase")
 def test_stored_keys_are_encrypted_through_links(tmp_path):
     for name, content in files(STORED).items():
         (tmp_path / f"real-{name}").write_bytes(content)
@@ -62,3 +69,41 @@ def test_an_unusable_file_is_not_replaced(tmp_path, name):
     (tmp_path / name).write_text("something else")
     assert call(tmp_path)["failed"]
     assert (files(tmp_path)[name], (tmp_path / "peer-ca.crt").exists()) == (b"something else", False)
+
+
+def create_ca(root, **options):
+    """Creates `ca.crt` and `ca.key`, in this process."""
+    usual = {"organization": "orders", "days": 30, "mode": "0600"}
+    return run_task("ca_files", create=[root / "ca"], **{**usual, **options})
+
+
+def days_left(certificate):
+    return (certificate.not_valid_after_utc.timestamp() - time.time()) / 86400
+
+
+@pytest.mark.option("organization", "days")
+def test_new_ca_has_its_name_lifetime_and_passphrase(tmp_path):
+    create_ca(tmp_path, days=40, passphrase=PASSPHRASE)
+    certificate = x509.load_pem_x509_certificate((tmp_path / "ca.crt").read_bytes())
+    assert certificate.subject.rfc4514_string() == "CN=orders ca,O=orders"
+    assert days_left(certificate) == pytest.approx(40, abs=0.01)
+    assert b"ENCRYPTED" in (tmp_path / "ca.key").read_bytes()
+
+
+@pytest.mark.option("directory", "directory_mode", "gitignore", "group")
+def test_new_directories_and_keys_get_the_group(tmp_path, monkeypatch):
+    changes = fake_function(monkeypatch, AnsibleModule, "set_group_if_different")
+    directory = tmp_path / "cas/orders"
+    create_ca(directory, directory=directory, directory_mode="0750", gitignore=directory / ".gitignore", group="admins")
+    assert (mode_of(directory.parent), mode_of(directory)) == (0o750, 0o750)
+    assert (directory / ".gitignore").read_text() == "*\n"
+    assert [Path(change.path).name for change in changes if change.group == "admins"] == ["cas", "orders", "ca.key.new"]
+
+
+@in_both_modes
+def test_key_is_encrypted_in_place_unless_in_check_mode(tmp_path, check_mode):
+    key = shutil.copyfile(STORED / "ca.key", tmp_path / "ca.key")
+    key.chmod(0o640)
+    assert run_task("ca_files", check_mode, encrypt=[tmp_path / "ca"], passphrase=PASSPHRASE, mode="0600").changed
+    assert (b"ENCRYPTED" in key.read_bytes()) is not check_mode
+    assert (list(files(tmp_path)), mode_of(key)) == (["ca.key"], 0o640)

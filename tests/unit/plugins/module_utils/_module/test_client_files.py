@@ -16,7 +16,9 @@ import pytest
 import trustme
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._module.client_files import OPTIONS, deliver
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.clients import history
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.clients import access, delivery, history
+
+from tests.unit.plugins.module_utils._module.host_tasks import fake_commands, fake_function, run_task
 
 FILES = {"client.env": "one\n", "ca.crt": "bundle\n"}
 CHANGED = {**FILES, "client.env": "two\n"}
@@ -56,6 +58,7 @@ def host(tmp_path):
     return Host(tmp_path)
 
 
+@pytest.mark.option("dest", "files", "live_files", "reload_command", "check_mode")
 def test_only_a_change_reloads_the_client(host):
     assert host.deliver(check_mode=True)["changed"]
     assert not host.dest.exists()
@@ -69,11 +72,13 @@ def test_only_a_change_reloads_the_client(host):
     assert (host.reloads, sorted(path.name for path in host.dest.iterdir())) == (2, ["ca.crt", "client.env"])
 
 
+@pytest.mark.option("force_reload")
 def test_a_reload_can_be_forced(host):
     host.deliver()
     assert (host.deliver(force_reload=True)["changed"], host.reloads) == (True, 2)
 
 
+@pytest.mark.option("processes")
 @pytest.mark.parametrize("family", [socket.AF_INET, socket.AF_INET6])
 def test_a_connected_process_has_the_endpoints_of_its_start(host, monkeypatch, family):
     monkeypatch.setattr(history, "DIRECTORY", str(host.folder / "run"))
@@ -97,6 +102,7 @@ def test_a_connected_process_has_the_endpoints_of_its_start(host, monkeypatch, f
             assert processes("https") == [(client.pid, [], [address])]
 
 
+@pytest.mark.option("secrets")
 def test_an_existing_directory_is_left_as_it_is(host):
     host.dest.mkdir(0o750)
     (host.dest / "other").touch()
@@ -105,6 +111,7 @@ def test_an_existing_directory_is_left_as_it_is(host):
     assert (modes, (host.dest / "other").exists(), "PRIVATE" in str(result)) == ([0o750, 0o600], True, False)
 
 
+@pytest.mark.option("manifest", "flags")
 def test_a_diff_shows_neither_a_former_secret_nor_the_rest_of_a_manifest(host):
     host.deliver({}, secrets={"client.env": "PRIVATE"})
     manifest = host.folder / "pod.yaml"
@@ -117,6 +124,7 @@ def test_a_diff_shows_neither_a_former_secret_nor_the_rest_of_a_manifest(host):
     ]
 
 
+@pytest.mark.option("health_command")
 @pytest.mark.parametrize("fault", ["broken", "sick"])
 def test_a_failed_reload_is_repeated(host, fault):
     host.deliver()
@@ -144,6 +152,7 @@ def test_a_running_client_that_its_first_reload_broke_keeps_failing(host):
     assert host.fails(reload_command=breaks) == host.fails(reload_command=breaks) == "restart_failed"
 
 
+@pytest.mark.option("owner")
 @pytest.mark.parametrize("options", [{"owner": "no-such-user"}, {"files": {"../a": ""}}, {"dest": "/dev/null/a"}])
 def test_bad_input_changes_nothing(host, options):
     assert (host.fails(**options), list(host.folder.iterdir())) == ("preflight_failed", [])
@@ -158,6 +167,7 @@ def test_a_pod_that_is_not_installed_yet_is_not_reloaded(host):
     assert (host.dest / "client.env").read_text() == FILES["client.env"]
 
 
+@pytest.mark.option("certificate")
 def test_the_certificate_must_fit_its_key_ca_and_name(host):
     old, new = trustme.CA(), trustme.CA()
     leaf, bundles = old.issue_cert("app", common_name="app"), [ca.cert_pem.bytes().decode() for ca in (old, new)]
@@ -176,3 +186,34 @@ def test_the_certificate_must_fit_its_key_ca_and_name(host):
     assert inspect(bundles[1]) == (False, True)
     shutil.copy(host.dest / "client.crt", host.dest / "client.key")
     assert inspect() == (True, False)
+
+
+@pytest.mark.option("request_reload")
+@pytest.mark.parametrize(("check_mode", "reloads"), [(False, 2), (True, 1)])
+def test_a_requested_reload_happens_in_the_next_run(host, check_mode, reloads):
+    host.deliver()
+    assert host.deliver(CHANGED, check_mode, request_reload=True)["changed"]
+    assert (host.reloads, (host.dest / "client.env").read_text()) == (1, FILES["client.env"])
+    host.deliver()
+    assert host.reloads == reloads
+
+
+@pytest.mark.option("wait_timeout")
+def test_the_reload_has_the_wait_timeout(host, monkeypatch):
+    commands = fake_function(monkeypatch, delivery, "run_user_command")
+    fake_commands(monkeypatch, lambda _command: (127, "", ""))
+    run_task(
+        "client_files", dest=host.dest, owner=str(os.getuid()), files=FILES, reload_command=["reload"], wait_timeout=9
+    )
+    assert [(list(command.arguments), command.seconds) for command in commands] == [(["reload"], 9)]
+
+
+@pytest.mark.option("access", "request_timeout")
+def test_access_is_tested_with_the_login_and_the_prefixes(host, monkeypatch):
+    reads = fake_function(monkeypatch, access, "access_problem", "denied")
+    host.deliver()
+    wanted = {"endpoints": ["http://127.0.0.1:1"], "prefixes": ["/app/"], "login": "app:4711"}
+    assert run_task("client_files", dest=host.dest, access=wanted, request_timeout=7)["access_problem"] == "denied"
+    (read,) = reads
+    assert {"endpoints": read.urls, "prefixes": read.prefixes, "login": read.login} == wanted
+    assert (read.directory, read.timeout) == (str(host.dest), 7)

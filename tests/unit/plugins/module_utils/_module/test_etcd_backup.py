@@ -1,38 +1,166 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a backup removes on the host before it begins. See also playbooks/local/test_backup.py."""
+"""etcd_backup with its action plugin, from the options to the backups. See also action/test_stored_backups.py."""
 
-from __future__ import annotations
-
+import functools
+import gzip
 import os
-import time
-from pathlib import Path
+import shutil
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_backup, etcd_snapshot
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.backups import STAGING_NAME
+from ansible_collections.quorum.etcd.plugins.action import etcd_backup as action
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import encrypted, offsite
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.catalog import all_backups
 
-OF_A_KILLED_RUN = "ansible-tmp-1734600000.0-77-123"
-OF_SOMEBODY_ELSE = "backups-of-orders"
-
-
-@pytest.mark.parametrize(
-    ("check_mode", "left"), [(False, {OF_SOMEBODY_ELSE}), (True, {OF_SOMEBODY_ELSE, OF_A_KILLED_RUN})]
+from tests.support.trees import read_tree, write_tree
+from tests.unit.plugins.module_utils._module import test_etcd_data_dir_snapshot as stopped
+from tests.unit.plugins.module_utils._module.host_tasks import (
+    BROKEN_ETCD,
+    ENDPOINTS,
+    HUGE,
+    abandoned_in,
+    fake_action,
+    fake_function,
+    fake_rehearsals,
+    in_both_modes,
+    run_task,
+    staging_in,
 )
-def test_only_what_killed_runs_have_left_is_removed(monkeypatch, tmp_path: Path, check_mode: bool, left: set[str]):
-    """Ansible may have its temporary files in /tmp, beside those of everybody."""
-    two_days_ago = time.time() - 2 * 86400
-    for name in (OF_A_KILLED_RUN, OF_SOMEBODY_ELSE):
-        (tmp_path / name).mkdir()
-        (tmp_path / name / STAGING_NAME).touch()
-        os.utime(tmp_path / name / STAGING_NAME, (two_days_ago, two_days_ago))
-    now = tmp_path / "ansible-tmp-1734700000.0-78-456"
-    now.mkdir()
-    (now / STAGING_NAME).touch()
-    monkeypatch.setattr(etcd_snapshot, "provide_snapshot", lambda _params, _check_mode: {})
+from tests.unit.plugins.module_utils._module.test_etcd_snapshot import DATABASE, LIVE_REVISION, serve_snapshots
+from tests.unit.plugins.module_utils._module.test_scheduled_uploads import encrypt
+from tests.unit.plugins.module_utils._operations.backup.test_retention import store
+from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT
 
-    etcd_backup.stage_backup(
-        {"staging": str(now / STAGING_NAME), "data_dir": None, "src": None, "rehearse_with": None}, check_mode
-    )
-    assert {path.name for path in tmp_path.iterdir()} == {now.name, *left}
+RECIPIENT = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p"
+
+run_on_host = functools.partial(run_task, "etcd_backup", endpoints=ENDPOINTS)
+
+
+@pytest.fixture(autouse=True)
+def streams(monkeypatch, tmp_path):
+    (tmp_path / "backups").mkdir()
+    monkeypatch.setattr(action._plaintext, "_own", lambda: tmp_path / "plaintext")
+    monkeypatch.setattr(action._plaintext, "remove_leftovers", lambda: None)
+    return serve_snapshots(monkeypatch)
+
+
+@pytest.fixture(autouse=True)
+def rehearsals(monkeypatch, tmp_path):
+    return fake_rehearsals(monkeypatch, tmp_path)
+
+
+def back_up(root, check_mode=False, **options):
+    given = {"dest": root / "backups", **options}
+    return fake_action(action.ActionModule, run_on_host, given, check_mode, staging_in(root).parent).execute({})
+
+
+def revisions_in(root):
+    return [backup.record.revision for backup in all_backups(str(root / "backups"))]
+
+
+@pytest.mark.option("dest", "staging", "stall_timeout")
+def test_snapshot_ends_up_only_on_the_controller(tmp_path, streams):
+    assert back_up(tmp_path, stall_timeout=7)["changed"]
+    assert (revisions_in(tmp_path), streams, os.listdir(tmp_path)) == ([LIVE_REVISION], [7], ["backups"])
+
+
+@pytest.mark.option("check_mode")
+def test_check_mode_neither_writes_nor_rehearses(tmp_path, streams, rehearsals):
+    assert back_up(tmp_path, check_mode=True, rehearse_with="/opt/etcd")["changed"]
+    assert (read_tree(tmp_path), streams, rehearsals) == ({}, [], [])
+
+
+@in_both_modes
+def test_only_what_killed_runs_have_left_is_removed(tmp_path, check_mode):
+    """Ansible may have its temporary files in /tmp, beside those of everybody."""
+    of_somebody_else = abandoned_in(tmp_path).parent.rename(tmp_path / "backups-of-orders")
+    abandoned = abandoned_in(tmp_path)
+    running = staging_in(tmp_path, "ansible-tmp-3")
+    running.touch()
+    back_up(tmp_path, check_mode)
+    assert (abandoned.exists(), of_somebody_else.exists(), running.exists()) == (check_mode, True, True)
+
+
+@pytest.mark.option("keep", "keep_days")
+@pytest.mark.parametrize(("retention", "kept"), [({}, 3), ({"keep": 2}, 1), ({"keep_days": 2}, 2)])
+def test_retention_applies_on_the_controller(tmp_path, retention, kept):
+    paths = [store(tmp_path / "backups", age).path for age in (0.5, 1, 5)]
+    back_up(tmp_path, **retention)
+    assert list(filter(os.path.exists, paths)) == paths[:kept]
+
+
+@pytest.mark.option("rehearse_with")
+@pytest.mark.parametrize(
+    ("program", "passes", "revisions"), [("/opt/etcd", True, [LIVE_REVISION]), (BROKEN_ETCD, False, [LIVE_REVISION, 4])]
+)
+def test_failed_rehearsal_keeps_the_new_and_the_old_backups(tmp_path, rehearsals, program, passes, revisions):
+    store(tmp_path / "backups", 5)
+    result = back_up(tmp_path, rehearse_with=program, keep=1)
+    assert (result["rehearsed"], result.get("failed", False)) == (passes, not passes)
+    assert (rehearsals, revisions_in(tmp_path)) == ([(program, LIVE_REVISION)], revisions)
+
+
+@pytest.mark.option("data_dir", "wal_dir", "program", "wait_timeout")
+def test_data_directory_replaces_the_cluster_as_the_source(tmp_path, monkeypatch, streams, rehearsals):
+    replays = stopped.stopped_member(monkeypatch, tmp_path)
+    wal = (tmp_path / "data/member/wal").rename(tmp_path / "wal")
+    options = {"program": "/old/etcd", "wait_timeout": 9, "rehearse_with": "/opt/etcd"}
+    assert back_up(tmp_path, data_dir=tmp_path / "data", wal_dir=wal, **options)["rehearsed"]
+    assert [(replay.binary, replay.seconds) for replay in replays] == [("/old/etcd", 9)]
+    assert (revisions_in(tmp_path), rehearsals, streams) == ([stopped.REVISION], [("/opt/etcd", stopped.REVISION)], [])
+
+
+@pytest.mark.option("database_only")
+@pytest.mark.parametrize(("database_only", "revisions"), [(None, []), (True, [stopped.REVISION])])
+def test_data_without_a_wal_is_saved_only_on_request(tmp_path, monkeypatch, database_only, revisions):
+    stopped.stopped_member(monkeypatch, tmp_path)
+    shutil.rmtree(tmp_path / "data/member/wal")
+    back_up(tmp_path, data_dir=tmp_path / "data", program="/opt/etcd", database_only=database_only)
+    assert revisions_in(tmp_path) == revisions
+
+
+@pytest.mark.option("src", "skip_hash_check", "max_size")
+@pytest.mark.parametrize(
+    ("content", "options", "revisions"),
+    [
+        pytest.param(SNAPSHOT.read_bytes(), {}, [4], id="snapshot"),
+        pytest.param(DATABASE, {}, [], id="no checksum"),
+        pytest.param(DATABASE, {"skip_hash_check": True}, [LIVE_REVISION], id="checksum skipped"),
+        pytest.param(gzip.compress(SNAPSHOT.read_bytes()), {"max_size": "1KiB"}, [], id="archive too large"),
+        pytest.param(gzip.compress(SNAPSHOT.read_bytes()), {"max_size": "1MiB"}, [4], id="archive"),
+    ],
+)
+def test_existing_file_is_only_rehearsed(tmp_path, rehearsals, content, options, revisions):
+    write_tree(tmp_path, {"input": content})
+    result = back_up(tmp_path, src=tmp_path / "input", rehearse_with="/opt/etcd", **options)
+    assert result["failed"] is not bool(revisions)
+    assert ([revision for _program, revision in rehearsals], revisions_in(tmp_path)) == (revisions, [])
+
+
+@pytest.mark.option("staging_size")
+def test_existing_file_needs_disk_space_on_the_host(tmp_path):
+    options = {"dest": tmp_path, "src": SNAPSHOT, "rehearse_with": "/opt/etcd", "staging": staging_in(tmp_path)}
+    assert run_on_host(staging_size=HUGE, **options).refusal == "too_little_room"
+
+
+@pytest.mark.option("offsite_command", "offsite_timeout")
+@pytest.mark.parametrize("problem", [None, "it has failed"])
+def test_stored_backup_is_copied_off_site(tmp_path, monkeypatch, problem):
+    commands = fake_function(monkeypatch, offsite, "run_user_command", problem)
+    result = back_up(tmp_path, offsite_command=["upload", "{path}"], offsite_timeout=9)
+    assert [(call.arguments, call.seconds) for call in commands] == [(["upload", result["snapshot"]["path"]], 9)]
+    assert (result.get("failed", False), revisions_in(tmp_path)) == (bool(problem), [LIVE_REVISION])
+
+
+@pytest.mark.option("recipients", "identity")
+def test_encrypted_backup_is_rehearsed_with_the_identity(tmp_path, monkeypatch):
+    write_tree(tmp_path, {"key.txt": b"AGE-SECRET-KEY-1"})
+    monkeypatch.setattr(encrypted, "_encrypt", encrypt)
+    monkeypatch.setattr(action, "check_recipients", lambda _recipients: None)
+    monkeypatch.setattr(action._plaintext, "identity", lambda path, _action: path)
+    decryptions = fake_function(monkeypatch, action, "decrypt")
+    back_up(tmp_path, recipients=[RECIPIENT], identity=tmp_path / "key.txt", rehearse_with="/opt/etcd")
+    (backup,) = all_backups(str(tmp_path / "backups"))
+    assert list(backup.record.recipients) == [RECIPIENT]
+    assert [(call.path, call.identity) for call in decryptions] == [(backup.path, str(tmp_path / "key.txt"))]

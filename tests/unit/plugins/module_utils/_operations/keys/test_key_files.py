@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The keys and the outline that are read from a database, and the temporary files on a host."""
+"""The keys and the outline that are read from a database."""
 
 from __future__ import annotations
 
@@ -11,9 +11,7 @@ import struct
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.restore import Record
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
-from ansible_collections.quorum.etcd.plugins.module_utils._module import member_backups
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.exceptions import Refused
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.digest import file_digest
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys import spool
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys.outline import (
     load_outline,
@@ -84,36 +82,3 @@ def test_the_outline_has_the_marked_namespaces_and_survives_its_transfer(tmp_pat
     loaded = load_outline(str(tmp_path / "outline"))
     assert (loaded.marked, loaded.roots, loaded.keys.keys) == ([marked], [b"/prod/", b"/registry/"], [marked, b"\xff"])
     assert loaded.ending == outline.ending
-
-
-@pytest.mark.parametrize("is_temporary", [False, True])
-def test_a_placed_copy_is_verified_and_a_users_backup_is_never_linked(tmp_path, is_temporary):
-    source = tmp_path / "backup.db"
-    target = tmp_path / "restore.snapshot"
-    source.write_text("new")
-    target.write_text("left by an earlier run")
-    params = {"state": "placed", "path": str(source), "target": str(target), "is_temporary": is_temporary}
-    params["sha256"] = file_digest(str(source))
-    assert member_backups._run(params, check_mode=True)["changed"]
-    assert target.read_text() != "new"
-    member_backups._run(params, check_mode=False)
-    assert not member_backups._run({**params, "path": str(target)}, check_mode=False)["changed"]
-    assert (target.read_text(), target.stat().st_mode & 0o777, target.samefile(source)) == ("new", 0o600, is_temporary)
-    source.write_text("replaced by another job")
-    with pytest.raises(Refused) as raised:
-        member_backups._run(params, check_mode=False)
-    assert raised.value.refusal.code == "snapshot_damaged"
-
-
-@pytest.mark.parametrize("name", ["backups/etcd-backup.db", "ansible-tmp-1/monday.db"])
-def test_only_a_staging_directory_is_discarded(tmp_path, name):
-    staged = tmp_path / "ansible-tmp-2/etcd-backup.db"
-    other = tmp_path / name
-    for path in (staged, other):
-        path.parent.mkdir()
-        path.touch()
-    for _run in range(2):
-        member_backups._run({"state": "discarded", "path": str(staged)}, check_mode=True)
-    with pytest.raises(Refused):
-        member_backups._run({"state": "discarded", "path": str(other)}, check_mode=False)
-    assert (staged.parent.exists(), other.exists()) == (False, True)

@@ -1,0 +1,88 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""etcd_data_dir_snapshot, from its options to the snapshot."""
+
+import shutil
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import data_dir_snapshot
+
+from tests.support.trees import locked, read_tree, write_tree
+from tests.unit.plugins.module_utils._module.host_tasks import BROKEN_ETCD, fake_function, fake_rehearsals, run_task
+from tests.unit.plugins.module_utils._operations.data.test_offline import Disk
+from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT
+
+REVISION = 199
+
+
+def stopped_member(monkeypatch, root):
+    """Writes a member's data to `data`, and replaces the etcd that replays its WAL. Returns the list of the replays."""
+    disk = Disk(root / "data")
+    disk.log.entry(7)
+    disk.read()
+    return fake_function(monkeypatch, data_dir_snapshot, "apply_log")
+
+
+@pytest.fixture(autouse=True)
+def replays(monkeypatch, tmp_path):
+    return stopped_member(monkeypatch, tmp_path)
+
+
+def run(root, **options):
+    return run_task("etcd_data_dir_snapshot", data_dir=root / "data", dest=root / "etcd.db", **options)
+
+
+def revision_in(root):
+    return read_snapshot(str(root / "etcd.db")).revision
+
+
+@pytest.mark.option("data_dir", "dest", "program", "wait_timeout")
+def test_whole_wal_is_replayed_on_a_copy(tmp_path, replays):
+    before = read_tree(tmp_path / "data")
+    assert run(tmp_path, program="/opt/etcd", wait_timeout=9).changed
+    assert [(replay.binary, replay.last_index, replay.seconds) for replay in replays] == [("/opt/etcd", 7, 9)]
+    assert (revision_in(tmp_path), read_tree(tmp_path / "data")) == (REVISION, before)
+
+
+@pytest.mark.option("wal_dir")
+def test_separate_wal_is_replayed(tmp_path, replays):
+    wal = (tmp_path / "data/member/wal").rename(tmp_path / "wal")
+    assert run(tmp_path, wal_dir=wal).changed
+    assert [replay.last_index for replay in replays] == [7]
+
+
+@pytest.mark.option("force")
+@pytest.mark.parametrize(("force", "revision"), [(None, 4), (True, REVISION)])
+def test_existing_snapshot_is_replaced_only_with_force(tmp_path, force, revision):
+    write_tree(tmp_path, {"etcd.db": SNAPSHOT.read_bytes()})
+    assert run(tmp_path, force=force).changed is bool(force)
+    assert revision_in(tmp_path) == revision
+
+
+@pytest.mark.option("database_only")
+def test_only_database_only_allows_a_snapshot_without_the_wal(tmp_path):
+    shutil.rmtree(tmp_path / "data/member/wal")
+    assert run(tmp_path, force=True).refusal == "data_damaged"
+    assert not (tmp_path / "etcd.db").exists()
+    assert run(tmp_path, database_only=True).warnings
+    assert revision_in(tmp_path) == REVISION
+
+
+@pytest.mark.option("rehearse_with")
+def test_data_of_a_running_member_is_saved_only_after_a_rehearsal(tmp_path, monkeypatch):
+    rehearsals = fake_rehearsals(monkeypatch, tmp_path)
+    with locked(tmp_path / "data/member/snap/db"):
+        assert run(tmp_path, force=True, database_only=True).refusal == "data_in_use"
+        assert run(tmp_path, rehearse_with=BROKEN_ETCD).refusal == "rehearsal_failed"
+        assert not (tmp_path / "etcd.db").exists()
+        assert run(tmp_path, rehearse_with="/opt/etcd").changed
+    assert rehearsals == [(BROKEN_ETCD, REVISION), ("/opt/etcd", REVISION)]
+
+
+@pytest.mark.option("check_mode")
+def test_check_mode_writes_nothing(tmp_path, replays):
+    before = read_tree(tmp_path)
+    assert run(tmp_path, check_mode=True).changed
+    assert (read_tree(tmp_path), replays) == (before, [])

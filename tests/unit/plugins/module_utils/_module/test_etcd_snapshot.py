@@ -1,0 +1,146 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""etcd_snapshot, from its options to the files in the directory."""
+
+import gzip
+import os
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
+
+from tests.support.trees import read_tree, write_tree
+from tests.unit.plugins.module_utils._module.host_tasks import (
+    BROKEN_ETCD,
+    ENDPOINTS,
+    fake_cluster,
+    fake_rehearsals,
+    in_both_modes,
+    run_task,
+)
+from tests.unit.plugins.module_utils._operations.backup.test_retention import store
+from tests.unit.plugins.module_utils._operations.backup.test_snapshot import DATABASE, blobs, fixed_hash
+from tests.unit.plugins.module_utils._operations.scripted_cluster import ScriptedEndpoint
+from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT
+
+OLD_REVISION = 4
+LIVE_REVISION = 5
+EXISTING = {"etcd.db": SNAPSHOT.read_bytes()}
+
+
+def serve_snapshots(monkeypatch):
+    """Starts a scripted cluster at LIVE_REVISION. Returns the list of the timeouts of its snapshot streams."""
+    timeouts = []
+
+    def snapshot(_endpoint, silence):
+        timeouts.append(silence)
+        return blobs(DATABASE)
+
+    fake_cluster(monkeypatch, etcd_snapshot).revision = LIVE_REVISION
+    monkeypatch.setattr(ScriptedEndpoint, "snapshot", snapshot)
+    monkeypatch.setattr(ScriptedEndpoint, "hash_kv", fixed_hash)
+    return timeouts
+
+
+@pytest.fixture(autouse=True)
+def streams(monkeypatch):
+    return serve_snapshots(monkeypatch)
+
+
+@pytest.fixture(autouse=True)
+def rehearsals(monkeypatch, tmp_path):
+    return fake_rehearsals(monkeypatch, tmp_path)
+
+
+def run(root, **options):
+    return run_task("etcd_snapshot", dest=root / "etcd.db", endpoints=ENDPOINTS, **options)
+
+
+def revision_in(root):
+    return read_snapshot(str(root / "etcd.db")).revision
+
+
+@pytest.mark.option("dest", "stall_timeout")
+@pytest.mark.parametrize("rehearse_with", [None, "/opt/etcd"])
+def test_snapshot_is_taken_with_its_record(tmp_path, streams, rehearse_with):
+    assert run(tmp_path, stall_timeout=7, rehearse_with=rehearse_with).changed
+    assert sorted(os.listdir(tmp_path)) == ["etcd.db", "etcd.db.json"]
+    assert (revision_in(tmp_path), streams) == (LIVE_REVISION, [7])
+
+
+@pytest.mark.option("force")
+@pytest.mark.parametrize(("force", "revision"), [(None, OLD_REVISION), (True, LIVE_REVISION)])
+def test_existing_snapshot_is_replaced_only_with_force(tmp_path, force, revision):
+    write_tree(tmp_path, EXISTING)
+    assert run(tmp_path, force=force).changed is bool(force)
+    assert revision_in(tmp_path) == revision
+
+
+@pytest.mark.option("state")
+def test_verification_never_takes_a_snapshot(tmp_path, streams):
+    assert run(tmp_path, state="verified").refusal == "snapshot_missing"
+    write_tree(tmp_path, EXISTING)
+    assert not run(tmp_path, state="verified", force=True).changed
+    assert (read_tree(tmp_path), streams) == (EXISTING, [])
+
+
+@pytest.mark.option("check_mode")
+@pytest.mark.parametrize("options", [{}, {"force": True}, {"force": True, "rehearse_with": None}])
+def test_check_mode_neither_writes_nor_rehearses(tmp_path, rehearsals, options):
+    write_tree(tmp_path, EXISTING)
+    result = run(tmp_path, check_mode=True, **{"rehearse_with": "/opt/etcd", **options})
+    assert (result.changed, result["rehearsed"]) == (bool(options), False)
+    assert (read_tree(tmp_path), rehearsals) == (EXISTING, [])
+
+
+@pytest.mark.option("rehearse_with")
+@pytest.mark.parametrize(("force", "revision"), [(False, OLD_REVISION), (True, LIVE_REVISION)])
+def test_resulting_snapshot_is_rehearsed_once(tmp_path, rehearsals, force, revision):
+    write_tree(tmp_path, EXISTING)
+    assert run(tmp_path, force=force, rehearse_with="/opt/etcd")["rehearsed"]
+    assert rehearsals == [("/opt/etcd", revision)]
+
+
+def test_failed_rehearsal_replaces_and_deletes_nothing(tmp_path):
+    write_tree(tmp_path, EXISTING)
+    store(tmp_path, 5)
+    before = read_tree(tmp_path)
+    assert run(tmp_path, force=True, keep=1, rehearse_with=BROKEN_ETCD).refusal == "rehearsal_failed"
+    assert read_tree(tmp_path) == before
+
+
+@pytest.mark.option("keep", "keep_days")
+@in_both_modes
+@pytest.mark.parametrize(("retention", "kept"), [({}, 3), ({"keep": 2}, 1), ({"keep_days": 2}, 2)])
+def test_retention_applies_unless_in_check_mode(tmp_path, check_mode, retention, kept):
+    paths = [store(tmp_path, age).path for age in (0.5, 1, 5)]
+    assert run(tmp_path, check_mode=check_mode, **retention)["removed"] == paths[kept:]
+    assert list(filter(os.path.exists, paths)) == (paths if check_mode else paths[:kept])
+
+
+def test_retention_alone_is_a_change(tmp_path):
+    run(tmp_path)
+    store(tmp_path, 5)
+    assert [run(tmp_path, keep=1).changed for _run in range(2)] == [True, False]
+
+
+@pytest.mark.option("skip_hash_check", "max_size")
+@pytest.mark.parametrize(
+    ("content", "refused", "code", "allowed"),
+    [
+        pytest.param(DATABASE, {}, "snapshot_damaged", {"skip_hash_check": True}, id="no checksum"),
+        pytest.param(
+            gzip.compress(SNAPSHOT.read_bytes()),
+            {"max_size": "1KiB"},
+            "snapshot_too_large",
+            {"max_size": "1MiB"},
+            id="archive",
+        ),
+    ],
+)
+def test_other_file_than_a_plain_snapshot_is_verified_only_if_allowed(tmp_path, content, refused, code, allowed):
+    write_tree(tmp_path, {"etcd.db": content})
+    assert run(tmp_path, state="verified", **refused).refusal == code
+    assert run(tmp_path, state="verified", **allowed)["snapshot"]["path"] == str(tmp_path / "etcd.db")
+    assert read_tree(tmp_path) == {"etcd.db": content}

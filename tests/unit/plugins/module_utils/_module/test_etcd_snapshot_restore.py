@@ -1,0 +1,226 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""etcd_snapshot_restore, from its options to the data directory."""
+
+import gzip
+import os
+from pathlib import Path
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstrap_files import BUMP, WAL_NAME
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_input import append_checksum
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.offline import read_data_directory
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import root_password, writer
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.data_dir_copy import editing
+
+from tests.support.trees import read_tree, write_tree
+from tests.unit.plugins.module_utils._module.host_tasks import BROKEN_ETCD, fake_rehearsals, run_task
+from tests.unit.plugins.module_utils._operations.restore.test_replacement import MEMBERS, OLD_WAL
+from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT
+
+REVISION = 4
+DATABASE = SNAPSHOT.read_bytes()[: -writer.CHECKSUM_BYTES]
+OLD_DATA = {"data/member/snap/db": b"old", f"data/member/wal/{WAL_NAME}": OLD_WAL}
+SAVED_PASSWORD = "saved-4711"
+NEW_PASSWORD = "new-4711"
+
+
+@pytest.fixture(autouse=True)
+def _small_wal(monkeypatch):
+    monkeypatch.setattr(writer, "WAL_SEGMENT_BYTES", 4096)
+
+
+@pytest.fixture
+def protected(tmp_path):
+    """A snapshot in which authentication is enabled, and root has SAVED_PASSWORD."""
+    path = tmp_path / "protected.db"
+    path.write_bytes(DATABASE)
+    hashed = root_password._bcrypt(SAVED_PASSWORD, root_password._FASTEST_SETTING)
+    with editing(str(path)) as database:
+        database.replace(b"auth", {b"authEnabled": b"\1"})
+        database.replace(b"authUsers", {b"root": encode("User", {"name": b"root", "password": hashed})})
+    append_checksum(str(path))
+    return path
+
+
+def restore(root, **options):
+    usual = {"snapshot": SNAPSHOT, "data_dir": root / "data", "name": "n2", "initial_cluster": MEMBERS}
+    return run_task("etcd_snapshot_restore", **{**usual, **options})
+
+
+def data_in(root, wal_dir=""):
+    return read_data_directory(str(root / "data"), str(wal_dir))
+
+
+def has_password(root, password):
+    stored = root_password.stored_hash(str(root / "data/member/snap/db"))
+    return root_password.find_match(stored, password) == "current"
+
+
+@pytest.mark.option("snapshot", "data_dir", "name", "initial_cluster")
+@pytest.mark.parametrize("name", MEMBERS)
+def test_data_is_that_of_the_named_member_and_is_restored_once(tmp_path, name):
+    result = restore(tmp_path, name=name)
+    found = data_in(tmp_path)
+    assert result.changed
+    assert {member.name: list(member.peer_urls) for member in found.stored_members} == MEMBERS
+    assert [member.name for member in found.stored_members if member.member_id == found.member_id] == [name]
+    assert (result["member"]["id"], result["cluster_id"]) == (f"{found.member_id:x}", f"{found.cluster_id:x}")
+    assert not restore(tmp_path, name=name).changed
+
+
+@pytest.mark.option("release")
+@pytest.mark.parametrize(
+    ("options", "code"),
+    [
+        ({"name": "n3"}, "member_not_found"),
+        ({"initial_cluster": {"n1": MEMBERS["n2"], "n2": MEMBERS["n2"]}}, "invalid_peer_url"),
+        ({"release": "3.4.30"}, "version_unsupported"),
+        ({"min_revision": 2**63}, "revision_too_large"),
+    ],
+)
+def test_unusable_request_writes_nothing(tmp_path, options, code):
+    assert (restore(tmp_path, **options).refusal, os.listdir(tmp_path)) == (code, [])
+
+
+@pytest.mark.option("initial_cluster_token", "bump_revision")
+@pytest.mark.parametrize("options", [{"initial_cluster_token": "again"}, {"bump_revision": 5}])
+def test_another_token_or_bump_makes_another_cluster(tmp_path, options):
+    restore(tmp_path / "first")
+    restore(tmp_path / "second", **options)
+    assert data_in(tmp_path / "first").cluster_id != data_in(tmp_path / "second").cluster_id
+
+
+@pytest.mark.option("bump_revision", "min_revision")
+@pytest.mark.parametrize(
+    ("options", "revision"),
+    [
+        ({}, REVISION + BUMP),
+        ({"bump_revision": 0}, REVISION),
+        ({"bump_revision": 10, "min_revision": 12}, REVISION + 10),
+        ({"bump_revision": 10, "min_revision": 50}, 50),
+    ],
+)
+def test_revision_is_raised(tmp_path, options, revision):
+    assert restore(tmp_path, **options)["revision"] == data_in(tmp_path).revision == revision
+
+
+@pytest.mark.option("min_raft_index")
+def test_log_continues_at_the_minimum_index(tmp_path):
+    restore(tmp_path, min_raft_index=5000)
+    found = data_in(tmp_path)
+    assert (found.consistent_index, found.commit_index) == (5000, 5000)
+
+
+@pytest.mark.option("wal_dir")
+def test_wal_is_written_to_its_own_directory(tmp_path):
+    restore(tmp_path, wal_dir=tmp_path / "wal")
+    assert os.listdir(tmp_path / "wal") == [WAL_NAME]
+    assert os.listdir(tmp_path / "data/member") == ["snap"]
+
+
+@pytest.mark.option("replace")
+def test_existing_data_is_set_aside_only_with_replace(tmp_path):
+    write_tree(tmp_path, OLD_DATA)
+    assert restore(tmp_path, reset_root_password=True, skip_hash_check=True).refusal == "stale_data"
+    assert read_tree(tmp_path) == OLD_DATA
+
+    (kept,) = restore(tmp_path, replace=True)["kept"]
+    assert read_tree(Path(kept))["snap/db"] == b"old"
+    assert data_in(tmp_path).revision == REVISION + BUMP
+
+
+def test_snapshot_that_is_the_replaced_database_is_refused(tmp_path):
+    write_tree(tmp_path, {**OLD_DATA, "data/member/snap/db": SNAPSHOT.read_bytes()})
+    assert restore(tmp_path, snapshot=tmp_path / "data/member/snap/db", replace=True).refusal == "path_unusable"
+
+
+@pytest.mark.option("state")
+def test_staging_leaves_the_existing_data_in_place(tmp_path):
+    write_tree(tmp_path, OLD_DATA)
+    assert restore(tmp_path, state="staged", replace=True).changed
+    assert OLD_DATA.items() <= read_tree(tmp_path).items()
+    assert (tmp_path / "data/member.new/snap/db").exists()
+
+
+@pytest.mark.option("check_mode")
+@pytest.mark.parametrize("state", ["restored", "staged"])
+def test_check_mode_writes_nothing(tmp_path, state):
+    write_tree(tmp_path, OLD_DATA)
+    assert restore(tmp_path, state=state, replace=True, check_mode=True).changed
+    assert read_tree(tmp_path) == OLD_DATA
+
+
+@pytest.mark.option("skip_hash_check", "max_size")
+@pytest.mark.parametrize(
+    ("content", "refused", "code", "allowed"),
+    [
+        pytest.param(DATABASE, {}, "snapshot_damaged", {"skip_hash_check": True}, id="no checksum"),
+        pytest.param(
+            gzip.compress(SNAPSHOT.read_bytes()),
+            {"max_size": "1KiB"},
+            "snapshot_too_large",
+            {"max_size": "1MiB"},
+            id="archive",
+        ),
+    ],
+)
+def test_other_file_than_a_plain_snapshot_is_restored_only_if_allowed(tmp_path, content, refused, code, allowed):
+    write_tree(tmp_path, {"input": content})
+    assert restore(tmp_path, snapshot=tmp_path / "input", replace=True, **refused).refusal == code
+    assert os.listdir(tmp_path) == ["input"]
+    assert restore(tmp_path, snapshot=tmp_path / "input", **allowed).changed
+    assert data_in(tmp_path).revision == REVISION + BUMP
+
+
+@pytest.mark.option("rehearse_with")
+def test_data_is_replaced_only_after_its_rehearsal(tmp_path, monkeypatch):
+    rehearsals = fake_rehearsals(monkeypatch, tmp_path)
+    write_tree(tmp_path, OLD_DATA)
+    assert restore(tmp_path, replace=True, rehearse_with=BROKEN_ETCD).refusal == "rehearsal_failed"
+    assert read_tree(tmp_path) == OLD_DATA
+    assert restore(tmp_path, replace=True, rehearse_with="/opt/etcd")["rehearsed"]
+    assert rehearsals == [(BROKEN_ETCD, REVISION), ("/opt/etcd", REVISION)]
+
+
+@pytest.mark.option("root_password", "previous_root_password", "reset_root_password")
+@pytest.mark.parametrize(
+    ("options", "password"),
+    [
+        ({}, SAVED_PASSWORD),
+        ({"reset_root_password": True}, SAVED_PASSWORD),
+        ({"root_password": SAVED_PASSWORD}, SAVED_PASSWORD),
+        ({"root_password": NEW_PASSWORD, "previous_root_password": SAVED_PASSWORD}, NEW_PASSWORD),
+        ({"root_password": NEW_PASSWORD, "reset_root_password": True}, NEW_PASSWORD),
+    ],
+)
+def test_root_gets_a_new_password_with_the_previous_one_or_a_reset(tmp_path, protected, options, password):
+    assert restore(tmp_path, snapshot=protected, **options)["root_password_replaced"] is (password == NEW_PASSWORD)
+    assert has_password(tmp_path, password)
+
+
+@pytest.mark.parametrize(
+    "options", [{}, {"previous_root_password": "wrong-4711"}, {"replace": True, "skip_hash_check": True}]
+)
+def test_nothing_else_allows_a_new_password(tmp_path, protected, options):
+    assert (
+        restore(tmp_path, snapshot=protected, root_password=NEW_PASSWORD, **options).refusal == "root_password_unknown"
+    )
+    assert not (tmp_path / "data").exists()
+
+
+@pytest.mark.option("root_password_file")
+@pytest.mark.parametrize(("given", "password"), [(None, NEW_PASSWORD), ("given-4711", "given-4711")])
+def test_password_file_applies_without_a_password(tmp_path, protected, given, password):
+    file = tmp_path / "password"
+    file.write_text(f"{NEW_PASSWORD}\n")
+    restore(tmp_path, snapshot=protected, root_password=given, root_password_file=file, reset_root_password=True)
+    assert has_password(tmp_path, password)
+
+
+def test_restore_is_not_finished_with_another_password(tmp_path, protected):
+    restore(tmp_path, snapshot=protected)
+    repeated = restore(tmp_path, snapshot=protected, root_password=NEW_PASSWORD, reset_root_password=True)
+    assert repeated.refusal == "root_password_unknown"

@@ -1,0 +1,58 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""member_binaries, from its options to the installed binaries."""
+
+import tarfile
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.digest import file_digest
+
+from tests.support.trees import read_tree, write_tree
+from tests.unit.plugins.module_utils._module.host_tasks import OWNER, fake_commands, run_task
+
+INSTALLED = {"etcd": b"old", "other": b"other"}
+
+
+@pytest.fixture(autouse=True)
+def _archive(tmp_path, monkeypatch):
+    """Writes an archive of etcd 3.6.9, and older binaries."""
+    write_tree(tmp_path / "bin", INSTALLED)
+    write_tree(tmp_path, {"etcd": b"new"})
+    with tarfile.open(tmp_path / "etcd.tar", "w") as archive:
+        archive.add(tmp_path / "etcd", "release/etcd")
+    fake_commands(monkeypatch, lambda _command: (0, "etcd Version: 3.6.9", ""))
+
+
+def install(root, **options):
+    archive = root / "etcd.tar"
+    usual = {"checksum": f"sha256:{file_digest(str(archive))}", "dest": root / "bin", "version": "3.6.9"}
+    return run_task("member_binaries", archive=archive, staging_dir=root / "bin/.staging", **{**usual, **options})
+
+
+@pytest.mark.option("archive", "dest")
+def test_binary_is_replaced_and_its_staging_directory_is_deleted(tmp_path):
+    assert install(tmp_path).changed
+    assert read_tree(tmp_path / "bin") == {**INSTALLED, "etcd": b"new"}
+    assert not (tmp_path / "bin/.staging").exists()
+
+
+@pytest.mark.option("staging_dir")
+def test_binary_is_only_staged_without_a_destination(tmp_path):
+    assert install(tmp_path, dest=None)["binaries"] == ["etcd"]
+    assert read_tree(tmp_path / "bin") == {**INSTALLED, ".staging/unpacked/etcd": b"new"}
+
+
+@pytest.mark.option("version", "checksum", "check_mode")
+@pytest.mark.parametrize(
+    ("options", "is_ok"),
+    [({"version": "3.7.0"}, False), ({"checksum": "sha256:00"}, False), ({"check_mode": True}, True)],
+)
+def test_wrong_archive_and_check_mode_replace_nothing(tmp_path, options, is_ok):
+    assert (install(tmp_path, **options).ok, read_tree(tmp_path / "bin")) == (is_ok, INSTALLED)
+
+
+@pytest.mark.option("host_files")
+def test_other_files_are_written_in_the_same_task(tmp_path):
+    install(tmp_path, host_files={"files": [{"path": tmp_path / "settings", "content": "text", **OWNER}]})
+    assert (tmp_path / "settings").read_text() == "text"

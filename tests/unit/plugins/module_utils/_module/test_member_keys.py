@@ -1,0 +1,259 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""member_keys, from its options to the keys in the cluster."""
+
+import shutil
+from dataclasses import replace
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.action.member_keys import ActionModule
+from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
+from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import KeyValue, TxnResult
+from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import ACCEPTABLE
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm
+from ansible_collections.quorum.etcd.plugins.module_utils._module import member_keys
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.digest import file_digest
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys.selection import select_keys
+
+from tests.support.accepted_codes import all_codes_but
+from tests.unit.plugins.module_utils._formats.database_tree import DatabaseTree, put_record
+from tests.unit.plugins.module_utils._module.host_tasks import (
+    ENDPOINTS,
+    HUGE,
+    abandoned_in,
+    fake_action,
+    fake_cluster,
+    run_task,
+    staging_in,
+)
+from tests.unit.plugins.module_utils._operations.scripted_cluster import LOST, ScriptedEndpoint
+
+LIVE_LEASE = 7
+ENDED_LEASE = 8
+BACKUP = [
+    put_record(2, b"/app/missing", b"saved"),
+    put_record(3, b"/app/changed", b"saved"),
+    put_record(4, b"/app/same", b"saved"),
+    put_record(5, b"/lock/held", b"saved", LIVE_LEASE),
+    put_record(6, b"/lock/ended", b"saved", ENDED_LEASE),
+]
+SOURCE = {"cluster_id": "c1", "member_ids": [], "revision": 6, "has_other_history": False}
+BEFORE = {b"/app/changed": b"newer", b"/app/same": b"saved"}
+RESTORED = {**BEFORE, b"/app/missing": b"saved"}
+OVERWRITTEN = {**RESTORED, b"/app/changed": b"saved"}
+
+
+class Store:
+    """The keys of a scripted cluster whose members do not report their quota. Its writes are scripted as `put`."""
+
+    def __init__(self, cluster):
+        self.cluster = cluster
+        self.keys = {}
+        self.leases = {}
+        cluster.revision = 10
+        for key, value in BEFORE.items():
+            self.put(key, value)
+
+    @property
+    def values(self):
+        return {key: found.value for key, found in self.keys.items()}
+
+    def put(self, key, value, lease=0):
+        self.cluster.revision += 1
+        self.keys[key] = KeyValue(value, self.cluster.revision)
+        self.leases[key] = lease
+
+    def txn(self, request):
+        succeeded = all(map(self._holds, request.get("compare", ())))
+        operations = request.get("success" if succeeded else "failure", ())
+        puts = [operation["request_put"] for operation in operations if "request_put" in operation]
+        if puts:
+            self.cluster.change("", "put", lambda: [self.put(**put) for put in puts])
+        read = {operation["request_range"]["key"] for operation in operations if "request_range" in operation}
+        return TxnResult(succeeded, self.cluster.revision, {key: self.keys[key] for key in read & self.keys.keys()})
+
+    def _holds(self, comparison):
+        found = self.keys.get(comparison["key"], KeyValue(None, 0))
+        if comparison["target"] == "VALUE":
+            return found.value == comparison["value"]
+        return found.mod_revision == comparison["mod_revision"]
+
+
+@pytest.fixture
+def store(monkeypatch):
+    found = Store(fake_cluster(monkeypatch, member_keys))
+    status = ScriptedEndpoint.status
+    monkeypatch.setattr(
+        ScriptedEndpoint, "status", lambda endpoint, **_options: replace(status(endpoint), db_size_quota=0)
+    )
+    monkeypatch.setattr(ScriptedEndpoint, "txn", lambda _endpoint, request: found.txn(request))
+    monkeypatch.setattr(ScriptedEndpoint, "lease_exists", lambda _endpoint, lease: lease == LIVE_LEASE)
+    return found
+
+
+@pytest.fixture(autouse=True)
+def backup(tmp_path):
+    path = tmp_path / "backup.db"
+    path.write_bytes(DatabaseTree({"key": BACKUP, "meta": []}).content)
+    return path
+
+
+def run(**options):
+    return run_task("member_keys", endpoints=ENDPOINTS, **options)
+
+
+def plan(root, **options):
+    usual = {"path": root / "backup.db", "patterns": ["/app/*"], "source": SOURCE, "staging": staging_in(root)}
+    return run(state="planned", **{**usual, **options})
+
+
+def write(root, **options):
+    return run(state="written", path=staging_in(root), **options)
+
+
+def restore(root, **options):
+    """Plans and writes. Returns the code of a refusal, or None."""
+    planned = plan(root, **options)
+    if planned.ok:
+        assert write(root).ok
+    return planned.refusal
+
+
+def names(result):
+    return {outcome: found["names"] for outcome, found in result["outcomes"].items()}
+
+
+@pytest.mark.option("state", "path", "staging", "check_mode")
+def test_only_a_real_write_changes_keys(tmp_path, store):
+    planned = plan(tmp_path)
+    assert names(planned) == {"create": ["/app/missing"], "different": ["/app/changed"], "same": ["/app/same"]}
+    assert not planned.changed
+    assert write(tmp_path, check_mode=True).changed
+    assert store.values == BEFORE
+
+    assert write(tmp_path).changed
+    assert store.values == RESTORED
+
+
+def test_plan_without_writes_is_no_change(tmp_path, store):
+    assert plan(tmp_path, patterns=["/app/same", "/app/changed"]).ok
+    assert not write(tmp_path, check_mode=True).changed
+    assert not write(tmp_path).changed
+    assert store.values == BEFORE
+
+
+@pytest.mark.option("patterns")
+def test_selected_key_is_restored_with_its_lease_or_not_at_all(tmp_path, store):
+    restore(tmp_path, patterns=["/lock/*"])
+    assert store.values == {**BEFORE, b"/lock/held": b"saved"}
+    assert store.leases[b"/lock/held"] == LIVE_LEASE
+
+
+def test_pattern_without_a_match_causes_a_warning(tmp_path, store):
+    assert "/typo" in plan(tmp_path, patterns=["/app/*", "/typo"]).warnings
+
+
+@pytest.mark.option("accept")
+@pytest.mark.parametrize(
+    ("accept", "expected"), [(["keys_differ"], OVERWRITTEN), (all_codes_but("keys_differ"), RESTORED)]
+)
+def test_only_keys_differ_allows_overwriting(tmp_path, store, accept, expected):
+    restore(tmp_path, accept=accept)
+    assert store.values == expected
+
+
+@pytest.mark.option("source", "quota", "accept")
+@pytest.mark.parametrize(
+    ("code", "options"),
+    [
+        ("other_cluster_backup", {"source": {**SOURCE, "cluster_id": "c2"}}),
+        ("other_cluster_backup", {"source": {**SOURCE, "has_other_history": True}}),
+        ("quota_exceeded", {"quota": 100}),
+    ],
+)
+def test_refusal_is_overridden_only_by_its_own_code(tmp_path, store, code, options):
+    assert restore(tmp_path, accept=all_codes_but(code), **options) == code
+    assert store.values == BEFORE
+
+    shutil.rmtree(staging_in(tmp_path).parent)
+    assert code in plan(tmp_path, accept=[code], **options).warnings
+    write(tmp_path)
+    assert store.values == RESTORED
+
+
+@pytest.mark.parametrize(("alarm", "code"), [("NOSPACE", "quota_exceeded"), ("CORRUPT", "member_corrupt")])
+def test_no_code_overrides_an_alarm(tmp_path, store, alarm, code):
+    store.cluster.alarms.add(Alarm(2, alarm))
+    assert restore(tmp_path, accept=ACCEPTABLE) == code
+
+
+@pytest.mark.option("sha256")
+@pytest.mark.parametrize(("appended", "code", "expected"), [(b"", None, RESTORED), (b"x", "snapshot_damaged", BEFORE)])
+def test_backup_must_still_have_its_checksum(tmp_path, store, backup, appended, code, expected):
+    sha256 = file_digest(str(backup))
+    backup.write_bytes(backup.read_bytes() + appended)
+    assert (restore(tmp_path, sha256=sha256), store.values) == (code, expected)
+
+
+@pytest.mark.option("backup_revision")
+@pytest.mark.parametrize(("age", "expected"), [(0, OVERWRITTEN), (1, RESTORED)])
+def test_value_that_the_safety_backup_lacks_is_not_overwritten(tmp_path, store, age, expected):
+    plan(tmp_path, accept=["keys_differ"])
+    write(tmp_path, backup_revision=store.keys[b"/app/changed"].mod_revision - age)
+    assert store.values == expected
+
+
+@pytest.mark.parametrize("key", [b"/app/changed", b"/app/missing"])
+def test_write_of_a_client_since_the_plan_is_kept(tmp_path, store, key):
+    plan(tmp_path, accept=["keys_differ"])
+    store.put(key, b"of a client")
+    assert names(write(tmp_path))["changed_since_plan"] == [key.decode()]
+    assert store.values == {**OVERWRITTEN, key: b"of a client"}
+
+
+def test_write_whose_response_is_lost_counts_as_done(tmp_path, store):
+    plan(tmp_path)
+    store.cluster.script("put", LOST)
+    assert names(write(tmp_path)) == {"create": ["/app/missing"]}
+
+
+def test_write_that_cannot_be_read_back_fails(tmp_path, store, monkeypatch):
+    plan(tmp_path)
+    monkeypatch.setattr(store, "put", lambda **_put: None)
+    written = write(tmp_path)
+    assert (written.ok, written["changed"]) == (False, True)
+
+
+@pytest.mark.option("wait_timeout")
+def test_failing_write_is_retried_until_the_timeout(tmp_path, store):
+    plan(tmp_path)
+    store.cluster.script("put", *[errors.TIMEOUT] * 100)
+    assert write(tmp_path, wait_timeout=2).error == "timeout"
+    assert sum(store.cluster.clock.pauses) == pytest.approx(2, abs=0.3)
+    assert store.values == BEFORE
+
+
+@pytest.mark.option("staging_size")
+@pytest.mark.parametrize(("size", "code"), [(1, None), (HUGE, "too_little_room")])
+def test_size_only_checks_the_disk_space(tmp_path, store, size, code):
+    assert plan(tmp_path, staging_size=size).refusal == code
+    assert not staging_in(tmp_path).exists()
+
+
+def test_plan_deletes_what_a_killed_run_has_left(tmp_path, store):
+    abandoned = abandoned_in(tmp_path)
+    plan(tmp_path)
+    assert not abandoned.exists()
+
+
+@pytest.mark.option("src", "keep_staged")
+@pytest.mark.parametrize("keep_staged", [False, True])
+def test_keys_from_the_controller_are_planned_and_kept_on_request(tmp_path, store, backup, keep_staged):
+    select_keys(str(backup), ["/app/*"], str(tmp_path / "selected"))
+    staging = staging_in(tmp_path)
+    options = {"state": "planned", "source": SOURCE, "src": tmp_path / "selected", "keep_staged": keep_staged}
+    result = fake_action(ActionModule, run, options, tmpdir=staging.parent).execute({})
+    assert names(result)["create"] == ["/app/missing"]
+    assert result.get("staged") == (str(staging) if keep_staged else None)
+    assert staging.exists() is keep_staged

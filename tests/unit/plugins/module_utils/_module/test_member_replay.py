@@ -1,0 +1,187 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""member_replay, from its options to the resulting snapshot. The member has four entries, and the backup two."""
+
+import shutil
+from pathlib import Path
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.action.member_replay import ActionModule
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_input import (
+    append_checksum,
+    is_plain,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.database_file import (
+    database_path,
+    read_database_file,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host import image_binary
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.digest import file_digest
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys.outline import outline_of, save_outline
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import compaction, point_in_time
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.data_dir_copy import editing
+
+from tests.support.trees import read_tree
+from tests.unit.plugins.module_utils._formats.database_tree import put_record
+from tests.unit.plugins.module_utils._module.host_tasks import (
+    HUGE,
+    fake_action,
+    fake_function,
+    in_both_modes,
+    run_task,
+    staging_in,
+)
+from tests.unit.plugins.module_utils._operations.restore.test_point_in_time import database, write_member
+
+SUFFIX = "-before-restore-20260101T000000Z"
+
+
+@pytest.fixture(autouse=True)
+def _files(tmp_path):
+    write_member(tmp_path / "data/member")
+    (tmp_path / "backup.db").write_bytes(database("ab"))
+    append_checksum(str(tmp_path / "backup.db"))
+
+
+@pytest.fixture
+def programs(monkeypatch):
+    """Replaces the etcd that applies the entries and compacts the result. Returns the list of its binaries."""
+    started = []
+
+    def apply_log(program, _directory, data_dir, last_index, _seconds):
+        started.append(program)
+        for index in range(3, last_index + 1):
+            with editing(database_path(data_dir)) as transaction:
+                transaction.append(b"key", *put_record(index + 1, value=b"abcd"[index - 1 : index]))
+
+    monkeypatch.setattr(point_in_time, "apply_log", apply_log)
+    monkeypatch.setattr(compaction, "_run_etcd", lambda program, *_arguments: started.append(program))
+    return started
+
+
+def run(root, **options):
+    return run_task("member_replay", data_dir=root / "data", **options)
+
+
+def search(root, **options):
+    usual = {"path": root / "backup.db", "last_index": 4, "committed": 4, "patterns": ["*"]}
+    return run(root, state="searched", **{**usual, **options})
+
+
+def apply(root, **options):
+    backup = root / "backup.db"
+    usual = {"path": backup, "sha256": file_digest(str(backup)), "last_index": 3, "program": "/opt/etcd"}
+    return run(root, state="applied", **{**usual, "staging": staging_in(root), **options})
+
+
+def result_in(root):
+    """Returns the last entry and the revision of the replayed snapshot."""
+    content = read_database_file(str(staging_in(root)))
+    return content.consistent_index, content.revision
+
+
+def set_aside(root):
+    """Replaces the member's data with that of another history, as a restore does."""
+    (root / "data/member").rename(root / f"data/member{SUFFIX}")
+    write_member(root / "data/member", logged="xyz", stored="xyz")
+
+
+@pytest.mark.option("state", "data_dir", "with_earlier")
+@pytest.mark.parametrize(("with_earlier", "expected"), [(None, [("", 3)]), (True, [("", 3), (SUFFIX, 4)])])
+def test_earlier_logs_are_described_on_request(tmp_path, with_earlier, expected):
+    set_aside(tmp_path)
+    logs = run(tmp_path, with_earlier=with_earlier)["logs"]
+    assert [(log["suffix"], log["last_index"]) for log in logs] == expected
+
+
+@pytest.mark.option("wal_dir")
+def test_separate_wal_is_described_and_applied(tmp_path, programs):
+    wal = (tmp_path / "data/member/wal").rename(tmp_path / "wal")
+    assert [log["directory"] for log in run(tmp_path, wal_dir=wal)["logs"]] == [str(wal)]
+    assert apply(tmp_path, wal_dir=wal).ok
+    assert result_in(tmp_path) == (3, 4)
+
+
+@pytest.mark.option("path", "staging", "last_index", "program", "check_mode")
+@in_both_modes
+@pytest.mark.parametrize("last_index", [3, 4])
+def test_entries_are_applied_only_to_a_copy_of_the_backup(tmp_path, programs, last_index, check_mode):
+    before = read_tree(tmp_path)
+    assert not apply(tmp_path, last_index=last_index, check_mode=check_mode).changed
+    assert result_in(tmp_path) == (last_index, last_index + 1)
+    assert set(programs) == {"/opt/etcd"}
+
+    staging_in(tmp_path).unlink()
+    assert read_tree(tmp_path) == before
+
+
+@pytest.mark.option("only_keys")
+@pytest.mark.parametrize(("only_keys", "starts", "has_checksum"), [(None, 2, True), (True, 1, False)])
+def test_result_for_a_key_restore_is_not_compacted(tmp_path, programs, only_keys, starts, has_checksum):
+    assert apply(tmp_path, only_keys=only_keys).ok
+    assert (len(programs), is_plain(str(staging_in(tmp_path)))) == (starts, has_checksum)
+
+
+@pytest.mark.option("sha256")
+def test_backup_that_has_changed_is_not_replayed(tmp_path, programs):
+    assert (apply(tmp_path, sha256="0" * 64).refusal, programs) == ("snapshot_damaged", [])
+
+
+@pytest.mark.option("suffix")
+@pytest.mark.parametrize(("suffix", "code"), [(None, "wal_mismatch"), (SUFFIX, None)])
+def test_suffix_selects_the_wal(tmp_path, programs, suffix, code):
+    set_aside(tmp_path)
+    assert apply(tmp_path, suffix=suffix).refusal == code
+
+
+@pytest.mark.option("image")
+def test_binary_of_the_image_replaces_the_program(tmp_path, programs, monkeypatch):
+    monkeypatch.setattr(image_binary, "PARENTS", (str(tmp_path),))
+    copies = fake_function(monkeypatch, image_binary, "copy_binary")
+    assert apply(tmp_path, image="etcd:3.6").ok
+    (copy,) = copies
+    assert (copy.image, copy.data_dir, {copy.dest}) == ("etcd:3.6", str(tmp_path / "data"), set(programs))
+    assert not Path(copy.dest).parent.exists()
+
+
+@pytest.mark.option("committed", "patterns")
+@pytest.mark.parametrize(
+    ("options", "writes"), [({}, 2), ({"last_index": 3}, 2), ({"committed": 3}, 1), ({"patterns": ["other"]}, 0)]
+)
+def test_search_finds_the_committed_writes_of_the_selected_keys(tmp_path, options, writes):
+    assert search(tmp_path, **options)["found"]["write_count"] == writes
+
+
+def test_search_reports_missing_entries(tmp_path):
+    result = search(tmp_path, last_index=5)
+    assert (bool(result["gap"]), result["found"]) == (True, None)
+
+
+@pytest.mark.parametrize("history", [{"logged": "xycd"}, {"stored": "xycd"}], ids=str)
+def test_search_reports_another_history(tmp_path, history):
+    shutil.rmtree(tmp_path / "data")
+    write_member(tmp_path / "data/member", **history)
+    result = search(tmp_path)
+    assert (bool(result["difference"]), result["found"]) == (True, None)
+
+
+def test_search_needs_only_the_outline_of_the_backup(tmp_path):
+    staging = staging_in(tmp_path)
+    save_outline(outline_of(str(tmp_path / "backup.db")), str(staging))
+    assert search(tmp_path, path=None, staging=staging)["found"] == search(tmp_path)["found"]
+
+
+@pytest.mark.option("staging_size")
+@pytest.mark.parametrize(("size", "code"), [(1, None), (HUGE, "too_little_room")])
+def test_size_only_checks_the_disk_space(tmp_path, programs, size, code):
+    assert (apply(tmp_path, staging_size=size).refusal, programs) == (code, [])
+
+
+@pytest.mark.option("src", "keep_staged")
+def test_backup_from_the_controller_is_replayed_and_stays_on_the_host(tmp_path, programs):
+    options = {"src": tmp_path / "backup.db", "path": None, "keep_staged": True}
+    staging = staging_in(tmp_path)
+    action = fake_action(ActionModule, lambda **given: apply(tmp_path, **given), options, tmpdir=staging.parent)
+    assert action.execute({})["staged"] == str(staging)
+    assert result_in(tmp_path) == (3, 4)
