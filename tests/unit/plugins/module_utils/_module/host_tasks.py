@@ -59,6 +59,20 @@ def abandoned_in(root):
     return path
 
 
+def limit_disk_space(monkeypatch, free):
+    """Makes every file system report this number of free bytes."""
+    monkeypatch.setattr(os, "statvfs", lambda _path: SimpleNamespace(f_bavail=free, f_frsize=1))
+
+
+def as_root(monkeypatch):
+    """Makes a module act as root. Returns a dictionary of the user IDs that it gives to files, by path."""
+    owners = {}
+    monkeypatch.setattr(os, "geteuid", lambda: 0)
+    for name in ("chown", "lchown"):
+        monkeypatch.setattr(os, name, lambda path, user, _group: owners.update({Path(path): user}))
+    return owners
+
+
 def fake_commands(monkeypatch, run):
     """Passes the commands of every module to `run`, which returns the exit code, the output and the errors."""
     monkeypatch.setattr(AnsibleModule, "run_command", lambda _module, command, **_options: run(command))

@@ -15,6 +15,7 @@ import time
 import pytest
 import trustme
 from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
+from ansible_collections.quorum.etcd.plugins.module_utils._module import client_files
 from ansible_collections.quorum.etcd.plugins.module_utils._module.client_files import OPTIONS, deliver
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.clients import access, delivery, history
 
@@ -217,3 +218,10 @@ def test_access_is_tested_with_the_login_and_the_prefixes(host, monkeypatch):
     (read,) = reads
     assert {"endpoints": read.urls, "prefixes": read.prefixes, "login": read.login} == wanted
     assert (read.directory, read.timeout) == (str(host.dest), 7)
+
+
+def test_the_handshake_is_tested_at_the_given_urls(host, monkeypatch):
+    handshakes = fake_function(monkeypatch, client_files, "handshake_problem", "rejected")
+    urls = ["https://127.0.0.1:1"]
+    result = run_task("client_files", dest=host.dest, certificate={"accepted_by": urls}, request_timeout=7)
+    assert (result["tls_problem"], [(call.urls, call.timeout) for call in handshakes]) == ("rejected", [(urls, 7)])

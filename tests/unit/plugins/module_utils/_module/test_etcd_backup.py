@@ -20,6 +20,7 @@ from tests.unit.plugins.module_utils._module.host_tasks import (
     ENDPOINTS,
     HUGE,
     abandoned_in,
+    as_root,
     fake_action,
     fake_function,
     fake_rehearsals,
@@ -136,6 +137,17 @@ def test_existing_file_is_only_rehearsed(tmp_path, rehearsals, content, options,
     result = back_up(tmp_path, src=tmp_path / "input", rehearse_with="/opt/etcd", **options)
     assert result["failed"] is not bool(revisions)
     assert ([revision for _program, revision in rehearsals], revisions_in(tmp_path)) == (revisions, [])
+
+
+def test_failed_rehearsal_of_an_existing_file_fails_the_task(tmp_path):
+    result = back_up(tmp_path, src=SNAPSHOT, rehearse_with=BROKEN_ETCD)
+    assert (result["failed"], result["refusal"]["code"]) == (True, "rehearsal_failed")
+
+
+def test_root_gives_the_snapshot_to_the_user_who_fetches_it(tmp_path, monkeypatch):
+    owners = as_root(monkeypatch)
+    run_on_host(dest=tmp_path, staging=staging_in(tmp_path))
+    assert owners == {staging_in(tmp_path): os.getuid()}
 
 
 @pytest.mark.option("staging_size")

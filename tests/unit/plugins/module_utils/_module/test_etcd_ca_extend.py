@@ -51,3 +51,11 @@ def test_given_key_is_decrypted_with_the_passphrase(tmp_path):
     assert not extend(tmp_path, key_content=key_content).ok
     assert not extend(tmp_path, passphrase=PASSPHRASE).ok
     assert extend(tmp_path, key_content=key_content, passphrase=PASSPHRASE).changed
+
+
+def test_linked_certificate_is_replaced_at_its_target(tmp_path):
+    create_ca(tmp_path)
+    link = tmp_path / "ca.crt"
+    link.symlink_to(link.rename(tmp_path / "shared.crt"))
+    assert extend(tmp_path).changed
+    assert link.is_symlink()

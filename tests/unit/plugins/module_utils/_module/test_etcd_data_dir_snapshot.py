@@ -6,6 +6,7 @@
 import shutil
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import data_dir_snapshot
 
@@ -68,6 +69,19 @@ def test_only_database_only_allows_a_snapshot_without_the_wal(tmp_path):
     assert not (tmp_path / "etcd.db").exists()
     assert run(tmp_path, database_only=True).warnings
     assert revision_in(tmp_path) == REVISION
+
+
+@pytest.mark.parametrize("database_only", [None, True])
+def test_only_database_only_allows_a_snapshot_after_a_failed_replay(tmp_path, monkeypatch, database_only):
+    fake_function(monkeypatch, data_dir_snapshot, "apply_log", EtcdError("server_error", "etcd has exited"))
+    result = run(tmp_path, database_only=database_only)
+    assert {result.ok, bool(result.warnings), (tmp_path / "etcd.db").exists()} == {bool(database_only)}
+
+
+def test_snapshot_names_the_cluster_and_its_newest_members(tmp_path):
+    snapshot = run(tmp_path)["snapshot"]
+    assert (snapshot["cluster_id"], snapshot["member"]) == ("2", "n1")
+    assert [member["name"] for member in snapshot["members"]] == ["n1", "n3"]
 
 
 @pytest.mark.option("rehearse_with")

@@ -10,7 +10,7 @@ from dataclasses import asdict, replace
 import pytest
 from ansible_collections.quorum.etcd.plugins.action import etcd_host_lease as action
 
-from tests.unit.plugins.module_utils._module.host_tasks import fake_action, run_task
+from tests.unit.plugins.module_utils._module.host_tasks import fake_action, fake_function, run_task
 from tests.unit.plugins.module_utils._operations.lease.test_lease_file import ME, OTHER, read_lease
 from tests.unit.plugins.module_utils._operations.scripted_cluster import Clock
 
@@ -92,6 +92,14 @@ def test_another_run_is_awaited_until_the_timeout(directory, clock, wait_timeout
     run(directory, OTHER)
     assert run_action(directory, wait_timeout=wait_timeout)["refusal"]["code"] == "run_in_progress"
     assert sum(clock.pauses) == seconds
+
+
+@pytest.mark.parametrize(("is_dead", "holder"), [(True, ME), (False, ON_MY_CONTROLLER)])
+def test_action_takes_over_only_from_a_run_that_has_exited(directory, clock, monkeypatch, is_dead, holder):
+    fake_function(monkeypatch, action, "is_dead_local_run", is_dead)
+    run(directory, ON_MY_CONTROLLER)
+    run_action(directory)
+    assert read_lease(directory).holder == holder
 
 
 @pytest.mark.option("last")

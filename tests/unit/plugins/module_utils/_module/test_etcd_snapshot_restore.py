@@ -10,13 +10,20 @@ from pathlib import Path
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstrap_files import BUMP, WAL_NAME
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
+from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_snapshot_restore
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_input import append_checksum
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.offline import read_data_directory
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import root_password, writer
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.data_dir_copy import editing
 
 from tests.support.trees import read_tree, write_tree
-from tests.unit.plugins.module_utils._module.host_tasks import BROKEN_ETCD, fake_rehearsals, run_task
+from tests.unit.plugins.module_utils._module.host_tasks import (
+    BROKEN_ETCD,
+    fake_function,
+    fake_rehearsals,
+    in_both_modes,
+    run_task,
+)
 from tests.unit.plugins.module_utils._operations.restore.test_replacement import MEMBERS, OLD_WAL
 from tests.unit.plugins.plugin_utils._steps.states import SNAPSHOT
 
@@ -218,6 +225,42 @@ def test_password_file_applies_without_a_password(tmp_path, protected, given, pa
     file.write_text(f"{NEW_PASSWORD}\n")
     restore(tmp_path, snapshot=protected, root_password=given, root_password_file=file, reset_root_password=True)
     assert has_password(tmp_path, password)
+
+
+@pytest.mark.parametrize(
+    ("options", "code"),
+    [
+        ({}, None),
+        ({"previous_root_password": SAVED_PASSWORD}, "root_password_unknown"),
+        ({"reset_root_password": True}, "root_password_unknown"),
+    ],
+)
+def test_host_without_bcrypt_can_only_keep_the_password(tmp_path, protected, monkeypatch, options, code):
+    fake_function(monkeypatch, root_password, "_bcrypt")
+    result = restore(tmp_path, snapshot=protected, root_password=NEW_PASSWORD, **options)
+    assert (result.refusal, bool(result.warnings)) == (code, not code)
+
+
+def test_another_snapshot_makes_another_cluster(tmp_path, protected):
+    restore(tmp_path)
+    assert restore(tmp_path, snapshot=protected).refusal == "stale_data"
+
+
+def test_storage_version_takes_precedence_over_the_cluster_version(tmp_path):
+    path = tmp_path / "downgrading.db"
+    path.write_bytes(DATABASE)
+    with editing(str(path)) as database:
+        database.replace(b"meta", {**database.values(b"meta"), b"storageVersion": b"3.6.0"})
+    append_checksum(str(path))
+    assert restore(tmp_path, snapshot=path, release="3.5.30").refusal == "version_unsupported"
+    assert restore(tmp_path, snapshot=path, release="3.6.9").changed
+
+
+@in_both_modes
+def test_archive_is_unpacked_on_the_data_disk_unless_in_check_mode(tmp_path, monkeypatch, check_mode):
+    calls = fake_function(monkeypatch, etcd_snapshot_restore, "open_snapshot", OSError("stopped by the test"))
+    restore(tmp_path, check_mode=check_mode)
+    assert [call.directory for call in calls] == [None if check_mode else str(tmp_path)]
 
 
 def test_restore_is_not_finished_with_another_password(tmp_path, protected):

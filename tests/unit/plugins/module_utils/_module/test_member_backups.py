@@ -20,6 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.re
 from tests.support.trees import read_tree, write_tree
 from tests.unit.plugins.module_utils._module.host_tasks import (
     abandoned_in,
+    as_root,
     fake_action,
     fake_function,
     in_both_modes,
@@ -65,6 +66,13 @@ def test_replay_result_is_stored_once_with_its_origin(tmp_path):
     assert [store_replay(directory).changed for _run in range(2)] == [True, False]
     (backup,) = all_backups(str(directory))
     assert (file_digest(backup.path), backup.record.replay, mode_of(Path(backup.path))) == (SHA256, ORIGIN, 0o600)
+
+
+def test_root_gives_its_files_to_the_owner_of_their_directory(tmp_path, monkeypatch):
+    owners = as_root(monkeypatch)
+    store_replay(tmp_path)
+    run(state="fetched", path=SNAPSHOT, staging=staging_in(tmp_path))
+    assert owners == dict.fromkeys([tmp_path, *(tmp_path / name for name in read_tree(tmp_path))], os.getuid())
 
 
 def test_replay_result_is_stored_beside_other_backups(tmp_path):

@@ -4,12 +4,14 @@
 """member_binaries, from its options to the installed binaries."""
 
 import tarfile
+from pathlib import Path
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._module import member_binaries
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.digest import file_digest
 
 from tests.support.trees import read_tree, write_tree
-from tests.unit.plugins.module_utils._module.host_tasks import OWNER, fake_commands, run_task
+from tests.unit.plugins.module_utils._module.host_tasks import OWNER, fake_commands, fake_function, run_task
 
 INSTALLED = {"etcd": b"old", "other": b"other"}
 
@@ -56,3 +58,13 @@ def test_wrong_archive_and_check_mode_replace_nothing(tmp_path, options, is_ok):
 def test_other_files_are_written_in_the_same_task(tmp_path):
     install(tmp_path, host_files={"files": [{"path": tmp_path / "settings", "content": "text", **OWNER}]})
     assert (tmp_path / "settings").read_text() == "text"
+
+
+def test_etcd_is_installed_last(tmp_path, monkeypatch):
+    """A run that finds it does not install again."""
+    with tarfile.open(tmp_path / "etcd.tar", "a") as archive:
+        archive.add(tmp_path / "etcd", "release/etcdctl")
+    calls = fake_function(monkeypatch, member_binaries, "ensure_files")
+    (tmp_path / "bin/.staging/unpacked").mkdir(parents=True)
+    install(tmp_path)
+    assert [Path(rename.path).name for rename in calls[-1].renames] == ["etcdctl", "etcd"]

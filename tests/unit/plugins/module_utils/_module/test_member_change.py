@@ -108,6 +108,26 @@ def test_check_mode_changes_nothing(member, state):
     assert (read_tree(member.root), member.systemd.restarted) == (before, [])
 
 
+def test_only_what_differs_from_the_live_files_is_staged(member):
+    assert list(member.stage({**OLD, "ca.crt": b"new"})["staged"]) == [str(member.etc / "ca.crt")]
+    assert not member.stage(OLD)["pending"]
+    assert read_tree(member.etc) == OLD
+
+
+def test_diff_hides_the_unit_of_another_tool(member):
+    write_tree(member.etc, {"kv.service": b"Environment=PRIVATE"})
+    diff = str(member.stage({**NEW, "kv.service": b"new"})["diff"])
+    assert ("PRIVATE" in diff, "# old" in diff) == (False, True)
+
+
+def test_failed_preflight_in_check_mode_keeps_the_staged_files(member, monkeypatch):
+    preflights = fake_function(monkeypatch, member_preflight, "preflight", FAILURE)
+    member.stage()
+    before = read_tree(member.root)
+    assert not member.stage(preflight={"service": "kv"}, check_mode=True).ok
+    assert (read_tree(member.root), preflights[0].params["staged"]) == (before, {})
+
+
 @pytest.mark.option("restart")
 @pytest.mark.parametrize(
     ("restart", "contents", "live", "restarted"),

@@ -6,11 +6,12 @@
 import os
 
 import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._module import member_data
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.data_copy import digest_data
 
 from tests.support.trees import locked, read_tree, write_tree
 from tests.unit.plugins.module_utils._formats.database_tree import DatabaseTree, put_record
-from tests.unit.plugins.module_utils._module.host_tasks import in_both_modes, run_task
+from tests.unit.plugins.module_utils._module.host_tasks import fake_function, in_both_modes, run_task
 from tests.unit.plugins.module_utils._operations.backup.test_retention import store
 from tests.unit.plugins.module_utils._operations.data.test_member_data import DATA, KEPT
 from tests.unit.plugins.module_utils._operations.restore.test_point_in_time import write_member
@@ -55,6 +56,13 @@ def test_only_the_copy_of_a_defragmentation_is_deleted(tmp_path, options, is_del
     assert (snap / "db.tmp.1").exists() is not is_deleted
 
 
+def test_check_mode_predicts_the_freed_disk_space(tmp_path, monkeypatch):
+    fake_function(monkeypatch, member_data, "remove_leftovers", {"db.tmp.1": 30})
+    fake_function(monkeypatch, member_data, "find_disks", [{"free": 100}])
+    assert run(tmp_path, remove_leftovers=True)["disks"] == [{"free": 100}]
+    assert run(tmp_path, remove_leftovers=True, check_mode=True)["disks"] == [{"free": 130}]
+
+
 @pytest.mark.option("backup_dir", "revision_file")
 def test_description_has_the_revisions_that_the_cluster_has_reached(tmp_path, member):
     write_member(tmp_path / "data/member-before-wipe", stored="abcde")
@@ -80,6 +88,7 @@ def test_keys_are_counted_on_request(tmp_path):
 @pytest.mark.option("digest")
 @pytest.mark.parametrize(("origin", "was_copied"), [(False, None), (True, False)])
 def test_digests_are_those_of_the_requested_revisions(tmp_path, member, origin, was_copied):
-    result = run(tmp_path, digest={"compacted": 3, "revisions": [2, 4], "origin": origin})
+    wal = (member / "wal").rename(tmp_path / "wal")
+    result = run(tmp_path, wal_dir=wal, digest={"compacted": 3, "revisions": [2, 4], "origin": origin})
     assert result["digests"] == {"4": digest_data(str(member.parent), 3, [4])["digests"]["4"]}
     assert result["was_copied"] is was_copied

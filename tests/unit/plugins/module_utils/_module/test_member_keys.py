@@ -10,8 +10,9 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.action.member_keys import ActionModule
 from ansible_collections.quorum.etcd.plugins.module_utils._client import errors
 from ansible_collections.quorum.etcd.plugins.module_utils._client.endpoint import KeyValue, TxnResult
+from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
 from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal import ACCEPTABLE
-from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.model import Alarm, EndpointMetrics
 from ansible_collections.quorum.etcd.plugins.module_utils._module import member_keys
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.digest import file_digest
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys.selection import select_keys
@@ -20,10 +21,11 @@ from tests.support.accepted_codes import all_codes_but
 from tests.unit.plugins.module_utils._formats.database_tree import DatabaseTree, put_record
 from tests.unit.plugins.module_utils._module.host_tasks import (
     ENDPOINTS,
-    HUGE,
     abandoned_in,
     fake_action,
     fake_cluster,
+    fake_function,
+    limit_disk_space,
     run_task,
     staging_in,
 )
@@ -51,6 +53,8 @@ class Store:
         self.cluster = cluster
         self.keys = {}
         self.leases = {}
+        self.live_leases = {LIVE_LEASE}
+        self.max_operations = 128
         cluster.revision = 10
         for key, value in BEFORE.items():
             self.put(key, value)
@@ -68,6 +72,10 @@ class Store:
         succeeded = all(map(self._holds, request.get("compare", ())))
         operations = request.get("success" if succeeded else "failure", ())
         puts = [operation["request_put"] for operation in operations if "request_put" in operation]
+        if len(operations) > self.max_operations:
+            raise EtcdError(errors.TOO_MANY_OPS, "too many operations")
+        if any(put["lease"] not in (0, *self.live_leases) for put in puts):
+            raise EtcdError(errors.LEASE_NOT_FOUND, "lease not found")
         if puts:
             self.cluster.change("", "put", lambda: [self.put(**put) for put in puts])
         read = {operation["request_range"]["key"] for operation in operations if "request_range" in operation}
@@ -88,7 +96,7 @@ def store(monkeypatch):
         ScriptedEndpoint, "status", lambda endpoint, **_options: replace(status(endpoint), db_size_quota=0)
     )
     monkeypatch.setattr(ScriptedEndpoint, "txn", lambda _endpoint, request: found.txn(request))
-    monkeypatch.setattr(ScriptedEndpoint, "lease_exists", lambda _endpoint, lease: lease == LIVE_LEASE)
+    monkeypatch.setattr(ScriptedEndpoint, "lease_exists", lambda _endpoint, lease: lease in found.live_leases)
     return found
 
 
@@ -205,11 +213,41 @@ def test_value_that_the_safety_backup_lacks_is_not_overwritten(tmp_path, store, 
 
 
 @pytest.mark.parametrize("key", [b"/app/changed", b"/app/missing"])
-def test_write_of_a_client_since_the_plan_is_kept(tmp_path, store, key):
+@pytest.mark.parametrize("value", [b"of a client", b"saved"])
+def test_write_of_a_client_since_the_plan_is_kept(tmp_path, store, key, value):
     plan(tmp_path, accept=["keys_differ"])
-    store.put(key, b"of a client")
+    store.put(key, value)
     assert names(write(tmp_path))["changed_since_plan"] == [key.decode()]
-    assert store.values == {**OVERWRITTEN, key: b"of a client"}
+    assert store.values == {**OVERWRITTEN, key: value}
+
+
+def test_key_whose_lease_has_ended_since_the_plan_is_skipped(tmp_path, store):
+    plan(tmp_path, patterns=["*"])
+    store.live_leases.clear()
+    assert names(write(tmp_path)) == {"create": ["/app/missing"], "lease_gone": ["/lock/held"]}
+    assert store.values == RESTORED
+
+
+@pytest.mark.parametrize("max_operations", [128, 20])
+def test_every_key_is_written_within_the_limit_of_a_transaction(tmp_path, store, backup, max_operations):
+    keys = [b"/app/%d" % number for number in range(150)]
+    records = [put_record(revision, key, b"saved") for revision, key in enumerate(keys, 2)]
+    backup.write_bytes(DatabaseTree({"key": records, "meta": []}).content)
+    store.max_operations = max_operations
+    restore(tmp_path)
+    assert store.values == {**BEFORE, **dict.fromkeys(keys, b"saved")}
+
+
+def test_key_that_is_too_large_is_reported(tmp_path, store):
+    plan(tmp_path)
+    store.cluster.script("put", errors.TOO_LARGE)
+    written = write(tmp_path)
+    assert (names(written), written.changed) == ({"too_large": ["/app/missing"]}, False)
+
+
+def test_quota_in_the_metrics_takes_precedence(tmp_path, store):
+    store.cluster.metrics = lambda _url: EndpointMetrics(quota=100)
+    assert restore(tmp_path, quota=10**9) == "quota_exceeded"
 
 
 def test_write_whose_response_is_lost_counts_as_done(tmp_path, store):
@@ -234,9 +272,16 @@ def test_failing_write_is_retried_until_the_timeout(tmp_path, store):
     assert store.values == BEFORE
 
 
+def test_plan_retries_its_reads_until_the_timeout(tmp_path, store, monkeypatch):
+    fake_function(monkeypatch, store, "txn", EtcdError(errors.TIMEOUT, "no response"))
+    assert plan(tmp_path, wait_timeout=2).error == "timeout"
+    assert sum(store.cluster.clock.pauses) == pytest.approx(2, abs=0.3)
+
+
 @pytest.mark.option("staging_size")
-@pytest.mark.parametrize(("size", "code"), [(1, None), (HUGE, "too_little_room")])
-def test_size_only_checks_the_disk_space(tmp_path, store, size, code):
+@pytest.mark.parametrize(("size", "code"), [(4 * 10**9, None), (6 * 10**9, "too_little_room")])
+def test_size_only_checks_the_disk_space_for_the_keys_and_the_plan(tmp_path, store, monkeypatch, size, code):
+    limit_disk_space(monkeypatch, 10 * 10**9)
     assert plan(tmp_path, staging_size=size).refusal == code
     assert not staging_in(tmp_path).exists()
 

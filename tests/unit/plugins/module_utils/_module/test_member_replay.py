@@ -3,11 +3,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """member_replay, from its options to the resulting snapshot. The member has four entries, and the backup two."""
 
+import json
 import shutil
 from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.action.member_replay import ActionModule
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_input import (
     append_checksum,
     is_plain,
@@ -29,11 +31,14 @@ from tests.unit.plugins.module_utils._module.host_tasks import (
     fake_action,
     fake_function,
     in_both_modes,
+    limit_disk_space,
     run_task,
     staging_in,
 )
+from tests.unit.plugins.module_utils._operations.data.test_offline import CONFIGURATION_CHANGE, Disk
 from tests.unit.plugins.module_utils._operations.restore.test_point_in_time import database, write_member
 
+ADD_LEARNER = 3
 SUFFIX = "-before-restore-20260101T000000Z"
 
 
@@ -95,6 +100,19 @@ def test_earlier_logs_are_described_on_request(tmp_path, with_earlier, expected)
     assert [(log["suffix"], log["last_index"]) for log in logs] == expected
 
 
+@pytest.mark.parametrize(("commit", "voters"), [(5, []), (7, ["1", "3"])])
+def test_voters_are_known_only_if_every_membership_change_is_committed(tmp_path, commit, voters):
+    """Entry 6 removes the second member, and entry 7 adds a learner."""
+    disk = Disk(tmp_path / "other/data")
+    context = json.dumps({"id": 4, "peerURLs": ["https://n4:2380"], "isLearner": True}).encode()
+    learner = encode("ConfChange", {"id": 7, "type": ADD_LEARNER, "node_id": 4, "context": context})
+    disk.log.entry(7, learner, kind=CONFIGURATION_CHANGE)
+    disk.log.state(commit)
+    disk.read()
+    (log,) = run(tmp_path / "other")["logs"]
+    assert (log["voters"], log["commit"], log["last_index"]) == (voters, commit, 7)
+
+
 @pytest.mark.option("wal_dir")
 def test_separate_wal_is_described_and_applied(tmp_path, programs):
     wal = (tmp_path / "data/member/wal").rename(tmp_path / "wal")
@@ -121,6 +139,16 @@ def test_entries_are_applied_only_to_a_copy_of_the_backup(tmp_path, programs, la
 def test_result_for_a_key_restore_is_not_compacted(tmp_path, programs, only_keys, starts, has_checksum):
     assert apply(tmp_path, only_keys=only_keys).ok
     assert (len(programs), is_plain(str(staging_in(tmp_path)))) == (starts, has_checksum)
+
+
+def test_failed_compaction_causes_a_warning(tmp_path, programs, monkeypatch):
+    fake_function(monkeypatch, point_in_time, "compact_database", ["not compacted"])
+    assert apply(tmp_path).warnings == "not compacted"
+
+
+def test_copy_leaves_disk_space_for_the_member(tmp_path, programs, monkeypatch):
+    limit_disk_space(monkeypatch, 10**6)
+    assert (apply(tmp_path).refusal, staging_in(tmp_path).exists()) == ("too_little_room", False)
 
 
 @pytest.mark.option("sha256")

@@ -15,7 +15,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.service im
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.service.supervisor import SystemdUnit
 
 from tests.support.trees import locked, read_tree, write_tree
-from tests.unit.plugins.module_utils._module.host_tasks import fake_function, in_both_modes, run_task
+from tests.unit.plugins.module_utils._module.host_tasks import as_root, fake_function, in_both_modes, run_task
 from tests.unit.plugins.module_utils._module.systemd import PID, Systemd
 from tests.unit.plugins.module_utils._operations.restore.test_replacement import (
     SEPARATE_WAL,
@@ -131,8 +131,9 @@ def test_recorded_dependents_are_started_again(systemd, recording_is_checked, st
     systemd.bound_by["kv"] = "other.service"
     run("dependents_recorded", check_mode=recording_is_checked)
     systemd.active.remove("other")
-    assert run("dependents_started", check_mode=start_is_checked).changed is not recording_is_checked
+    assert run("dependents_started", check_mode=start_is_checked, wait_timeout=9).changed is not recording_is_checked
     assert ("other" in systemd.active) is is_started
+    assert systemd.timeouts == ([9] if is_started else [])
 
 
 @pytest.mark.option("manifest")
@@ -149,16 +150,14 @@ def test_static_pod_is_controlled_through_its_manifest(tmp_path, systemd, monkey
 
 @pytest.mark.option("user")
 def test_fence_keeps_a_new_member_from_bootstrapping(tmp_path, monkeypatch):
-    owners = set()
-    monkeypatch.setattr(os, "geteuid", lambda: 0)
-    monkeypatch.setattr(os, "lchown", lambda _path, user, _group: owners.add(user))
+    owners = as_root(monkeypatch)
     options = {"data_dir": tmp_path / "data", "user": "54321"}
     assert run("fenced", check_mode=True, **options).changed
     assert os.listdir(tmp_path) == []
 
     assert run("fenced", **options).changed
     assert list(read_tree(tmp_path)) == [f"data/member/wal/{FENCE}"]
-    assert 54321 in owners
+    assert 54321 in owners.values()
 
 
 @pytest.mark.option("data_dir", "wal_dir", "member_id", "cluster_id", "marker")
