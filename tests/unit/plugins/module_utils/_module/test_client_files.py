@@ -212,8 +212,9 @@ def test_the_reload_has_the_wait_timeout(host, monkeypatch):
 @pytest.mark.option("access", "request_timeout")
 def test_access_is_tested_with_the_login_and_the_prefixes(host, monkeypatch):
     reads = fake_function(monkeypatch, access, "access_problem", "denied")
-    host.deliver()
     wanted = {"endpoints": ["http://127.0.0.1:1"], "prefixes": ["/app/"], "login": "app:4711"}
+    assert not run_task("client_files", dest=host.dest, access=wanted)["access_problem"]
+    host.deliver()
     assert run_task("client_files", dest=host.dest, access=wanted, request_timeout=7)["access_problem"] == "denied"
     (read,) = reads
     assert {"endpoints": read.urls, "prefixes": read.prefixes, "login": read.login} == wanted

@@ -136,6 +136,7 @@ def test_existing_file_is_only_rehearsed(tmp_path, rehearsals, content, options,
     write_tree(tmp_path, {"input": content})
     result = back_up(tmp_path, src=tmp_path / "input", rehearse_with="/opt/etcd", **options)
     assert result["failed"] is not bool(revisions)
+    assert not result.get("changed")
     assert ([revision for _program, revision in rehearsals], revisions_in(tmp_path)) == (revisions, [])
 
 

@@ -267,3 +267,10 @@ def test_restore_is_not_finished_with_another_password(tmp_path, protected):
     restore(tmp_path, snapshot=protected)
     repeated = restore(tmp_path, snapshot=protected, root_password=NEW_PASSWORD, reset_root_password=True)
     assert repeated.refusal == "root_password_unknown"
+
+
+def test_password_is_not_compared_once_the_member_has_applied_an_entry(tmp_path, protected):
+    restore(tmp_path, snapshot=protected)
+    with editing(str(tmp_path / "data/member/snap/db")) as database:
+        database.replace(b"meta", {**database.values(b"meta"), b"consistent_index": (1000).to_bytes(8, "big")})
+    assert not restore(tmp_path, snapshot=protected, root_password=NEW_PASSWORD, reset_root_password=True).changed

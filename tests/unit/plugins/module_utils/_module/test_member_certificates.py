@@ -58,6 +58,7 @@ def test_given_key_is_decrypted_with_the_passphrase(tmp_path):
     key = tmp_path / "ca.key"
     ca_keys = {str(key): key.read_text()}
     key.write_text("encrypted by Ansible Vault")
-    assert not issue(tmp_path, ca_keys=ca_keys).ok
+    refused = issue(tmp_path, ca_keys=ca_keys)
+    assert (refused.ok, refused.warnings) == (False, refused.message)
     assert not issue(tmp_path, passphrase=PASSPHRASE).ok
     assert issue(tmp_path, ca_keys=ca_keys, passphrase=PASSPHRASE).ok

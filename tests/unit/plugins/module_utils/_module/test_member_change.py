@@ -108,6 +108,16 @@ def test_check_mode_changes_nothing(member, state):
     assert (read_tree(member.root), member.systemd.restarted) == (before, [])
 
 
+@pytest.mark.parametrize(
+    ("state", "is_running", "changed"),
+    [("started", False, True), ("started", True, False), ("committed", False, False)],
+)
+def test_check_mode_predicts_the_start_of_a_stopped_member(member, state, is_running, changed):
+    if not is_running:
+        member.systemd.active.clear()
+    assert member.change(state, listen_urls=LISTEN_URLS, check_mode=True).changed is changed
+
+
 def test_only_what_differs_from_the_live_files_is_staged(member):
     assert list(member.stage({**OLD, "ca.crt": b"new"})["staged"]) == [str(member.etc / "ca.crt")]
     assert not member.stage(OLD)["pending"]

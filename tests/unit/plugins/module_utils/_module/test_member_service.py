@@ -205,3 +205,21 @@ def test_member_that_has_joined_keeps_its_data(tmp_path, staged, unit, state):
     before = read_tree(tmp_path)
     assert not control(staged.layout, state, (1, 7))["changed"]
     assert (read_tree(tmp_path), unit.events) == (before, [])
+
+
+def test_stopped_member_that_has_joined_is_only_started(staged, unit):
+    unit.is_running = False
+    assert control(staged.layout, "joined", (1, 7)).changed
+    assert unit.events == [("start", True)]
+
+
+def test_manifest_is_restored_even_if_its_pod_has_not_stopped_yet(tmp_path, systemd, monkeypatch):
+    write_tree(tmp_path, {".etcd.yaml.stopped": b"pod"})
+    monkeypatch.setattr(static_pod.StaticPod, "_pid", lambda _pod: PID)
+    assert run("started", manifest=tmp_path / "etcd.yaml", data_dir=tmp_path).changed
+    assert read_tree(tmp_path) == {"etcd.yaml": b"pod"}
+
+
+def test_unknown_unit_is_loaded_before_it_is_enabled(systemd, monkeypatch):
+    fake_function(monkeypatch, member_service, "find_service", Service())
+    assert (run("enabled").changed, systemd.reloads) == (True, 1)
