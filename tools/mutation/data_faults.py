@@ -17,6 +17,12 @@ def _in_module(file: str, name: str, right: str, wrong: str) -> Fault:
 
 
 DATA_FAULTS = (
+    Fault(
+        "plugins/module_utils/_core/backup/point_in_time.py",
+        "a replay takes half of the voters for a quorum",
+        "Quorum(voters, copies).holds",
+        "0 < voters <= 2 * copies",
+    ),
     _in_operation("backup/backups", "retention deletes in check mode", "if not check_mode:", "if True:"),
     _in_operation(
         "member/restart",
@@ -102,4 +108,7 @@ DATA_FAULTS = (
     ),
     _in_module("etcd_snapshot", "a snapshot prunes in check mode", "retention, check_mode)", "retention)"),
     _in_module("ca_files", "an existing CA key is replaced", 'if not os.path.lexists(f"{ca}.key"):', "if True:"),
+    _in_module(
+        "member_keys", "any accepted code overwrites keys", 'KEYS_DIFFER in params["accept"]', 'bool(params["accept"])'
+    ),
 )

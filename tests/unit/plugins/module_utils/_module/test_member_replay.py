@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.action.member_replay import ActionModule
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.point_in_time import Backup, choose
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_input import (
     append_checksum,
@@ -111,6 +112,16 @@ def test_voters_are_known_only_if_every_membership_change_is_committed(tmp_path,
     disk.read()
     (log,) = run(tmp_path / "other")["logs"]
     assert (log["voters"], log["commit"], log["last_index"]) == (voters, commit, 7)
+
+
+def test_log_of_one_of_two_voters_is_replayed_only_to_its_commit_index(tmp_path):
+    disk = Disk(tmp_path / "other/data")
+    disk.log.entry(7)
+    disk.log.state(6)
+    disk.read()
+    (log,) = run(tmp_path / "other")["logs"]
+    choice = choose(Backup(3, log["cluster_id"], frozenset()), [("h1", log)], "end", again=False)
+    assert (len(log["voters"]), choice.last_index) == (2, 6)
 
 
 @pytest.mark.option("wal_dir")
