@@ -107,3 +107,7 @@ def test_key_is_encrypted_in_place_unless_in_check_mode(tmp_path, check_mode):
     assert run_task("ca_files", check_mode, encrypt=[tmp_path / "ca"], passphrase=PASSPHRASE, mode="0600").changed
     assert (b"ENCRYPTED" in key.read_bytes()) is not check_mode
     assert (list(files(tmp_path)), mode_of(key)) == (["ca.key"], 0o640)
+
+
+def test_only_a_new_directory_is_a_change(tmp_path):
+    assert [run_task("ca_files", directory=tmp_path / "cas", mode="0600").changed for _run in range(2)] == [True, False]

@@ -226,3 +226,16 @@ def test_the_handshake_is_tested_at_the_given_urls(host, monkeypatch):
     urls = ["https://127.0.0.1:1"]
     result = run_task("client_files", dest=host.dest, certificate={"accepted_by": urls}, request_timeout=7)
     assert (result["tls_problem"], [(call.urls, call.timeout) for call in handshakes]) == ("rejected", [(urls, 7)])
+
+
+@pytest.mark.parametrize("fails", [False, True])
+def test_the_history_is_saved_before_and_after_the_files_change(host, monkeypatch, fails):
+    saved = []
+    monkeypatch.setattr(history, "DIRECTORY", str(host.folder / "run"))
+    monkeypatch.setattr(history.History, "save", lambda _history: saved.append((host.dest / "client.env").read_text()))
+    host.deliver()
+    if fails:
+        (host.folder / "broken").touch()
+    deliver_files = host.fails if fails else host.deliver
+    deliver_files(CHANGED, processes={"type": "generic", "endpoints": [], "seconds": 0})
+    assert saved == [FILES["client.env"], CHANGED["client.env"]]

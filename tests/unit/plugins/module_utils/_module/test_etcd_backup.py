@@ -61,14 +61,17 @@ def revisions_in(root):
 
 
 @pytest.mark.option("dest", "staging", "stall_timeout")
-def test_snapshot_ends_up_only_on_the_controller(tmp_path, streams):
-    assert back_up(tmp_path, stall_timeout=7)["changed"]
+def test_snapshot_ends_up_only_on_the_controller(tmp_path, streams, rehearsals):
+    result = back_up(tmp_path, stall_timeout=7)
+    assert (result["changed"], result["rehearsed"], rehearsals) == (True, False, [])
     assert (revisions_in(tmp_path), streams, os.listdir(tmp_path)) == ([LIVE_REVISION], [7], ["backups"])
 
 
 @pytest.mark.option("check_mode")
-def test_check_mode_neither_writes_nor_rehearses(tmp_path, streams, rehearsals):
-    assert back_up(tmp_path, check_mode=True, rehearse_with="/opt/etcd")["changed"]
+@pytest.mark.parametrize("options", [{}, {"src": SNAPSHOT}])
+def test_check_mode_neither_writes_nor_rehearses(tmp_path, streams, rehearsals, options):
+    result = back_up(tmp_path, check_mode=True, rehearse_with="/opt/etcd", **options)
+    assert (result["changed"], result["rehearsed"], result.get("refusal")) == (not options, False, None)
     assert (read_tree(tmp_path), streams, rehearsals) == ({}, [], [])
 
 

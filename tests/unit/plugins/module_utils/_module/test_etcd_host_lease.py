@@ -28,11 +28,11 @@ def run(directory, holder, **options):
 
 @pytest.mark.option("directory", "holder", "ttl", "state")
 def test_lease_is_taken_renewed_and_released(directory):
-    assert run(directory, ME, ttl=60).ok
+    assert not run(directory, ME, ttl=60).changed
     assert (read_lease(directory).holder, read_lease(directory).ttl) == (ME, 60)
     assert run(directory, ME, state="renewed", ttl=90).ok
     assert read_lease(directory).ttl == 90
-    assert run(directory, ME, state="absent").ok
+    assert not run(directory, ME, state="absent").changed
     assert run(directory, OTHER)["previous_run"] == ME.run_id
     assert read_lease(directory).holder == OTHER
 
@@ -44,6 +44,13 @@ def test_lease_of_another_run_is_left_alone(directory, state, code):
     run(directory, OTHER)
     before = read_lease(directory)
     assert (run(directory, ME, state=state).refusal, read_lease(directory)) == (code, before)
+
+
+def test_unreadable_lease_does_not_fail_a_release(directory):
+    run(directory, ME)
+    (directory / "etcd.lease").write_text("{")
+    result = run(directory, ME, state="absent")
+    assert (result.changed, bool(result.warnings)) == (False, True)
 
 
 @pytest.mark.option("dead_run")

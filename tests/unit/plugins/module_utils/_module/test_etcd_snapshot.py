@@ -64,7 +64,8 @@ def revision_in(root):
 @pytest.mark.option("dest", "stall_timeout")
 @pytest.mark.parametrize("rehearse_with", [None, "/opt/etcd"])
 def test_snapshot_is_taken_with_its_record(tmp_path, streams, rehearse_with):
-    assert run(tmp_path, stall_timeout=7, rehearse_with=rehearse_with).changed
+    result = run(tmp_path, stall_timeout=7, rehearse_with=rehearse_with)
+    assert (result.changed, result["rehearsed"]) == (True, bool(rehearse_with))
     assert sorted(os.listdir(tmp_path)) == ["etcd.db", "etcd.db.json"]
     assert (revision_in(tmp_path), streams) == (LIVE_REVISION, [7])
 

@@ -16,7 +16,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.offli
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import root_password, writer
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.data_dir_copy import editing
 
-from tests.support.trees import read_tree, write_tree
+from tests.support.trees import locked, read_tree, write_tree
 from tests.unit.plugins.module_utils._module.host_tasks import (
     BROKEN_ETCD,
     fake_function,
@@ -265,8 +265,10 @@ def test_archive_is_unpacked_on_the_data_disk_unless_in_check_mode(tmp_path, mon
 
 def test_restore_is_not_finished_with_another_password(tmp_path, protected):
     restore(tmp_path, snapshot=protected)
-    repeated = restore(tmp_path, snapshot=protected, root_password=NEW_PASSWORD, reset_root_password=True)
-    assert repeated.refusal == "root_password_unknown"
+    options = {"snapshot": protected, "root_password": NEW_PASSWORD, "reset_root_password": True}
+    assert restore(tmp_path, **options).refusal == "root_password_unknown"
+    with locked(tmp_path / "data/member/snap/db"):
+        assert not restore(tmp_path, **options).changed
 
 
 def test_password_is_not_compared_once_the_member_has_applied_an_entry(tmp_path, protected):

@@ -41,7 +41,8 @@ def test_binary_is_replaced_and_its_staging_directory_is_deleted(tmp_path):
 
 @pytest.mark.option("staging_dir")
 def test_binary_is_only_staged_without_a_destination(tmp_path):
-    assert install(tmp_path, dest=None)["binaries"] == ["etcd"]
+    write_tree(tmp_path, {"bin/.staging/unpacked/etcdctl": b"of a killed run"})
+    assert install(tmp_path, dest=None, version=None)["binaries"] == ["etcd"]
     assert read_tree(tmp_path / "bin") == {**INSTALLED, ".staging/unpacked/etcd": b"new"}
 
 

@@ -82,13 +82,14 @@ def test_separate_wal_identifies_the_member(tmp_path, member):
 def test_keys_are_counted_on_request(tmp_path):
     keys = [put_record(2, b"a"), put_record(3, b"b")]
     write_tree(tmp_path, {"data/member/snap/db": DatabaseTree({"key": keys, "meta": []}).content})
-    assert run(tmp_path, count_keys=True)["key_count"] == 2
+    result = run(tmp_path, count_keys=True)
+    assert (result["key_count"], result.changed) == (2, False)
 
 
 @pytest.mark.option("digest")
-@pytest.mark.parametrize(("origin", "was_copied"), [(False, None), (True, False)])
+@pytest.mark.parametrize(("origin", "was_copied"), [({}, None), ({"origin": True}, False)])
 def test_digests_are_those_of_the_requested_revisions(tmp_path, member, origin, was_copied):
     wal = (member / "wal").rename(tmp_path / "wal")
-    result = run(tmp_path, wal_dir=wal, digest={"compacted": 3, "revisions": [2, 4], "origin": origin})
+    result = run(tmp_path, wal_dir=wal, digest={"compacted": 3, "revisions": [2, 4], **origin})
     assert result["digests"] == {"4": digest_data(str(member.parent), 3, [4])["digests"]["4"]}
     assert result["was_copied"] is was_copied

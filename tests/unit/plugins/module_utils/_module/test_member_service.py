@@ -223,3 +223,10 @@ def test_manifest_is_restored_even_if_its_pod_has_not_stopped_yet(tmp_path, syst
 def test_unknown_unit_is_loaded_before_it_is_enabled(systemd, monkeypatch):
     fake_function(monkeypatch, member_service, "find_service", Service())
     assert (run("enabled").changed, systemd.reloads) == (True, 1)
+
+
+def test_manifest_of_a_crashed_pod_is_removed_by_a_stop(tmp_path, systemd, monkeypatch):
+    write_tree(tmp_path, {"etcd.yaml": b"pod"})
+    monkeypatch.setattr(static_pod, "kubelet_runs", lambda: True)
+    assert run("stopped", manifest=tmp_path / "etcd.yaml", data_dir=tmp_path).changed
+    assert read_tree(tmp_path) == {".etcd.yaml.stopped": b"pod"}
