@@ -5,20 +5,24 @@
 
 prerun: false
 dependency:
+  # Before it runs any command, this step installs the driver's collections from Ansible Galaxy, or fails. The create
+  # playbooks fetch them from the Python package index instead.
   enabled: false
 driver:
-  # Only the driver's name and connection are used. The test bed creates the hosts in parallel, in the scenario's
-  # initial state.
   name: docker
+  options:
+    # For the test bed's scenarios, which use the driver `default`.
+    login_cmd_template: sh "${MOLECULE_EPHEMERAL_DIRECTORY}/lab/login" {instance}
 provisioner:
   name: ansible
   playbooks:
+    # The test bed creates the hosts, unless a scenario selects the Docker driver's playbooks in ../shared/docker.
     create: ../shared/create.yml
     destroy: ../../tests/testbed/etcd_testbed/molecule_driver/playbooks/destroy.yml
   # The verifier and all programs that a playbook starts inherit these.
   env:
     ANSIBLE_COLLECTIONS_PATH: ${MOLECULE_PROJECT_DIRECTORY}/.cache/collections
-    # The test bed, and the packages that shared/create.yml provides. An empty entry would add the working directory.
+    # The test bed, and the packages that the create playbooks provide. An empty entry would add the working directory.
     PYTHONPATH: "${MOLECULE_PROJECT_DIRECTORY}/tests/testbed:\
       ${MOLECULE_EPHEMERAL_DIRECTORY}/packages:\
       ${PYTHONPATH:-/dev/null}"
@@ -46,4 +50,4 @@ verifier:
   additional_files_or_dirs: [../../../tests/testbed/etcd_testbed/verification/test_cluster.py]
 scenario:
   # Destroy first: after a crash, Molecule assumes that the hosts still exist.
-  test_sequence: [destroy, create, converge, idempotence, verify, destroy]
+  test_sequence: [destroy, create, prepare, converge, idempotence, side_effect, verify, cleanup, destroy]

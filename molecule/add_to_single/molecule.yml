@@ -5,8 +5,8 @@ platforms:
   - name: etcd2
     groups: [etcd]
 driver:
-  name: docker
-  options:
+  name: default
+  testbed:
     cluster:
       size: 1
     writer: true

@@ -1,6 +1,6 @@
 ---
 - name: Try to add a fourth member while one is dead
-  hosts: etcd4
+  hosts: new
   gather_facts: false
   module_defaults:
     group/quorum.etcd.etcd: "{{ etcd_connection }}"
@@ -15,11 +15,12 @@
         peer_urls: "{{ [etcd_peer_url] }}"
       register: attempt
       failed_when: attempt.refusal.code | default('none') != 'would_lose_quorum'
-      when: "'etcd3' in cluster.members | map(attribute='name')"
+      when: groups.former[0] in cluster.members | map(attribute='name')
 
     - name: List the members with etcdctl
       ansible.builtin.command: etcdctl member list
-      environment: "{{ etcdctl_environment }}"
+      environment:
+        ETCDCTL_ENDPOINTS: "{{ hostvars[groups.initial | difference(groups.former) | first].etcd_endpoint }}"
       register: listed
       changed_when: false
 
@@ -30,14 +31,14 @@
           - attempt is skipped or etcd_peer_url not in listed.stdout
 
 - name: Remove the dead member, then add the new one
-  hosts: etcd4
+  hosts: new
   gather_facts: false
   module_defaults:
     group/quorum.etcd.etcd: "{{ etcd_connection }}"
   tasks:
     - name: Remove the dead member
       quorum.etcd.etcd_member:
-        name: etcd3
+        name: "{{ groups.former[0] }}"
         state: absent
 
     - name: Join

@@ -7,7 +7,7 @@ platforms:
   - name: etcd3
     groups: [etcd]
 driver:
-  name: docker
-  options:
+  name: default
+  testbed:
     cluster:
       size: 3

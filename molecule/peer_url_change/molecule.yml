@@ -7,8 +7,8 @@ platforms:
   - name: etcd3
     groups: [etcd]
 driver:
-  name: docker
-  options:
+  name: default
+  testbed:
     cluster:
       size: 3
     writer: true

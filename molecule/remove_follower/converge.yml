@@ -1,21 +1,20 @@
 ---
 - name: Start with a known leader
-  hosts: etcd1
+  hosts: etcd[0]
   gather_facts: false
   tasks:
     - name: Move leadership
       ansible.builtin.import_tasks: ../shared/lead.yml
       vars:
-        leader: etcd1
-
+        leader: "{{ inventory_hostname }}"
 
 - name: Remove a member, from another host
-  hosts: etcd1
+  hosts: etcd[0]
   gather_facts: false
   module_defaults:
     group/quorum.etcd.etcd: "{{ etcd_connection }}"
   tasks:
     - name: Remove the member
       quorum.etcd.etcd_member:
-        name: etcd2
+        name: "{{ groups.former[0] }}"
         state: absent

@@ -3,7 +3,7 @@ platforms:
   - name: etcd1
     groups: [etcd]
 driver:
-  name: docker
-  options:
+  name: default
+  testbed:
     cluster:
       size: 1

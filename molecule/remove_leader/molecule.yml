@@ -1,14 +1,35 @@
+---
 # The leader is removed from three members; writes never stop.
-platforms:
-  - name: etcd1
-    groups: [etcd]
-  - name: etcd2
-    groups: [etcd]
-  - name: etcd3
-    groups: [former]
+# Groups: `initial` has the members at the start, and `etcd` those at the end. `former` is removed.
 driver:
   name: docker
-  options:
-    cluster:
-      size: 3
-    writer: true
+platforms:
+  - name: ${MOLECULE_SCENARIO_NAME}-etcd1${ETCD_TEST_SUFFIX}
+    image: ${ETCD_TEST_IMAGE:-quorum-etcd-test:plain}
+    pre_build_image: true
+    groups: [initial, etcd]
+  - name: ${MOLECULE_SCENARIO_NAME}-etcd2${ETCD_TEST_SUFFIX}
+    image: ${ETCD_TEST_IMAGE:-quorum-etcd-test:plain}
+    pre_build_image: true
+    groups: [initial, etcd]
+  - name: ${MOLECULE_SCENARIO_NAME}-etcd3${ETCD_TEST_SUFFIX}
+    image: ${ETCD_TEST_IMAGE:-quorum-etcd-test:plain}
+    pre_build_image: true
+    groups: [initial, former]
+provisioner:
+  name: ansible
+  playbooks:
+    # These import the Docker driver's own playbooks, after they have fetched what a fresh clone lacks.
+    create: ../shared/docker/create.yml
+    destroy: ../shared/docker/destroy.yml
+  inventory:
+    links:
+      group_vars: ../shared/docker_vars
+  config_options:
+    defaults:
+      # prepare.yml looks up the addresses of the hosts once.
+      fact_caching: jsonfile
+      fact_caching_connection: ${MOLECULE_EPHEMERAL_DIRECTORY}/facts
+      fact_caching_timeout: 0
+verifier:
+  name: testinfra

@@ -9,10 +9,8 @@ platforms:
   - name: etcd4
     groups: [etcd]
 driver:
-  name: docker
-  options:
+  name: default
+  testbed:
     cluster:
       size: 3
       dead: 1
-scenario:
-  test_sequence: [destroy, create, converge, idempotence, side_effect, verify, destroy]

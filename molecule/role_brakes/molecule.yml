@@ -8,8 +8,8 @@ platforms:
   - name: etcd3
     groups: [etcd]
 driver:
-  name: docker
-  options:
+  name: default
+  testbed:
     kind: systemd
 provisioner:
   inventory:
@@ -17,4 +17,4 @@ provisioner:
       group_vars: ../shared/role_vars
 scenario:
   # No idempotence step: verify counts the starts of each member.
-  test_sequence: [destroy, create, converge, verify, destroy]
+  test_sequence: [destroy, create, prepare, converge, side_effect, verify, cleanup, destroy]

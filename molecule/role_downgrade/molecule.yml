@@ -9,8 +9,8 @@ platforms:
   - name: etcd3
     groups: [etcd]
 driver:
-  name: docker
-  options:
+  name: default
+  testbed:
     kind: systemd
     version: "3.6"
     releases: ["3.7", "3.6", "3.5"]
@@ -20,4 +20,4 @@ provisioner:
       group_vars: ../shared/role_archive_vars
 scenario:
   # No idempotence step: verify counts the restarts of each member.
-  test_sequence: [destroy, create, prepare, converge, verify, destroy]
+  test_sequence: [destroy, create, prepare, converge, side_effect, verify, cleanup, destroy]

@@ -9,12 +9,12 @@ platforms:
   - name: etcd3
     groups: [etcd, firewalld]
 driver:
-  name: docker
-  options:
+  name: default
+  testbed:
     kind: systemd
 provisioner:
   inventory:
     links:
       group_vars: ../shared/role_vars
 scenario:
-  test_sequence: [destroy, create, prepare, converge, verify, destroy]
+  test_sequence: [destroy, create, prepare, converge, side_effect, verify, cleanup, destroy]

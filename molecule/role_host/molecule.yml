@@ -9,8 +9,8 @@ platforms:
   - name: etcd3
     groups: [three, etcd]
 driver:
-  name: docker
-  options:
+  name: default
+  testbed:
     kind: systemd
     has_etcd: false
 provisioner:
@@ -19,4 +19,4 @@ provisioner:
       group_vars: group_vars
 scenario:
   # No idempotence step: verify counts the starts of each member.
-  test_sequence: [destroy, create, prepare, converge, verify, destroy]
+  test_sequence: [destroy, create, prepare, converge, side_effect, verify, cleanup, destroy]

@@ -9,8 +9,8 @@ platforms:
   - name: etcd3
     groups: [etcd]
 driver:
-  name: docker
-  options:
+  name: default
+  testbed:
     kind: systemd
     version: "3.7"
 provisioner:
@@ -21,4 +21,4 @@ provisioner:
       group_vars: ../shared/role_archive_vars
 scenario:
   # No idempotence step: verify counts the restarts of each member.
-  test_sequence: [destroy, create, prepare, converge, verify, destroy]
+  test_sequence: [destroy, create, prepare, converge, side_effect, verify, cleanup, destroy]

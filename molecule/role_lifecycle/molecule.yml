@@ -10,8 +10,8 @@ platforms:
   - name: etcd4
     groups: [etcd]
 driver:
-  name: docker
-  options:
+  name: default
+  testbed:
     stock: true
     kind: systemd
 provisioner:
@@ -24,4 +24,4 @@ provisioner:
       group_vars: ../shared/role_tls_vars
 scenario:
   # No idempotence step: converge destroys a member.
-  test_sequence: [destroy, create, converge, verify, destroy]
+  test_sequence: [destroy, create, prepare, converge, side_effect, verify, cleanup, destroy]

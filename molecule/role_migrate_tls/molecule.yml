@@ -8,8 +8,8 @@ platforms:
   - name: etcd3
     groups: [etcd]
 driver:
-  name: docker
-  options:
+  name: default
+  testbed:
     kind: systemd
     # Older versions may reject plaintext clients while serving both protocols, so the playbook refuses them.
     since: 3.5.8
@@ -19,4 +19,4 @@ provisioner:
       group_vars: ../shared/role_tls_vars
 scenario:
   # No idempotence step: verify counts the restarts of each member.
-  test_sequence: [destroy, create, converge, verify, destroy]
+  test_sequence: [destroy, create, prepare, converge, side_effect, verify, cleanup, destroy]

@@ -11,8 +11,8 @@ platforms:
   - name: etcd4
     groups: [etcd]
 driver:
-  name: docker
-  options:
+  name: default
+  testbed:
     kind: systemd
 provisioner:
   playbooks:
@@ -27,6 +27,7 @@ scenario:
   test_sequence:
     - destroy
     - create
+    - prepare
     - converge
     - verify recovered
     - side_effect restore.yml
@@ -35,4 +36,5 @@ scenario:
     - verify renewed
     - side_effect rotate_ca.yml
     - verify
+    - cleanup
     - destroy

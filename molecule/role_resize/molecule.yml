@@ -12,8 +12,8 @@ platforms:
   - name: etcd5
     groups: [five]
 driver:
-  name: docker
-  options:
+  name: default
+  testbed:
     kind: systemd
 provisioner:
   inventory:
@@ -21,4 +21,4 @@ provisioner:
       group_vars: ../shared/role_vars
 scenario:
   # No idempotence step: converge grows and shrinks the cluster. role_secure tests idempotence.
-  test_sequence: [destroy, create, converge, verify, destroy]
+  test_sequence: [destroy, create, prepare, converge, side_effect, verify, cleanup, destroy]

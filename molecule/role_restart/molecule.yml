@@ -10,8 +10,8 @@ platforms:
   - name: etcd4
     groups: [etcd]
 driver:
-  name: docker
-  options:
+  name: default
+  testbed:
     kind: systemd
 provisioner:
   inventory:
@@ -19,4 +19,4 @@ provisioner:
       group_vars: ../shared/role_vars
 scenario:
   # No idempotence step: verify counts the restarts of each member.
-  test_sequence: [destroy, create, converge, verify, destroy]
+  test_sequence: [destroy, create, prepare, converge, side_effect, verify, cleanup, destroy]

@@ -9,12 +9,10 @@ platforms:
   - name: etcd3
     groups: [etcd]
 driver:
-  name: docker
-  options:
+  name: default
+  testbed:
     kind: systemd
 provisioner:
   inventory:
     links:
       group_vars: ../shared/role_auth_vars
-scenario:
-  test_sequence: [destroy, create, converge, idempotence, side_effect, verify, destroy]

@@ -8,7 +8,7 @@
 
 - name: Start etcd with the settings that etcd_member returned
   ansible.builtin.command: etcd-start
-  environment: "{{ registered.environment }}"
+  environment: "{{ etcd_host_environment | default({}) | combine(registered.environment) }}"
   register: start
   changed_when: "'started' in start.stdout"
 

@@ -9,7 +9,7 @@ platforms:
   - name: etcd4
     groups: [etcd]
 driver:
-  name: docker
-  options:
+  name: default
+  testbed:
     cluster:
       size: 3

@@ -9,8 +9,7 @@ from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from pathlib import Path
 
-import yaml
-
+from etcd_testbed.docker import molecule_config
 from tests.support.variants import sample
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -29,7 +28,9 @@ chains short, or they dominate the parallel run.
 ON_REQUEST = ("role_killed", "role_recover_killed")
 """These take minutes, so they run only when named."""
 
-SECONDS = {"systemd": 70.0, "node": 20.0}
+DOCKER_DRIVER_CREATE = "../shared/docker/create.yml"
+
+SECONDS = {"systemd": 70.0, "node": 20.0, "plain": 30.0}
 """Approximate durations by host kind. Only used to start the longest scenarios first."""
 SLOW_SCENARIOS = {"moves": 130.0, "role_operations": 400.0, "role_upgrade": 160.0}
 """Overrides for unusually slow scenarios."""
@@ -48,6 +49,8 @@ class Scenario:
     """The minimum etcd version, if any."""
     stock: bool = False
     """Whether it runs on unpatched Ansible."""
+    uses_docker_driver: bool = False
+    """Whether the playbooks of Molecule's Docker driver create its hosts, instead of the test bed."""
 
     @property
     def seconds(self) -> float:
@@ -69,15 +72,17 @@ def resolve(names: Iterable[str], directory: Path = SCENARIOS) -> list[str]:
 
 
 def _read(file: Path) -> Scenario:
-    molecule = yaml.safe_load(file.read_text())
-    options = molecule["driver"].get("options") or {}
+    molecule = molecule_config.read(file)
+    options = molecule_config.options_of(molecule)
+    uses_docker_driver = molecule_config.playbooks(molecule).get("create") == DOCKER_DRIVER_CREATE
     return Scenario(
         file.parent.name,
         tuple(platform["name"] for platform in molecule["platforms"]),
-        options.get("kind", "node"),
+        options.get("kind", "plain" if uses_docker_driver else "node"),
         tuple(dict.fromkeys([*options.get("releases", []), *([options["version"]] if "version" in options else [])])),
         str(options.get("since", "")),
-        bool(options.get("stock")),
+        stock=uses_docker_driver or bool(options.get("stock")),
+        uses_docker_driver=uses_docker_driver,
     )
 
 

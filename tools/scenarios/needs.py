@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Links the checkout for the calling Molecule scenario, checks Docker, and prints what is missing as JSON.
 
-`molecule/shared/create.yml` fetches each item in a task of its own, because Ansible shows the name of a task while it
-runs, but not its output.
+The argument says what creates the hosts: `docker` or `testbed`. `molecule/shared/dependencies.yml` fetches each item in
+a task of its own, because Ansible shows the name of a task while it runs, but not its output.
 """
 
 from __future__ import annotations
@@ -13,13 +13,14 @@ import dataclasses
 import json
 import os
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
 
 from etcd_testbed import fetching, releases
 from etcd_testbed.backend import BackendAbsent, BackendUnavailable
-from etcd_testbed.docker import backend_class
+from etcd_testbed.docker import backend_class, molecule_config
 
 from .. import environment
 from . import packages
@@ -41,10 +42,7 @@ class Need:
 
 def missing_packages() -> Iterator[Need]:
     if not packages.are_importable():
-        yield Need(
-            f"trustme and community.docker from the Python package index into {packages.directory()}",
-            ("-m", packages.__name__),
-        )
+        yield Need(packages.description(), ("-m", packages.__name__))
 
 
 def missing_releases(scenario: Scenario) -> Iterator[Need]:
@@ -90,27 +88,62 @@ def missing_image(scenario: Scenario) -> Iterator[Need]:
     except BackendAbsent:
         if os.environ.get(recipe.OVERRIDE):
             raise
-        yield Need(
-            f"Debian {recipe.SUITE}, and build the image {image} from it",
-            ("-m", "etcd_testbed", "images", "build", "--kind", scenario.kind),
+        yield _image_need(image, scenario.kind)
+
+
+def missing_platform_image(platforms: Iterable[Mapping[str, Any]]) -> Iterator[Need]:
+    """Requires an up-to-date plain image if a platform names it. The Docker driver pulls any other image."""
+    from etcd_testbed.docker import preflight
+    from etcd_testbed.images import build, recipe
+
+    preflight.require_client()
+    client = preflight.engine_with([]).client
+    if not any(platform.get("image") == recipe.PLAIN for platform in platforms):
+        return
+    current = build.image_id(client, recipe.Image("plain").name)
+    if current is None or current != build.image_id(client, recipe.PLAIN):
+        yield _image_need(recipe.PLAIN, "plain")
+
+
+def _image_need(image: str, kind: str) -> Need:
+    from etcd_testbed.images import recipe
+
+    return Need(
+        f"Debian {recipe.SUITE}, and build the image {image} from it",
+        ("-m", "etcd_testbed", "images", "build", "--kind", kind),
+    )
+
+
+def refuse_testbed_options(config: Mapping[str, Any]) -> None:
+    """Raises WrongScenario if a scenario of the Docker driver has an option that only the test bed applies."""
+    from etcd_testbed.docker.lab import OPTIONS, WrongScenario
+
+    if misplaced := sorted(molecule_config.options_of(config).keys() & OPTIONS):
+        raise WrongScenario(
+            f"the Docker driver does not apply the test bed's options {', '.join(misplaced)}; remove them, and use "
+            f"platforms, prepare.yml or {releases.CHOICE_FOR_SCENARIOS}"
         )
 
 
-def main() -> None:
+def main(created_by: str) -> None:
     # This reports a missing Docker SDK, which the modules of `etcd_testbed.docker` import.
     backend_class()
     from etcd_testbed.docker.lab import Scenario
 
+    config = molecule_config.read(Path(os.environ["MOLECULE_FILE"]))
+    if created_by == "docker":
+        refuse_testbed_options(config)
     scenario = Scenario.from_environment(os.environ)
     environment.link_tree()
     packages.link_into(scenario.directory)
-    needs = [*missing_packages(), *missing_image(scenario), *missing_releases(scenario)]
+    images = missing_platform_image(config["platforms"]) if created_by == "docker" else missing_image(scenario)
+    needs = [*missing_packages(), *images, *missing_releases(scenario)]
     print(json.dumps([dataclasses.asdict(need) for need in needs]))
 
 
 if __name__ == "__main__":
     try:
-        main()
+        main(sys.argv[1])
     except (BackendUnavailable, releases.ReleaseMissing) as problem:
         sys.exit(str(problem))
     except OSError as problem:

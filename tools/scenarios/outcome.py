@@ -22,6 +22,8 @@ class Outcome:
     log: Path
     adopted: str = ""
     """The scenario whose hosts and cluster were reused."""
+    warnings: tuple[str, ...] = ()
+    """The settings that had no effect."""
 
     @property
     def name(self) -> str:

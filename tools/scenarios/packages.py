@@ -22,7 +22,7 @@ from etcd_testbed import cache
 
 from .. import environment
 
-IMPORTED = ("trustme", "ansible_collections/community/docker")
+IMPORTED = ("trustme", "ansible_collections/community/docker", "ansible_collections/ansible/posix")
 LOCK_TIMEOUT = 1800
 
 
@@ -37,9 +37,13 @@ def directory() -> Path:
     return environment.CACHE / "packages" / f"python{sys.version_info.major}.{sys.version_info.minor}-{pins[:8]}"
 
 
-def link_into(ephemeral_directory: Path) -> None:
+def description() -> str:
+    return f"trustme and community.docker from the Python package index into {directory()}"
+
+
+def link_into(ephemeral_directory: Path, name: str = "packages") -> None:
     """Creates the link that the scenario has in PYTHONPATH. Its target exists only if a download was necessary."""
-    link = ephemeral_directory / "packages"
+    link = ephemeral_directory / name
     link.unlink(missing_ok=True)
     link.symlink_to(directory())
 

@@ -34,6 +34,8 @@ class Report:
             print(f"{verdict:6} {outcome.name:24} {outcome.seconds:6.1f} s {remark}".rstrip(), flush=True)
             for line in outcome.measured:
                 print(f"       {line}", flush=True)
+            for warning in outcome.warnings:
+                print(f"       warning: {warning}", flush=True)
             if not outcome.passed:
                 # Prefix the lines, so that run_all does not count pytest's summary in them.
                 print(

@@ -17,10 +17,11 @@ from pathlib import Path
 from typing import TextIO
 
 from etcd_testbed import waiting
-from etcd_testbed.docker import lab
+from etcd_testbed.docker import lab, molecule_config
 
 from .. import ansible_startup, ansible_warnings
-from .catalogue import ON_REQUEST, ROOT, Chain, Scenario
+from . import docker_driver
+from .catalogue import ON_REQUEST, ROOT, SCENARIOS, Chain, Scenario
 from .outcome import Outcome
 
 LOGS = ROOT / "tests" / "output" / "molecule"
@@ -56,7 +57,7 @@ class Runner:
                 record(outcome)
                 adopted = scenario.name if outcome.passed else ""
         finally:
-            lab.remove(directory)
+            remove_hosts(directory)
 
     def run(self, scenario: Scenario, directory: Path, adopted: str = "") -> Outcome:
         """Runs one scenario and writes its output to a log file."""
@@ -70,7 +71,8 @@ class Runner:
             passed = self._molecule(scenario, directory, output) == 0
             warnings = ansible_warnings.take(_ansible_log(scenario))
             output.writelines(f"failed: {warning}\n" for warning in warnings if passed)
-        return Outcome(scenario, passed and not warnings, time.monotonic() - started, log, adopted)
+        seconds = time.monotonic() - started
+        return Outcome(scenario, passed and not warnings, seconds, log, adopted, _config_warnings(scenario, directory))
 
     def stop(self) -> None:
         """Kills the running scenarios and starts no more."""
@@ -129,8 +131,17 @@ class Runner:
             **ansible_warnings.logging_to(_ansible_log(scenario)),
             "MOLECULE_EPHEMERAL_DIRECTORY": str(directory),
             "MOLECULE_PROJECT_DIRECTORY": str(ROOT),
+            docker_driver.SUFFIX: docker_driver.suffix_of(ROOT),
             "NO_COLOR": "1",
         }
+
+
+def _config_warnings(scenario: Scenario, directory: Path) -> tuple[str, ...]:
+    """The test bed's warnings. Its create step prints them only to the log, and does not run on reused hosts."""
+    resolved = directory / "molecule.yml"
+    if scenario.uses_docker_driver or not resolved.exists():
+        return ()
+    return tuple(molecule_config.warnings(molecule_config.read(resolved), SCENARIOS / scenario.name))
 
 
 def _ansible_log(scenario: Scenario) -> Path:
@@ -148,9 +159,15 @@ def prepare(directory: Path, *, adopts: bool) -> None:
     if adopts:
         (directory / "state.yml").write_text("created: true\n")
         return
-    lab.remove(directory)
+    remove_hosts(directory)
     shutil.rmtree(directory, ignore_errors=True)
     directory.mkdir(parents=True)
+
+
+def remove_hosts(directory: Path) -> None:
+    """Removes the hosts of the scenario that last used this ephemeral directory, whatever created them."""
+    lab.remove(directory)
+    docker_driver.remove(directory)
 
 
 def _kill_scenario(directory: Path) -> None:

@@ -1,9 +1,9 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The dead member etcd3 was removed, and etcd4 joined in its place.
+"""The dead member was removed, and the new host joined in its place.
 
-A test that takes `host` runs on etcd1, etcd2 and etcd4.
+A test that takes `host` runs on each host of the group `etcd`.
 """
 
 from __future__ import annotations
@@ -13,9 +13,10 @@ import json
 import testinfra
 
 
-def test_etcd4_votes_in_place_of_etcd3(host):
+def test_the_new_member_votes_in_place_of_the_dead_one(host):
     members = json.loads(host.check_output("etcdctl member list -w json"))["members"]
-    assert sorted(member["name"] for member in members) == ["etcd1", "etcd2", "etcd4"]
+    expected = host.ansible.get_variables()["groups"]["etcd"]
+    assert sorted(member["name"] for member in members) == sorted(expected)
     assert not any(member.get("isLearner") for member in members)
 
 
@@ -30,6 +31,6 @@ def test_the_data_survived_the_replacement(host):
 
 
 def test_the_dead_member_was_not_started():
-    dead = testinfra.get_host("ansible://etcd3")
+    (dead,) = testinfra.get_hosts(["ansible://former"])
     assert dead.process.filter(comm="etcd") == []
     assert not dead.socket("tcp://0.0.0.0:2379").is_listening

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """One member has grown to three.
 
-A test that takes `host` runs on etcd1, etcd2 and etcd3.
+A test that takes `host` runs on each host of the group `etcd`.
 """
 
 from __future__ import annotations
@@ -13,7 +13,8 @@ import json
 
 def test_all_three_members_vote(host):
     members = json.loads(host.check_output("etcdctl member list -w json"))["members"]
-    assert sorted(member["name"] for member in members) == ["etcd1", "etcd2", "etcd3"]
+    expected = host.ansible.get_variables()["groups"]["etcd"]
+    assert sorted(member["name"] for member in members) == sorted(expected)
     assert not any(member.get("isLearner") for member in members)
 
 

@@ -1,9 +1,9 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The follower etcd2 was removed without a failed write.
+"""The follower was removed without a failed write.
 
-A test that takes `host` runs on etcd1 and etcd3.
+A test that takes `host` runs on each host of the group `etcd`.
 """
 
 from __future__ import annotations
@@ -12,15 +12,17 @@ import json
 
 import testinfra
 
+from etcd_testbed.verification.host_writer import writer
 from etcd_testbed.verification.writes import test_no_write_failed, test_write_gaps_are_reported
 
-# Shared checks of the client that wrote during the scenario (`writer: true`).
-__all__ = ["test_no_write_failed", "test_write_gaps_are_reported"]
+# Shared checks of the client that prepare.yml started.
+__all__ = ["test_no_write_failed", "test_write_gaps_are_reported", "writer"]
 
 
 def test_the_other_two_members_vote(host):
     members = json.loads(host.check_output("etcdctl member list -w json"))["members"]
-    assert sorted(member["name"] for member in members) == ["etcd1", "etcd3"]
+    expected = host.ansible.get_variables()["groups"]["etcd"]
+    assert sorted(member["name"] for member in members) == sorted(expected)
     assert not any(member.get("isLearner") for member in members)
 
 
@@ -35,7 +37,7 @@ def test_the_data_survived_the_removal(host):
 
 
 def test_the_removed_member_exits():
-    removed = testinfra.get_host("ansible://etcd2")
+    (removed,) = testinfra.get_hosts(["ansible://former"])
     removed.run("timeout 30 pidwait --exact etcd")
     assert removed.process.filter(comm="etcd") == []
     assert not removed.socket("tcp://0.0.0.0:2379").is_listening

@@ -151,6 +151,10 @@ def _requiring_docker_packages() -> Iterator[None]:
 
 
 def _releases(args: argparse.Namespace) -> int:
+    if args.which is not None:
+        selected = releases.find(args.which or None)
+        print(f"{selected.etcd}\n{selected.etcdctl}")
+        return 0
     if args.fetch_maintained:
         if fetching.maintained() is None:
             print("Fetching a maintained etcd, once ...", flush=True)
@@ -249,6 +253,9 @@ def _parser() -> argparse.ArgumentParser:
         nargs="*",
         metavar="VERSION",
         help="download missing versions, such as 3.6.5, 3.6 or latest (default: those in releases.toml)",
+    )
+    fetch.add_argument(
+        "--which", nargs="?", const="", metavar="VERSION", help="print the paths of an installed etcd and its etcdctl"
     )
     found.add_argument("--brief", action="store_true", help="report only downloaded and missing versions")
     found.set_defaults(run=_releases)

@@ -9,6 +9,7 @@ writer that is never stopped exits after a time limit.
 
 from __future__ import annotations
 
+import argparse
 import dataclasses
 import json
 import os
@@ -101,5 +102,22 @@ def run(folder: Path) -> None:
     (folder / (REPORT + ".part")).rename(folder / REPORT)
 
 
+def main() -> None:
+    parser = argparse.ArgumentParser(description="Writes in the foreground, unless an option is given.")
+    parser.add_argument("folder", type=Path)
+    action = parser.add_mutually_exclusive_group()
+    action.add_argument("--start", nargs="+", metavar="ENDPOINT", help="start a writer in the background")
+    action.add_argument("--stop", action="store_true", help="stop the writer, and print its report as JSON")
+    args = parser.parse_args()
+    folder = args.folder.absolute()
+    if args.start:
+        end(folder)
+        start(folder, {"endpoints": args.start})
+    elif args.stop:
+        print(json.dumps(stop(folder)))
+    else:
+        run(folder)
+
+
 if __name__ == "__main__":
-    run(Path(sys.argv[1]))
+    main()

@@ -8,6 +8,7 @@ from __future__ import annotations
 import argparse
 import os
 import sys
+from pathlib import Path
 
 from ..backend import BackendUnavailable
 from ..member import MemberExited
@@ -18,7 +19,7 @@ from . import backend_class
 
 COMMANDS = {
     "preflight": "check the prerequisites for running containers",
-    "create": "create the hosts of the calling Molecule scenario",
+    "create": "create the hosts of the calling Molecule scenario, and print the settings that have no effect",
     "destroy": "remove the hosts of the calling Molecule scenario",
     "clean": "remove leftovers of this project's Molecule scenarios and of finished runs",
 }
@@ -40,11 +41,15 @@ def main() -> int:
 
 
 def run(command: str) -> None:
-    from . import lab, ownership
+    from . import lab, molecule_config, ownership
     from .preflight import engine_for_labs
 
     if command == "create":
         lab.create(lab.Scenario.from_environment(os.environ))
+        if state_file := os.environ.get("MOLECULE_STATE_FILE"):
+            molecule_config.replace_docker_driver(Path(state_file))
+        for warning in molecule_config.warnings_of_calling_scenario(os.environ):
+            print(warning)
     elif command == "destroy":
         lab.destroy(lab.Scenario.from_environment(os.environ))
     elif command == "preflight":

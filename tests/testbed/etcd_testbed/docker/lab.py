@@ -18,6 +18,8 @@ the arguments of :class:`etcd_testbed.Cluster`:
         stock: true                             # hosts without the cache of compiled Ansible modules
         writer: true                            # write 25 keys per second from before converge until verify
 
+Molecule's driver `default` accepts no such options, so a scenario that uses it has them in `driver.testbed`.
+
 Variables for the playbooks are written to `lab.yml` in the scenario's inventory.
 """
 
@@ -26,6 +28,7 @@ from __future__ import annotations
 import concurrent.futures
 import dataclasses
 import os
+import shlex
 import shutil
 import uuid
 from collections.abc import Mapping
@@ -43,11 +46,14 @@ from ..state import State
 from . import ssh
 from .backend import NAME, DockerBackend, Place
 from .host import PYTHON, ContainerHost
+from .molecule_config import LOGIN_SCRIPT, options_of
 from .ownership import LAB, lab_labels, project_folder, remove_labelled
 from .preflight import engine_with, require_connection_plugin
 
 STATE_OPTIONS = frozenset(field.name for field in dataclasses.fields(State)) | {"flags"}
 OPTIONS = frozenset({"capabilities", "cluster", "has_etcd", "kind", "releases", "since", "stock", "version", "writer"})
+MOLECULE_OPTIONS = frozenset({"login_cmd_template", "managed"})
+"""The keys of `driver.options` that Molecule itself reads."""
 DATA_PREFIX = "before/"
 DATA_KEYS = 10
 
@@ -89,7 +95,7 @@ class Scenario:
             raise WrongScenario(
                 f"{missing.args[0]} is not set; this is called by the create and destroy playbooks of Molecule"
             ) from None
-        options = molecule["driver"].get("options") or {}
+        options = options_of(molecule)
         return cls(
             name=name,
             directory=directory,
@@ -102,17 +108,17 @@ class Scenario:
             stock=bool(options.get("stock")),
             has_etcd=options.get("has_etcd", True),
             installed_versions=tuple(options.get("releases") or ()),
-        ).checked(options)
+        ).checked(options, "driver.testbed" if "testbed" in molecule["driver"] else "driver.options")
 
-    def checked(self, options: Mapping[str, Any]) -> Scenario:
-        for unknown in sorted(options.keys() - OPTIONS - {"managed"}):
-            raise WrongScenario(f"driver.options.{unknown} is unknown; use one of: {', '.join(sorted(OPTIONS))}")
+    def checked(self, options: Mapping[str, Any], section: str = "driver.options") -> Scenario:
+        for unknown in sorted(options.keys() - OPTIONS - MOLECULE_OPTIONS):
+            raise WrongScenario(f"{section}.{unknown} is unknown; use one of: {', '.join(sorted(OPTIONS))}")
         for unknown in sorted(self.cluster.keys() - STATE_OPTIONS):
             raise WrongScenario(
-                f"driver.options.cluster.{unknown} is unknown; use one of: {', '.join(sorted(STATE_OPTIONS))}"
+                f"{section}.cluster.{unknown} is unknown; use one of: {', '.join(sorted(STATE_OPTIONS))}"
             )
         if self.cluster and not self.has_etcd:
-            raise WrongScenario("driver.options.has_etcd is false; remove driver.options.cluster")
+            raise WrongScenario(f"{section}.has_etcd is false; remove {section}.cluster")
         if self.cluster and self.hosts != tuple(f"etcd{number}" for number in range(1, len(self.hosts) + 1)):
             raise WrongScenario(
                 f"platforms must be named etcd1, etcd2 and so on, in this order; found {', '.join(self.hosts)}"
@@ -154,7 +160,7 @@ def create(scenario: Scenario) -> None:
         require_connection_plugin()
     if engine.tunnel and scenario.has_writer:
         raise WrongScenario(
-            f"driver.options.writer needs direct access to the members on {engine.tunnel.destination}; run the "
+            f"the option writer needs direct access to the members on {engine.tunnel.destination}; run the "
             "scenario there"
         )
     remove_labelled(engine.client, LAB, scenario.lab)
@@ -201,8 +207,15 @@ def create(scenario: Scenario) -> None:
         raise
     scenario.inventory.parent.mkdir(parents=True, exist_ok=True)
     scenario.inventory.write_text(yaml.safe_dump(described, sort_keys=False))
+    _write_login_script(scenario, place)
     if scenario.has_writer:
         writing.start(scenario.files, described["all"]["vars"]["etcd_connection"])
+
+
+def _write_login_script(scenario: Scenario, place: Place) -> None:
+    """Writes the script that `molecule login` runs with the name of a platform."""
+    script = f'exec docker exec --interactive --tty {shlex.quote(place.prefix)}-"$1" bash\n'
+    (scenario.directory / LOGIN_SCRIPT).write_text(script)
 
 
 def _remove_module_cache(backend: DockerBackend) -> None:
@@ -210,7 +223,7 @@ def _remove_module_cache(backend: DockerBackend) -> None:
     for host in backend.hosts.values():
         result = host.run(["sh", "-ec", f"rm -f /usr/lib/python3/dist-packages/archive_cache.pth; {probe}"])
         if result.exit_code:
-            raise WrongScenario(f"driver.options.stock is set, but the Python of {host.name} stays patched")
+            raise WrongScenario(f"the option stock is set, but the Python of {host.name} stays patched")
 
 
 def destroy(scenario: Scenario) -> None:

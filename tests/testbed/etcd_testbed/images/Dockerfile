@@ -6,7 +6,7 @@
 # this file, which chooses BASE.
 # No pip and no HTTPS in here: a build must work behind a gateway whose certificate only the machine itself trusts.
 ARG BASE
-FROM ${BASE} AS node
+FROM ${BASE} AS plain
 
 # python3 in full: Ansible's module wrapper does not run on python3-minimal. procps and iproute2 are what testinfra looks with,
 # iptables is what cuts a member off.
@@ -15,9 +15,13 @@ RUN apt-get update \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/*.deb
 
 COPY etcd-start etcd-stop /usr/local/bin/
-COPY python/archive_cache.py python/archive_cache.pth /usr/lib/python3/dist-packages/
 # The host idles; etcd is started in it. Its address so answers (and refuses) at once whether or not etcd runs.
 CMD ["sleep", "infinity"]
+
+
+FROM plain AS node
+
+COPY python/archive_cache.py python/archive_cache.pth /usr/lib/python3/dist-packages/
 
 
 FROM node AS systemd

@@ -17,7 +17,7 @@ import requests.exceptions
 from .. import cache
 from .bootstrap import bootstrap
 from .errors import ImageError
-from .recipe import ARCHIVES, CONTEXT, LABEL, REPOSITORY, SUITE, Image, recipe_hash
+from .recipe import ARCHIVES, CONTEXT, LABEL, PLAIN, REPOSITORY, SUITE, Image, recipe_hash
 
 PULL_TIMEOUT = 300
 BUILD_TIMEOUT = 900
@@ -38,6 +38,8 @@ def build(
     are_there = not refresh and all(image_id(client, image.name) for image in images)
     with contextlib.nullcontext() if are_there else cache.locked("images", BUILD_TIMEOUT):
         make_missing(client, images, tell, refresh)
+    if Image("plain") in images:
+        client.api.tag(Image("plain").name, *PLAIN.split(":"))
 
 
 def make_missing(

@@ -25,8 +25,11 @@ ARCHIVES = f"{REPOSITORY}-python-archives"
 SUITE = "trixie"
 """The base Debian release, by the codename that mirrors use."""
 
-KINDS = ("node", "systemd")
-"""`node`: an idle host on which the tests start etcd. `systemd`: a host with an init system, for the role."""
+KINDS = ("plain", "node", "systemd")
+"""`plain`: an idle host on which the tests start etcd. `node` adds the bytecode cache, and `systemd` an init system."""
+
+PLAIN = f"{REPOSITORY}:plain"
+"""A fixed second name of the `plain` image, for the platforms in a `molecule.yml`. Each build updates it."""
 
 OVERRIDE = "ETCD_TEST_IMAGE"
 

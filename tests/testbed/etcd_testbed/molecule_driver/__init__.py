@@ -8,10 +8,15 @@ Its playbooks create and destroy the hosts. :mod:`etcd_testbed.docker.lab` descr
 
 from __future__ import annotations
 
+import shlex
+import shutil
 from pathlib import Path
 
 from molecule.config import Config
 from molecule.driver.delegated import Delegated
+from molecule.util import sysexit_with_message
+
+from ..docker.molecule_config import LOGIN_SCRIPT
 
 
 class Driver(Delegated):
@@ -19,6 +24,15 @@ class Driver(Delegated):
         super().__init__(config)
         # Molecule accepts a third-party driver only if its name starts with `molecule-` or `custom-`.
         self.name = "molecule-etcd"
+
+    @property
+    def login_cmd_template(self) -> str:
+        if "login_cmd_template" in self.options:
+            return super().login_cmd_template
+        if not shutil.which("docker"):
+            sysexit_with_message("molecule login needs the docker command in PATH; install the Docker client", code=1)
+        script = Path(self._config.scenario.ephemeral_directory, LOGIN_SCRIPT)
+        return f"sh {shlex.quote(str(script))} {{instance}}"
 
     def schema_file(self) -> str:
         return str(Path(__file__).with_name("schema.json"))

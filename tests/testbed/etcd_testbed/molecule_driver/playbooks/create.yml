@@ -16,3 +16,8 @@
       ansible.builtin.fail:
         msg: "{{ lab.stderr | default(lab.msg, true) }}"
       when: lab.rc != 0
+
+    - name: Warn about settings that have no effect
+      etcd_testbed_warn:
+        warnings: "{{ lab.stdout_lines }}"
+      when: lab.stdout != ''
