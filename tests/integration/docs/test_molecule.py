@@ -9,12 +9,9 @@ Both install their own Python packages, so they need a package index.
 from __future__ import annotations
 
 import json
-import os
 import re
 import shlex
 import shutil
-import subprocess
-import sys
 from pathlib import Path
 
 import pytest
@@ -23,50 +20,15 @@ import yaml
 from etcd_testbed import waiting
 from etcd_testbed.backend import BackendAbsent
 from etcd_testbed.docker import lab, ssh
-from etcd_testbed.docker.ownership import FOLDER
+from tests.integration.docs.molecule_shell import SECONDS, containers_of, login, shell
 from tests.integration.docs.readme import README, SCENARIO, commands, files
 from tests.support.commands import printed_by
 
 GUIDE = README.parent / "docs/guides/test-playbooks.md"
-SECONDS = 1500
 INSTALL, DEFAULT, NAMED = SCENARIO
-FETCH_TASK = r"TASK \[Fetch (.*)\]"
+FETCH_TASK = r"^(?:TASK \[Fetch|Fetching) (.*)"
 
 pytestmark = pytest.mark.timeout(2 * SECONDS)
-
-
-def shell(lines, directory, **variables):
-    """Runs the lines in one shell that knows nothing of this test run. Returns its exit code and output."""
-    environment = {
-        name: value
-        for name, value in os.environ.items()
-        if not name.startswith(("ANSIBLE_", "MAKE", "MOLECULE_", "PYTEST", "PYTHON", "VIRTUAL_ENV"))
-    }
-    path = [entry for entry in os.get_exec_path() if not Path(entry).is_relative_to(README.parent)]
-    environment |= {
-        "PATH": os.pathsep.join([f"{sys.base_prefix}/bin", *path]),
-        "ANSIBLE_HOME": str(directory.parent / "ansible"),
-        # Plain output, without wrapped lines.
-        "MOLECULE_COMMAND_BORDERS": "false",
-        "NO_COLOR": "1",
-        **variables,
-    }
-    done = subprocess.run(
-        ["sh", "-ec", "\n".join(lines)],
-        cwd=directory,
-        env=environment,
-        stdin=subprocess.DEVNULL,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.STDOUT,
-        text=True,
-        timeout=SECONDS,
-        check=False,
-    )
-    return done.returncode, done.stdout
-
-
-def containers_of(engine, project):
-    return engine.containers.list(all=True, filters={"label": f"{FOLDER}={project.resolve()}"})
 
 
 @pytest.fixture(scope="module")
@@ -106,7 +68,7 @@ def test_readme_scenarios_with_five_packages(engine, clone, five_packages, tmp_p
     exit_code, output = shell([activate(five_packages), DEFAULT], checkout, **variables, ETCD_TEST_ETCD="")
     assert exit_code == 0, output
     assert re.search(r"test_default\.py \.+ ", output), output
-    announced = "\n".join(re.findall(FETCH_TASK, output))
+    announced = "\n".join(re.findall(FETCH_TASK, output, re.MULTILINE))
     assert str(packages) in announced
     # An etcd in PATH may be the wanted version.
     assert [path.name for path in cache.glob("etcd/3.*")] == re.findall(r"etcd (3\.5\.16)", announced)
@@ -115,17 +77,17 @@ def test_readme_scenarios_with_five_packages(engine, clone, five_packages, tmp_p
     exit_code, output = shell([activate(five_packages), NAMED], checkout, **variables, PIP_NO_INDEX="1")
     assert exit_code == 0, output
     assert re.search(r"test_dead_member\.py \.+ ", output), output
-    assert re.findall(FETCH_TASK, output) == []
+    assert re.findall(FETCH_TASK, output, re.MULTILINE) == []
     assert contents(cache / "etcd", packages) == fetched
 
     assert (shell(freeze, checkout), contents(*untouched)) == before
     assert containers_of(engine, checkout) == []
 
 
-def failure_before_any_download(clone, venv, **variables):
+def failure_before_any_download(clone, venv, command=DEFAULT, **variables):
     """The output of `molecule test`, which must fail without a traceback."""
     cache = clone.parent / "cache"
-    exit_code, output = shell([activate(venv), DEFAULT], clone, QUORUM_ETCD_CACHE=str(cache), **variables)
+    exit_code, output = shell([activate(venv), command], clone, QUORUM_ETCD_CACHE=str(cache), **variables)
     assert exit_code != 0, output
     assert "Traceback" not in output
     assert not cache.exists()
@@ -146,9 +108,24 @@ def test_missing_client_is_reported_once(clone, five_packages, tmp_path):
     for program in Path("/usr/bin").iterdir():
         if program.name != "docker":
             (programs / program.name).symlink_to(program)
-    output = failure_before_any_download(clone, five_packages, PATH=str(programs))
-    (error,) = re.findall(r"^fatal.*", output, re.MULTILINE)
-    assert "PATH" in error
+    on_testbed = failure_before_any_download(clone, five_packages, f"{DEFAULT} -s add_to_single", PATH=str(programs))
+    # The Docker driver's destroy step comes first, and fetches its collections.
+    exit_code, on_docker_driver = shell([activate(five_packages), DEFAULT], clone, PATH=str(programs))
+    assert exit_code != 0
+    for output in (on_testbed, on_docker_driver):
+        (error,) = re.findall(r"^fatal.*", output, re.MULTILINE)
+        assert "PATH" in error
+
+
+def test_login_in_a_fresh_clone(engine, clone, five_packages):
+    try:
+        exit_code, output = shell([activate(five_packages), login("default", "default-etcd2")], clone)
+    finally:
+        destroyed, destroy_output = shell([activate(five_packages), "molecule destroy"], clone)
+    assert exit_code == 0, output
+    assert "shell on default-etcd2" in output
+    assert destroyed == 0, destroy_output
+    assert containers_of(engine, clone) == []
 
 
 def test_guide_in_another_project(engine, clone, tmp_path):
@@ -164,9 +141,16 @@ def test_guide_in_another_project(engine, clone, tmp_path):
     assert re.search(r"= 6 passed", output), output
     assert containers_of(engine, project) == []
 
+    try:
+        _, output = shell([". .venv/bin/activate", login("default", "etcd4")], project)
+    finally:
+        shell([". .venv/bin/activate", "molecule destroy"], project)
+    assert "shell on etcd4" in output
+
     # The guide's tests detect a playbook that leaves the new member a learner.
     (play,) = yaml.safe_load((project / "replace.yml").read_text())
-    play["tasks"][-1] = {"ansible.builtin.wait_for": {"port": 2379}}
+    promotion = [task["name"] for task in play["tasks"]].index("Promote the new member")
+    play["tasks"][promotion:] = [{"ansible.builtin.wait_for": {"port": 2379}}]
     (project / "replace.yml").write_text(yaml.safe_dump([play]))
     exit_code, output = shell([". .venv/bin/activate", commands(GUIDE)[-1]], project)
     assert exit_code != 0, output

@@ -43,11 +43,15 @@ class Images:
         self.has, self._pull, self._build = set(has), pull, build
         self.images = self.api = self
         self.bases: list[str] = []
+        self.aliases: dict[str, str] = {}
 
     def get(self, name: str):
         if name not in self.has:
             raise docker.errors.ImageNotFound(name)
         return type("Found", (), {"id": name})
+
+    def tag(self, image: str, repository: str, tag: str):
+        self.aliases[f"{repository}:{tag}"] = image
 
     def pull(self, *_: object, **__: object):
         if isinstance(self._pull, Exception):
@@ -85,6 +89,7 @@ def test_an_unchanged_image_is_not_made_again(told):
     build.build(engine, recipe.KINDS, told.append)
     assert engine.bases == []
     assert all(line.endswith("unchanged") for line in told)
+    assert engine.aliases == {recipe.PLAIN: Image("plain").name}
 
 
 def test_where_a_registry_answers_the_official_image_is_the_base(told):
@@ -102,7 +107,7 @@ def test_where_none_answers_the_base_is_bootstrapped_and_the_recipe_is_the_same(
     monkeypatch.setattr(build, "bootstrap", lambda client, image, tell: image.bootstrapped_base)
     engine: Any = Images(has=[], pull=refusal, build=[{"stream": "done"}])
     build.build(engine, recipe.KINDS, told.append)
-    assert engine.bases == ["quorum-etcd-test:base-trixie"] * 2
+    assert engine.bases == ["quorum-etcd-test:base-trixie"] * len(recipe.KINDS)
     assert "pull failed" in told[0]
     assert all("\n" not in line for line in told)
 

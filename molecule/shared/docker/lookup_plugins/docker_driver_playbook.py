@@ -24,7 +24,7 @@ CHECKOUT = Path(__file__).resolve().parents[4]
 
 
 class LookupModule(LookupBase):
-    def run(self, terms: list[str], variables: dict[str, Any] | None = None, **_options: Any) -> list[str]:
+    def run(self, terms: list[str], *_variables: Any, **_options: Any) -> list[str]:
         provide_collections()
         playbooks = importlib.resources.files("molecule_plugins") / "docker" / "playbooks"
         return [str(playbooks / term) for term in terms]

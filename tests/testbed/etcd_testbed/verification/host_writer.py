@@ -19,5 +19,7 @@ DIRECTORY = "/opt/writer"
 def writer(nodes: list[Node]) -> dict[str, Any]:
     """Stops the writer, and returns its report."""
     (host,) = (node.host for node in nodes if node.host.file(DIRECTORY).exists)
-    report: dict[str, Any] = json.loads(host.check_output(f"cd {DIRECTORY} && python3 -m etcd_testbed.writing . --stop"))
+    report: dict[str, Any] = json.loads(
+        host.check_output(f"cd {DIRECTORY} && python3 -m etcd_testbed.writing . --stop")
+    )
     return report
