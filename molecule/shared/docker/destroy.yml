@@ -6,7 +6,7 @@
   gather_facts: false
   tasks:
     - name: List the containers
-      ansible.builtin.command: !unsafe docker ps --all --format {{.Names}}
+      ansible.builtin.command: docker ps --all
       register: containers
       changed_when: false
       failed_when: false
@@ -15,5 +15,5 @@
   ansible.builtin.import_playbook: "{{ lookup('docker_driver_playbook', 'destroy.yml') }}"
   when: >-
     containers.rc != 0
-    or molecule_yml.platforms | selectattr('name', 'in', containers.stdout_lines) | list != []
+    or molecule_yml.platforms | selectattr('name', 'in', containers.stdout.split()) | list != []
     or molecule_yml.platforms | molecule_get_docker_networks != []
