@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from etcd_testbed import catalogue, releases
+from etcd_testbed.__main__ import main
 
 
 @pytest.fixture
@@ -111,3 +112,12 @@ def test_programs_that_a_release_does_not_have_are_not_named(program):
     assert releases.find().programs == (folder / "etcd", folder / "etcdctl")
     (folder / "etcdutl").touch()
     assert releases.find().programs[-1] == folder / "etcdutl"
+
+
+@pytest.mark.parametrize(("arguments", "version"), [([], "3.5.2"), ([""], "3.5.2"), (["3.4"], "3.4.1")])
+def test_which_prints_the_programs_of_the_selected_release(monkeypatch, capsys, arguments, version):
+    installed = {each: releases.Release(each, Path(each, "etcd"), Path(each, "etcdctl")) for each in ("3.4.1", "3.5.2")}
+    monkeypatch.setattr(releases, "available", lambda: installed)
+    monkeypatch.delenv(releases.OVERRIDE, raising=False)
+    assert main(["releases", "--which", *arguments]) == 0
+    assert capsys.readouterr().out.split() == [f"{version}/etcd", f"{version}/etcdctl"]

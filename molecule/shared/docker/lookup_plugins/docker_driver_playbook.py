@@ -32,7 +32,7 @@ class LookupModule(LookupBase):
 
 def provide_collections() -> None:
     """Makes community.docker and ansible.posix available to this run of Ansible, and to the scenario's later ones."""
-    sys.path.append(str(CHECKOUT))
+    sys.path.insert(0, str(CHECKOUT))
     from etcd_testbed.cache import CacheUnusable
     from tools.environment import Missing
     from tools.scenarios import packages

@@ -39,7 +39,8 @@ def build(
     with contextlib.nullcontext() if are_there else cache.locked("images", BUILD_TIMEOUT):
         make_missing(client, images, tell, refresh)
     if Image("plain") in images:
-        client.api.tag(Image("plain").name, *PLAIN.split(":"))
+        repository, tag = PLAIN.split(":")
+        client.api.tag(Image("plain").name, repository, tag)
 
 
 def make_missing(
