@@ -1,0 +1,44 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Unit tests connect only to loopback addresses. The addresses of their scripted members may be someone's hosts."""
+
+from __future__ import annotations
+
+import ipaddress
+import socket
+
+import pytest
+
+
+def _is_loopback(host):
+    try:
+        return ipaddress.ip_address(host).is_loopback
+    except ValueError:
+        return host == "localhost"
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _blocked_addresses():
+    """Refuses every other connection, and collects its address."""
+    blocked = []
+    connect = socket.socket.connect
+
+    def connect_to_loopback(client, address):
+        if isinstance(address, tuple) and not _is_loopback(address[0]):
+            blocked.append(address)
+            raise ConnectionRefusedError("a unit test may connect only to a loopback address")
+        connect(client, address)
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(socket.socket, "connect", connect_to_loopback)
+        yield blocked
+
+
+@pytest.fixture(autouse=True)
+def _fail_on_blocked_connections(_blocked_addresses):
+    """Fails the test afterwards, because the code under test usually tolerates a refused connection."""
+    yield
+    addresses = _blocked_addresses.copy()
+    _blocked_addresses.clear()
+    assert addresses == [], "replace the function that opens this connection"
