@@ -1110,3 +1110,68 @@ releases:
     - slow-disk-and-settings.yml
     - true-health.yml
     release_date: '2027-01-01'
+  0.6.0:
+    changes:
+      breaking_changes:
+      - '**Copies of the earlier join and removal plays can succeed without their
+        result.** On a re-imaged host, ``join.yml`` started etcd and succeeded while
+        the member was down. Add the checks of the current plays.'
+      - A Molecule scenario in the checkout now runs its ``prepare.yml``, ``side_effect.yml``
+        and ``cleanup.yml``. With the driver ``molecule-etcd``, add these steps to
+        your ``test_sequence``.
+      - An accepted code no longer overrides another refusal. ``another_learner``
+        also overrode ``member_unstarted``, and ``learner_not_ready`` also overrode
+        ``learner_not_live``. Accept both codes if you mean both.
+      - 'In a scenario that lets the test bed create its hosts, ``driver.name: docker``
+        causes a warning. Use ``default``, and rename ``driver.options`` to ``driver.testbed``.'
+      - The hosts of ``default``, ``dead_member``, ``remove_follower`` and ``remove_leader``
+        have new names, such as ``default-etcd1``.
+      - With ``data_lost`` accepted, an upgrade or downgrade skipped the comparison
+        of hosts and members. It is now refused with ``member_not_found`` if a host
+        has lost its data; run ``deploy`` first.
+      - With ``etcd_cluster_upgrade_take_snapshots``, an upgrade could pass although
+        a member's files were unreadable. It is now refused with ``raft_files_unread``.
+      - '``examples/remove.yml`` fails if its name matches no member while another
+        is unhealthy. Use ``-e member_id=ID``.'
+      bugfixes:
+      - Molecule scenarios - ``molecule test`` runs ``prepare.yml``, ``side_effect.yml``
+        and ``cleanup.yml``. It used to skip them, and pass.
+      - The plays in the README, the guides, ``examples/`` and the examples of ``etcd_member``
+        end by verifying their goal. ``join.yml`` started etcd on a re-imaged host
+        and succeeded while the member was down, and ``remove.yml`` succeeded for
+        a member that has never started.
+      - etcd_cluster role - accepting ``data_lost`` no longer skips the comparison
+        of hosts and members before an upgrade or a downgrade.
+      - etcd_cluster role - the snapshots that an upgrade takes for one member no
+        longer hide ``raft_files_unread`` for another.
+      - etcd_member - accepting ``another_learner`` no longer overrides ``member_unstarted``,
+        and accepting ``learner_not_ready`` no longer promotes a learner that receives
+        no entries.
+      - test bed - ``molecule login`` opens a shell. The step ``create`` warns about
+        platform settings that are not applied, and about playbooks that the test
+        sequence omits.
+      minor_changes:
+      - Molecule scenarios - the playbooks of Molecule's Docker driver create the
+        hosts of ``default``, ``dead_member``, ``remove_follower`` and ``remove_leader``,
+        and ``prepare.yml`` starts their cluster. Platform settings apply, and platforms
+        can have any name. ``molecule/README.md`` lists all scenarios.
+      - etcd_gate - for a member that is down, the next step says to remove it first
+        if its host has lost its data.
+      - etcd_member - if ``state=absent`` matches no member, warn about each member
+        that is down.
+      - etcd_member - the next step of a refusal names ``serial``, ``peer_urls``,
+        ``accept`` or a condition for check mode where the task lacks them, and etcd's
+        source address check where TLS peer connections fail.
+      - test bed - add the image kind ``plain``, whose Python is not patched, and
+        ``etcd-testbed releases --which``.
+      release_summary: The published plays of ``etcd_member`` verify their goal, and
+        its refusals name what the task lacks. The main Molecule scenarios use the
+        playbooks of the Docker driver, and the others run their ``prepare.yml``,
+        ``side_effect.yml`` and ``cleanup.yml``. Before you upgrade, read ``docs/reference/upgrade-notes.md``.
+    fragments:
+    - 0.6.0-porting.yml
+    - 0.6.0.yml
+    - consent.yml
+    - member-plays.yml
+    - ordinary-molecule.yml
+    release_date: '2027-01-01'
