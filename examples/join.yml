@@ -25,7 +25,7 @@
       ansible.builtin.fail:
         msg: >-
           {{ inventory_hostname }} is already member {{ joining.member.id }}, but its data is not in {{ data_dir }}.
-          If it is elsewhere, set data_dir. Otherwise remove the old member first
+          If it is elsewhere, correct data_dir. Otherwise remove the old member first
           (remove.yml -e member={{ inventory_hostname }}), and join with an empty data directory.
       when:
         - joining.member.started and not joining.member.healthy
