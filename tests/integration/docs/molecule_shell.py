@@ -51,7 +51,9 @@ def shell(lines, directory, **variables):
 
 def containers_of(engine, project):
     """The containers that the test bed or the Docker driver created for the project."""
-    of_testbed = engine.containers.list(all=True, ignore_removed=True, filters={"label": f"{FOLDER}={project.resolve()}"})
+    of_testbed = engine.containers.list(
+        all=True, ignore_removed=True, filters={"label": f"{FOLDER}={project.resolve()}"}
+    )
     return of_testbed + engine.containers.list(all=True, ignore_removed=True, filters={"name": suffix_of(project)})
 
 

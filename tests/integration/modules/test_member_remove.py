@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from etcd_testbed import Cluster, Member, waiting
@@ -293,7 +295,9 @@ def test_a_name_alone_does_not_prove_the_absence_of_a_member_that_never_started(
     with untouched(cluster):
         run = ensure(cluster, name=cluster.members[-1].name, state="absent")
     assert run.changed is False
-    assert "peer_urls" in run.warnings
+
+    (member_id,) = re.findall(r'member_id: "(\w+)"', run.warnings)
+    assert ensure(cluster, member_id=member_id, state="absent").done == ["remove"]
 
 
 @pytest.mark.parametrize(
