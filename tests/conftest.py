@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import gc
 import os
+import re
 import signal
 from collections.abc import Iterator
 from pathlib import Path
@@ -29,6 +30,7 @@ MARKS = (
     "several_releases: starts etcd releases that its marks and parameters do not name",
     "slow: takes seconds, for etcd's health interval, a time-out or a program; `make quick` leaves it out",
 )
+SET_OF_STRINGS = re.compile(r"\{'[^']*', '")
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -51,6 +53,12 @@ def pytest_configure(config: pytest.Config) -> None:
     # A script that starts the tests in the background has them ignore it, and what they start inherits that.
     if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
         signal.signal(signal.SIGINT, signal.default_int_handler)
+
+
+def pytest_itemcollected(item: pytest.Item) -> None:
+    """Rejects an ID that contains a set. Its order differs between processes, and pytest-xdist then runs no test."""
+    if SET_OF_STRINGS.search(item.name):
+        raise pytest.UsageError(f"{item.nodeid}: the ID contains a set; use a list instead")
 
 
 def pytest_collection_finish() -> None:

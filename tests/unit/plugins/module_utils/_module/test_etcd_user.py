@@ -80,19 +80,19 @@ def test_user_changes_its_own_password_and_can_repeat_the_task():
 @pytest.mark.parametrize(
     ("options", "roles"),
     [
-        ({}, {"reader"}),
-        ({"roles": []}, set()),
-        ({"roles": ["writer"]}, {"writer"}),
-        ({"roles": ["writer"], "no_password_changes": True, "update_password": "on_create"}, {"writer"}),
-        ({"roles": ["writer"], "append": True}, {"reader", "writer"}),
+        ({}, ["reader"]),
+        ({"roles": []}, []),
+        ({"roles": ["writer"]}, ["writer"]),
+        ({"roles": ["writer"], "no_password_changes": True, "update_password": "on_create"}, ["writer"]),
+        ({"roles": ["writer"], "append": True}, ["reader", "writer"]),
     ],
     ids=str,
 )
 def test_roles_are_replaced_unless_they_are_appended(options, roles):
     cluster = with_user()
     run = etcd_user(cluster, **AS_ROOT, **options)
-    assert (run.changed, set(run["roles"])) == (roles != {"reader"}, roles)
-    assert cluster.user_roles == {"root": {"root"}, "app": roles}
+    assert (run.changed, sorted(run["roles"])) == (roles != ["reader"], roles)
+    assert cluster.user_roles == {"root": {"root"}, "app": set(roles)}
 
 
 @pytest.mark.option("state")
