@@ -4,8 +4,8 @@
 """`python -m tools.matrix [--sanity] [CORE-PYTHON]...`: runs the unit tests, or `ansible-test sanity`, on supported
 ansible-core and Python pairs.
 
-Each ansible-core uses the oldest and the newest installed Python that it supports. Environments are cached in
-`.cache/matrix`. Naming an unavailable pair is an error.
+Each ansible-core uses the oldest and the newest installed Python that it supports, if the test tools run on it.
+Environments are cached in `.cache/matrix`. Naming an unavailable pair is an error.
 """
 
 from __future__ import annotations
@@ -29,6 +29,10 @@ ROOT = Path(__file__).resolve().parent.parent
 ENVIRONMENTS = ROOT / ".cache" / "matrix"
 REQUIREMENTS = ROOT / "tests" / "requirements.txt"
 CORES = {
+    "2.14": ("3.9", "3.10", "3.11"),
+    "2.15": ("3.9", "3.10", "3.11"),
+    "2.16": ("3.10", "3.11", "3.12"),
+    "2.17": ("3.10", "3.11", "3.12"),
     "2.18": ("3.11", "3.12", "3.13"),
     "2.19": ("3.11", "3.12", "3.13"),
     "2.20": ("3.12", "3.13", "3.14"),
@@ -48,6 +52,8 @@ NEEDED = (
     "-e ./tests/testbed",
 )
 """Prefixes of the locked requirements that the unit tests need."""
+WITHOUT_UNIT_TESTS = {"3.9": "cryptography==36.*", "3.10": "cryptography"}
+"""The Python versions that run playbooks but not the test tools, and their cryptography. RHEL 9 has version 36."""
 TESTS = ("tests/unit/plugins", "tests/unit/test_role.py", "tests/unit/test_role_options.py")
 """The tests of shipped code. The tooling is tested on one pair only."""
 
@@ -76,7 +82,13 @@ class Pair:
         return ENVIRONMENTS / self.name
 
     @property
+    def runs_unit_tests(self) -> bool:
+        return self.python not in WITHOUT_UNIT_TESTS
+
+    @property
     def requirements(self) -> list[str]:
+        if not self.runs_unit_tests:
+            return [f"ansible-core=={self.core}.*", WITHOUT_UNIT_TESTS[self.python]]
         lines = [line for line in REQUIREMENTS.read_text().splitlines() if line.startswith(NEEDED)]
         return [f"ansible-core=={self.core}.*", *lines]
 
@@ -106,7 +118,7 @@ def pairs() -> list[Pair]:
     chosen = []
     for core, pythons in CORES.items():
         usable = [python for python in pythons if python in available]
-        chosen += [Pair(core, python, available[python]) for python in sorted({*usable[:1], *usable[-1:]})]
+        chosen += [Pair(core, python, available[python]) for python in dict.fromkeys(usable[:1] + usable[-1:])]
     return chosen
 
 
@@ -180,7 +192,8 @@ def run_sanity(pair: Pair) -> bool:
 
 
 def main(arguments: list[str]) -> int:
-    available, wanted = pairs(), [one for one in arguments if one != SANITY]
+    available = [pair for pair in pairs() if pair.runs_unit_tests]
+    wanted = [argument for argument in arguments if argument != SANITY]
     if arguments == [SANITY]:
         available = list({pair.core: pair for pair in available}.values())
     absent = sorted(set(wanted) - {pair.name for pair in available})

@@ -55,6 +55,7 @@ jobs:
       - uses: actions/setup-python@v6
         with:
           python-version: |
+            3.9
             3.11
             3.14
       # For Kubernetes from conda-forge.

@@ -13,6 +13,7 @@ from ..module_utils._module.results import failure
 from ..module_utils._operations.cluster.exceptions import Refused
 from ..plugin_utils import _leases, _steps
 from ..plugin_utils._action import Action, Result
+from ..plugin_utils._compat import Loop
 from ..plugin_utils._scope import STEPS
 from ..plugin_utils._step import End, Step
 from ..plugin_utils._steps import diagnosis, lease
@@ -29,6 +30,8 @@ class ActionModule(Action):
         _valid, arguments = self.validate_argument_spec(argument_spec=ARGUMENTS)
         function, scope = STEPS[arguments["name"]]
         step = Step(self, task_vars, scope)
+        # An exception, such as that of an unreachable host, is a failure too.
+        Loop.previous_item_failed = True
         try:
             if scope.place.renews_all:
                 lease.renew_all(step)
@@ -41,6 +44,7 @@ class ActionModule(Action):
             result = end.result
         except (Refused, EtcdError) as cause:
             result = {"failed": True, **failure(cause)}
+        Loop.previous_item_failed = bool(result.get("failed"))
         if result.get("failed") and not self._task.ignore_errors:
             _leases.update(step.host, has_failed=True)
             result = diagnosis.explain(step, arguments["name"], result)

@@ -142,7 +142,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_members i
     inventory_warnings,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._module.option_forms import InvalidOption, parse_options
-from ansible_collections.quorum.etcd.plugins.plugin_utils._compat import as_data
+from ansible_collections.quorum.etcd.plugins.plugin_utils._compat import as_data, has_default_value
 
 try:
     from ansible.template import trust_as_template
@@ -225,7 +225,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
         return {
             name: self.get_option(name)
             for name, rule in CONNECTION.items()
-            if name in config or not (_is_in_environment(rule) or self.get_option_and_origin(name)[1] == "default")
+            if name in config or not (_is_in_environment(rule) or has_default_value(self, name))
         }
 
     def _naming(self) -> Naming:

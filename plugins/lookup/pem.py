@@ -58,7 +58,7 @@ from ansible.parsing.vault import AnsibleVaultError
 from ansible.plugins.lookup import LookupBase
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.pki.pem import TEXT_FOR_PATH, PemError, is_text
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.pki.tls_files import normalize
-from ansible_collections.quorum.etcd.plugins.plugin_utils._compat import decrypted_bytes
+from ansible_collections.quorum.etcd.plugins.plugin_utils._compat import file_content
 
 
 class LookupModule(LookupBase):  # type: ignore[misc]
@@ -80,7 +80,7 @@ class LookupModule(LookupBase):  # type: ignore[misc]
         if not found:
             raise PemError("was not found on the controller: correct the path, or make it absolute")
         try:
-            data = decrypted_bytes(self._loader, found)
+            data = file_content(self._loader, found)
         except AnsibleVaultError:
             raise PemError("is encrypted with ansible-vault and cannot be decrypted: give its vault password") from None
         except AnsibleError as error:

@@ -21,8 +21,9 @@ from ..module_utils._core.output.report import refusal_result
 from ..module_utils._core.refusals import advice
 from ..module_utils._core.role.run.consents import with_earlier_consents
 from ..module_utils._core.role.run.play import task_skipped
+from ..module_utils._core.role.run.requirements import check_ansible_core
 from ..module_utils._core.role.run.state import EXCLUDED_HOST, OPTIONS, MissingState, Run, is_foreign
-from ._compat import fail_with_text
+from ._compat import ANSIBLE_VERSION, fail_with_text
 from ._excluded import as_excluded_host
 from ._progress import task_start
 from ._secrecy import conceal_commands, hidden_if_sensitive, without_credentials
@@ -45,6 +46,9 @@ class Action(ActionBase):  # type: ignore[misc]
         raise NotImplementedError
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> Result:
+        unsupported = check_ansible_core(ANSIBLE_VERSION)
+        if unsupported:
+            return {"failed": True, **refusal_result(unsupported)}
         variables = task_vars or {}
         gc.set_threshold(_GC_THRESHOLD)
         task_start()

@@ -12,10 +12,11 @@ import importlib
 import multiprocessing
 import typing as t
 
+from ansible import constants, release, template
 from ansible import context as cli_context
-from ansible import template
 from ansible.errors import AnsibleActionFail
 from ansible.executor.task_executor import TaskExecutor
+from ansible.playbook.block import Block
 from ansible.plugins import loader as plugin_loader
 from ansible.utils.display import Display
 from ansible.utils.vars import load_extra_vars
@@ -23,11 +24,12 @@ from ansible.vars.plugins import get_vars_from_inventory_sources
 
 Data = t.Dict[str, t.Any]
 
+ANSIBLE_VERSION: str = release.__version__
 _SINCE_2_19 = hasattr(template, "trust_as_template")
 
 
 def as_data(value: t.Any) -> t.Any:
-    """Since 2.19, only marked text is a template. 2.18 has no public way to mark the opposite."""
+    """Since 2.19, only marked text is a template. Earlier versions have no public way to mark the opposite."""
     return value if _SINCE_2_19 else importlib.import_module("ansible.utils.unsafe_proxy").wrap_var(value)
 
 
@@ -36,7 +38,8 @@ def extra_variables(loader: t.Any) -> list[str]:
 
 
 def file_content(loader: t.Any, path: str) -> bytes:
-    """Reads a file, and decrypts it in memory if it is in Ansible Vault. The lookups require UTF-8."""
+    """Reads a file, and decrypts it in memory if it is in Ansible Vault."""
+    # The loader's public methods return text, or write the decrypted file to disk.
     return bytes(loader._get_file_contents(path)[0])
 
 
@@ -60,9 +63,40 @@ def inventory_variables(task: t.Any, loader: t.Any, name: str, paths: t.Iterable
     return [*(one.vars for one in entities), *in_files]
 
 
-def decrypted_bytes(loader: t.Any, path: str) -> bytes:
-    """The loader's public methods return text, or write the decrypted file to disk."""
-    return bytes(loader._get_file_contents(path)[0])
+def play_of(task: t.Any) -> t.Any:
+    """Returns the task's play. 2.14 has no method for that."""
+    if hasattr(task, "get_play"):
+        return task.get_play()
+    parent = task._parent
+    while not isinstance(parent, Block):
+        parent = parent._parent
+    return parent._play
+
+
+def has_default_value(plugin: t.Any, option: str, variables: Data | None = None) -> bool:
+    """Returns whether the user has left a plugin's option unset. Before 2.16, only the configuration manager knows."""
+    if hasattr(plugin, "get_option_and_origin"):
+        _value, origin = plugin.get_option_and_origin(option, variables)
+    else:
+        _value, origin = constants.config.get_config_value_and_origin(
+            option, plugin_type=plugin.plugin_type, plugin_name=plugin._load_name, variables=variables
+        )
+    return bool(origin == "default")
+
+
+def new_connection(name: str, play_context: t.Any) -> t.Any:
+    """Loads a connection plugin. 2.14 requires the argument `new_stdin`, which later versions ignore."""
+    return plugin_loader.connection_loader.get(name, play_context, new_stdin=None)
+
+
+class Loop:
+    """Lets a task's condition replace `break_when`, which needs 2.18.
+
+    The items of a loop run in one process, which ends with the task. A registered variable would not do, because older
+    versions do not register the result of an unreachable host.
+    """
+
+    previous_item_failed = False
 
 
 def exception_text(result: Data) -> str:
@@ -101,14 +135,17 @@ class _Failure(AnsibleActionFail):  # type: ignore[misc]
 
 @contextlib.contextmanager
 def without_verbosity() -> t.Iterator[None]:
-    """Affects only the task's own process. The log file can have a higher verbosity than the screen."""
+    """Turns off verbose output in the task's own process."""
     display = Display()
-    before = display.verbosity, display.log_verbosity
-    display.verbosity = display.log_verbosity = 0
+    # Since 2.17, the log file has a verbosity of its own.
+    levels = {name: getattr(display, name) for name in ("verbosity", "log_verbosity") if hasattr(display, name)}
+    for name in levels:
+        setattr(display, name, 0)
     try:
         yield
     finally:
-        display.verbosity, display.log_verbosity = before
+        for name, level in levels.items():
+            setattr(display, name, level)
 
 
 def is_extra_variable(task: t.Any, name: str) -> bool:
@@ -120,8 +157,15 @@ def host_variables(task: t.Any, templar: t.Any, host: str) -> Data:
     """The variables that the task would have if the play ran it on this host."""
     task = task.copy(exclude_tasks=True)
     task.delegate_to = as_data(host)
-    found, _name = task.get_variable_manager().get_delegated_vars_and_hostname(templar, task, {})
-    return {**found["ansible_delegated_vars"][host], "inventory_hostname": host}
+    manager = task.get_variable_manager()
+    if hasattr(manager, "get_delegated_vars_and_hostname"):
+        found, _name = manager.get_delegated_vars_and_hostname(templar, task, {})
+        by_host = found["ansible_delegated_vars"]
+    else:
+        # 2.14 would evaluate the loop again.
+        task.loop = task.loop_with = None
+        by_host, _items = manager._get_delegated_vars(play_of(task), task, {})
+    return {**by_host[host], "inventory_hostname": host}
 
 
 def host_connection(task: t.Any, templar: t.Any) -> tuple[t.Any, t.Any]:

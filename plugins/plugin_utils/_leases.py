@@ -23,6 +23,7 @@ from ansible import constants, context
 from ..module_utils._core.deploy.run_lease import Holder
 from ..module_utils._operations.host.atomic import replace_file
 from ..module_utils._operations.lease.controller import current_run
+from ._compat import play_of
 
 
 class Held(t.NamedTuple):
@@ -44,7 +45,7 @@ def this_run(task: t.Any) -> Holder:
     """The run of a task, as the holder of a lease."""
     playbook = ", ".join(map(str, context.CLIARGS.get("args") or ())) or "a playbook"
     # The parent of a worker is the process that runs the playbook, from the first play to the last.
-    return current_run(os.getppid(), playbook, str(task.get_play().get_name()), str(constants.DEFAULT_LOCAL_TMP))
+    return current_run(os.getppid(), playbook, str(play_of(task).get_name()), str(constants.DEFAULT_LOCAL_TMP))
 
 
 def _directory() -> Path:

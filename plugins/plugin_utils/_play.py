@@ -16,17 +16,18 @@ from ..module_utils._core.refusals.refusal import STRATEGY_UNSUPPORTED, Refusal
 from ..module_utils._core.role.run.play import check_keywords
 from ..module_utils._core.role.run.state import EXCLUDED_HOST
 from ._action import IN_PLAYBOOK, ROLE
+from ._compat import play_of
 
 
 def is_in_lockstep(task: t.Any) -> bool:
     """Returns false for the strategy `free` and its subclasses, such as host_pinned and mitogen_free."""
-    classes = strategy_loader.get(str(task.get_play().strategy), class_only=True).__mro__
+    classes = strategy_loader.get(str(play_of(task).strategy), class_only=True).__mro__
     return not any(one.__module__.endswith((".free", "_free")) for one in classes)
 
 
 def strategy_problems(task: t.Any) -> t.Iterator[Refusal]:
     """Refuses a `run_once` task that the strategy would run on every host."""
-    strategy = task.get_play().strategy
+    strategy = play_of(task).strategy
     if task.run_once and not is_in_lockstep(task):
         yield Refusal(
             STRATEGY_UNSUPPORTED,

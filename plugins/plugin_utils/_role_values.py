@@ -16,6 +16,7 @@ from ..module_utils._core.role.run import conditions, group, reachability, reque
 from ..module_utils._core.role.run.state import Run
 from ..module_utils._core.role.tls import signing
 from . import _leases
+from ._compat import Loop
 
 
 def _has_failed() -> bool:
@@ -41,6 +42,7 @@ VALUES: t.Mapping[str, t.Callable[[Run], t.Any]] = {
     "plan_is_current": lambda run: conditions.is_first_plan_current(
         run, {host: held.previous_run for host in _leases.hosts() for held in [_leases.find(host)] if held}
     ),
+    "previous_item_failed": lambda _run: Loop.previous_item_failed,
     "query_host": group.query_host,
     "remaining_moves": sequence.planned_moves,
     "survivor_host": requests.survivor_host,

@@ -21,7 +21,7 @@ from ..module_utils._core.options.converters import is_literal_empty_list
 from ..module_utils._core.options.variables import PREFIX, RECIPIENTS
 from ..module_utils._core.records.options import CommandLine
 from ..module_utils._core.role.run.state import OPTIONS
-from ._compat import as_data, command_line, extra_variables, inventory_variables, parsed_command_line
+from ._compat import as_data, command_line, extra_variables, inventory_variables, parsed_command_line, play_of
 
 DEFAULT_ADDRESS = "etcd_cluster__default_address"
 _DEFAULTS = Path(__file__).parents[2] / "roles" / "etcd_cluster" / "defaults" / "main.yml"
@@ -57,7 +57,7 @@ class RoleVariables:
         value, original = self._raw[name], self._templar.available_variables
         try:
             if not isinstance(value, (int, str)) or "{" in str(value):
-                # Not a copy of the templar: in ansible-core 2.18 its lookups would read the original variables.
+                # Not a copy of the templar: before ansible-core 2.19, its lookups would read the original variables.
                 self._templar.available_variables = {**self._raw, **as_data(dict(values))}
                 value = self._templar.template(value)
             return json.loads(json.dumps(value, default=_serializable))
@@ -76,7 +76,7 @@ class RoleVariables:
         Ansible merges them with the defaults. One that equals its default is recognized only by its source.
         """
         defaults = self._defaults()
-        named = {*self._raw["hostvars"][self._raw["inventory_hostname"]], *task.get_vars(), *task.get_play().get_vars()}
+        named = {*self._raw["hostvars"][self._raw["inventory_hostname"]], *task.get_vars(), *play_of(task).get_vars()}
         found = (name for name in parser.TYPES if name in named or self._raw.get(name) != defaults.get(name))
         return [name[len(PREFIX) :] for name in found]
 
@@ -147,7 +147,7 @@ def _extra_files(loader: t.Any) -> list[tuple[str, list[str]]]:
 
 def _own_playbooks(task: t.Any) -> list[str]:
     """The file of the play, and those on the command line, which may import it with variables."""
-    paths = map(Path, (task.get_play().get_path().rpartition(":")[0], *command_line("args")))
+    paths = map(Path, (play_of(task).get_path().rpartition(":")[0], *command_line("args")))
     own = (one for one in paths if not one.name.startswith("quorum.etcd.") and one.resolve().parent != _PLAYBOOKS)
     return list(dict.fromkeys(one.name for one in own if one.name))
 

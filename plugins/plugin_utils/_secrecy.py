@@ -59,7 +59,7 @@ def hidden_if_sensitive(result: Data) -> Data:
     if result.get("failed") or not (is_options or _URL_CREDENTIALS.search(str(result))):
         return result
     hidden = {**result, "_ansible_no_log": True}
-    # ansible-core 2.18 would hide them too.
+    # Before 2.19, ansible-core would hide them too.
     for warning in hidden.pop("warnings", ()):
         Display().warning(warning)
     return hidden

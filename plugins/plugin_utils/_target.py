@@ -23,13 +23,15 @@ from ansible.template import Templar
 
 from ..module_utils._core.output.report import refusal_result
 from ..module_utils._core.refusals.refusal import TOO_LITTLE_ROOM, Refusal
-from ._compat import Data, as_data, exception_text, host_connection, host_variables
+from ..module_utils._core.role.run.requirements import check_host_python
+from ._compat import Data, as_data, exception_text, has_default_value, host_connection, host_variables, new_connection
 from ._secrecy import conceal_commands, redacted_failure
 
 # Set for an action that another one runs. The caller handles its failure, and has selected the wording of advice.
 CALLER_CONTEXT = "etcd_cluster__caller_context"
 CONTROLLER_CONNECTION = "quorum.etcd.controller"
 _PYTHON = "ansible_python_interpreter"
+_PYTHON_FACTS = {"gather_subset": ["!all", "!min", "python"]}
 _NO_ROOM = re.compile("No usable temporary directory|No space left on device")
 _MEMORY_DIR = "/dev/shm"  # noqa: S108  # Ansible creates a private directory in it
 
@@ -53,9 +55,21 @@ class Target(t.NamedTuple):
             return {"failed": True, **refusal_result(Refusal(TOO_LITTLE_ROOM, message, "Free 10 MB in one."))}
         error = exception_text(result) if result.get("failed") else ""
         if error:
+            unsupported = self._check_python()
+            if unsupported:
+                return {"failed": True, **refusal_result(unsupported)}
             hint = " Run this as root (become)." if "Permission denied" in error else ""
             result = {**result, "msg": f"{name} has failed on {self.variables['inventory_hostname']}: {error}.{hint}"}
         return redacted_failure(result)
+
+    def _check_python(self) -> Refusal | None:
+        """Asks for the host's Python version with Ansible's own module, which also runs on older ones."""
+        result = self._run("ansible.legacy.setup", _PYTHON_FACTS, check_mode=True, module_only=True, environment={})
+        python = result.get("ansible_facts", {}).get("ansible_python")
+        if not python:
+            return None
+        version = "{major}.{minor}".format(**python["version"])
+        return check_host_python(self.variables["inventory_hostname"], python["executable"], version)
 
     def _run(self, name: str, args: Data, check_mode: bool, module_only: bool, environment: Data) -> Data:
         task, actions = self.caller._task.copy(exclude_tasks=True), plugin_loader.action_loader
@@ -66,7 +80,7 @@ class Target(t.NamedTuple):
             task.delegate_to = None
         # Pipelining halves the time of a task. Any setting of the user wins.
         with contextlib.suppress(KeyError, AnsibleError):
-            if self.connection.get_option_and_origin("pipelining", self.variables)[1] == "default":
+            if has_default_value(self.connection, "pipelining", self.variables):
                 self.connection.set_option("pipelining", True)
         action = actions.get(
             name if not module_only and actions.has_plugin(name) else "ansible.legacy.normal",
@@ -103,6 +117,6 @@ def other_host(caller: t.Any, host: str, is_ca_host: bool) -> Target:
 def controller(caller: t.Any) -> Target:
     """No variable of the user applies."""
     context = PlayContext()
-    connection = plugin_loader.connection_loader.get(CONTROLLER_CONNECTION, context)
+    connection = new_connection(CONTROLLER_CONNECTION, context)
     variables = {"inventory_hostname": "localhost", _PYTHON: as_data(sys.executable)}
     return Target(caller, connection, context, caller._templar, variables)

@@ -50,7 +50,7 @@ STATE = {PREFIX + one.name for one in vars(Run).values() if hasattr(one, "shared
 def included(task):
     name = task.get("ansible.builtin.import_tasks") or task.get("ansible.builtin.include_tasks", "")
     name = name.removeprefix("{{ role_path }}/tasks/")
-    if " is defined else " in name:
+    if " else " in name:
         return [re.sub("{{.*}}", choice, name) for choice in re.findall(r"'([\w/]+)'", name)]
     return MOVES if name.startswith("moves/{{") else [name] if name and "_reboot_tasks" not in name else []
 

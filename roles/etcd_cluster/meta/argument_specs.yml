@@ -1,7 +1,7 @@
 ---
 # No variable has `choices`: Ansible would reject another letter case before the role parses the value.
 # The README's tables are generated from this file, with the first paragraph of each description.
-# No secret has no_log, with which ansible-core 2.18 rejects a !vault value. The validation prints no string option.
+# No secret has no_log, with which ansible-core before 2.19 rejects !vault. The validation prints no string option.
 argument_specs:
   main:
     short_description: Deploy and maintain an etcd cluster on a host group

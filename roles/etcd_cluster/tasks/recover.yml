@@ -1,5 +1,9 @@
 ---
 # The playbook `recover`: creates a new cluster from the data of one that has permanently lost quorum.
+- name: Check the version of ansible-core
+  ansible.builtin.import_tasks: >-
+    {{ role_path }}/tasks/phases/{{ 'too_old' if ansible_version.full is version('2.14', '<') else 'none' }}.yml
+
 - name: Find the reachable hosts
   ansible.builtin.ping:
   register: etcd_cluster__ping

@@ -49,8 +49,9 @@ class ProcessData(t.TypedDict):
 
 
 class ClientState(t.TypedDict, total=False):
-    """After a failure, it has only `msg` and perhaps `unreachable`."""
+    """After a failure, it has only `msg` and perhaps `unreachable`. The updates that follow have only `skipped`."""
 
+    skipped: bool
     unreachable: bool
     msg: str
     installed: bool

@@ -34,8 +34,7 @@
   loop_control:
     loop_var: etcd_cluster__client
     label: "{{ etcd_cluster__client.label }}"
-    break_when:
-      - etcd_cluster__client_results is failed or etcd_cluster__client_results is unreachable
+  when: not lookup('quorum.etcd.role_value', 'previous_item_failed')
   ignore_errors: true # noqa: ignore-errors
   ignore_unreachable: true
   run_once: true

@@ -1,5 +1,9 @@
 ---
 # Parses the role's variables, reports all their problems at once, and derives the desired state of the host.
+- name: Check the version of ansible-core
+  ansible.builtin.import_tasks: >-
+    {{ role_path }}/tasks/phases/{{ 'too_old' if ansible_version.full is version('2.14', '<') else 'none' }}.yml
+
 - name: Check the options
   quorum.etcd.role_options:
     entry_point: "{{ etcd_cluster__entry_point }}"

@@ -178,7 +178,7 @@ def updated_clients(run: Run) -> Failure | None:
     for target, result in zip(client_updates(run), run.client_results["results"]):
         if result.get("unreachable"):
             lines.append(f"{target['host']} became unreachable while {target['name']} was updated.")
-        elif _has_failed(result):
+        elif _has_failed(result) and not result.get("skipped"):
             lines.append(f"Cannot update the client {target['label']}: {result['msg']}")
     return _client_failure(lines)
 

@@ -210,9 +210,10 @@ def test_no_client_has_failed_if_the_update_did_not_run():
 
 @pytest.mark.parametrize("result", [UNREACHABLE, {"msg": "reload failed"}])
 def test_a_host_that_is_lost_or_fails_during_its_update_stops_the_run(result):
-    context = with_clients("main", DUE, DUE, DUE).context(client_results={"results": [CURRENT, result]})
+    results = [CURRENT, result, {"skipped": True}]
+    context = with_clients("main", DUE, DUE, DUE).context(client_results={"results": results})
     failure = client_checks.updated_clients(context)
-    assert (failure.code, "cp2" in failure.message) == ("client_failed", True)
+    assert (failure.code, "cp2" in failure.message, "cp3" in failure.message) == ("client_failed", True, False)
 
 
 @pytest.mark.parametrize(("state", "begins"), [(OLD_BUNDLE, False), ({**OLD_BUNDLE, "installed": False}, True)])
