@@ -1,4 +1,4 @@
 ---
-# Modules and module utilities run on every Python that the supported ansible-cores have on their target side.
+# The older supported ansible-core versions also manage hosts with Python 2.7 to 3.7, on which the modules do not run.
 modules:
-  python_requires: default
+  python_requires: ">=3.8"

@@ -8,6 +8,7 @@ from __future__ import annotations
 import os
 import re
 from contextlib import contextmanager
+from pathlib import Path
 from unittest import mock
 
 import pytest
@@ -27,7 +28,19 @@ def required_pair(core, which=0):
 
 @contextmanager
 def artifact_on(pair, folder):
-    python = prepare(pair)
+    with artifact_with(prepare(pair), folder):
+        yield
+
+
+def distribution_python():
+    """The Python of the distribution's ansible-core package. Without it the test is skipped, and on CI it fails."""
+    if not Path("/usr/bin/ansible-playbook").exists():
+        (pytest.fail if os.environ.get("CI") else pytest.skip)("Install the distribution's package ansible-core.")
+    return Path("/usr/bin/python3")
+
+
+@contextmanager
+def artifact_with(python, folder):
     variables = install(build_artifact(folder / "artifact"), python, folder / "collections")
     with mock.patch.dict(os.environ, {**variables, PROGRAM: str(python.with_name("ansible-playbook"))}):
         yield
@@ -39,6 +52,6 @@ def assert_refused_once(code, arguments, folder):
         run(arguments, folder, {"ANSIBLE_STDOUT_CALLBACK": "ansible.builtin.default"})
     output = str(failure.value)
     assert code in output
-    # ansible-core 2.18 has no [ERROR] block.
+    # Before 2.19, ansible-core has no [ERROR] block.
     blocks = re.findall(r"^\[ERROR\]", output, re.MULTILINE) or re.findall(r"^fatal: ", output, re.MULTILINE)
     assert len(blocks) == 1, output

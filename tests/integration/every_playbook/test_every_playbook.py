@@ -1,9 +1,9 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Every playbook on the oldest ansible-core, or on QUORUM_ETCD_CORE. The tests share one cluster and run in order.
+"""Every playbook on the ansible-core versions of stable distributions, or on QUORUM_ETCD_CORE.
 
-The cluster has one member until the playbooks need more, which keeps the runs short.
+The tests of one version share a cluster and run in order. It has one member until the playbooks need more.
 Each test also fails if a run has printed or logged a secret at -vvvv.
 """
 
@@ -57,10 +57,10 @@ systemctl start etcd
 """
 
 
-@pytest.fixture(scope="module")
-def site(tmp_path_factory):
+@pytest.fixture(scope="module", params=os.environ.get("QUORUM_ETCD_CORE", "2.14 2.16").split())
+def site(request, tmp_path_factory):
     folder = tmp_path_factory.mktemp("playbooks")
-    core = os.environ.get("QUORUM_ETCD_CORE") or next(iter(CORES))
+    core = request.param
     assert core in CORES, f"QUORUM_ETCD_CORE must be one of {', '.join(CORES)}"
     with artifact_on(required_pair(core), folder), watched_site(folder, ["n1"], ["n2", "n3"]) as made:
         yield made
@@ -175,6 +175,13 @@ def test_modules_in_a_play(site, tmp_path):
         {"name": "backup", "quorum.etcd.etcd_backup": {**connection, **backup}},
     ]
     assert site.changes(site.write_play(hosts="n1", tasks=tasks)) == ["user", "backup"]
+
+
+def test_a_failed_reload_skips_the_next_client(site):
+    site.shell("c1", "touch /broken")
+    first, second = site.failure("rotate_certificates")["results"]
+    site.shell("c1", "rm /broken")
+    assert (first["error"]["code"], second["skipped"]) == ("restart_failed", True)
 
 
 def test_rotate_certificates(site):

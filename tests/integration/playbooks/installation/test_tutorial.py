@@ -11,18 +11,26 @@ import subprocess
 import pytest
 
 from tests.support.ansible_playbook import ROOT
+from tests.support.cores import distribution_python
 from tools.tutorial import DIRECTORY
 
 # Each block of commands, and the output that the page shows for it.
 BLOCKS = re.findall(r"```sh\n(.*?)```\n(?:\n```text\n(.*?)```)?", (ROOT / "docs/tutorial.md").read_text(), re.DOTALL)
 FACTS = re.compile(r"Refused \(\w+\)|\d of \d voters healthy|quorum \d, tolerates \d|^hello$", re.MULTILINE)
+INSTALL = """
+export PATH={programs}:$PATH ANSIBLE_COLLECTIONS_PATH=$PWD/collections
+ansible-galaxy collection install {checkout}
+"""
 NOTHING_LEFT = "ansible etcd -m shell -a '! pgrep -x etcd && test ! -e /var/lib/etcd/data/member'\n"
 
 
 @pytest.mark.slow
 @pytest.mark.timeout(1800)
-def test_tutorial(engine):
+@pytest.mark.parametrize("ansible", ["checkout", "distribution"])
+def test_tutorial(engine, ansible):
     blocks = [*BLOCKS, (NOTHING_LEFT, "")]
+    if ansible == "distribution":
+        blocks.insert(0, (INSTALL.format(programs=distribution_python().parent, checkout=ROOT), ""))
     script = "trap 'echo COMMAND-FAILED' ERR\n"
     script += "".join(f"echo NEXT-BLOCK; {{ {commands} }} </dev/null 2>&1\n" for commands, _shown in blocks)
     done = subprocess.run(["make", "tutorial"], cwd=ROOT, input=script, stdout=subprocess.PIPE, text=True, check=False)
