@@ -25,8 +25,11 @@ from tests.support.ansible_playbook import COLLECTIONS
 from tools.matrix import Pair, installed, pairs, prepare
 
 TASKS = Path(__file__).with_name("tasks.yml")
-OLDEST_ON_HOSTS = {"2.18": (3, 8), "2.19": (3, 8), "2.20": (3, 9), "2.21": (3, 9), "2.22": (3, 9)}
-"""The oldest managed node Python per ansible-core (from ansible_test/_util/target/common/constants.py)."""
+OLDEST_ON_HOSTS = {
+    **dict.fromkeys(("2.14", "2.15", "2.16", "2.17", "2.18", "2.19"), (3, 8)),
+    **dict.fromkeys(("2.20", "2.21", "2.22"), (3, 9)),
+}
+"""The oldest Python on hosts that both the modules and an ansible-core support."""
 RECAP = re.compile(r"^python(?P<python>[\d.]+) +: ok=.*unreachable=(?P<unreachable>\d+) +failed=(?P<failed>\d+)", re.M)
 PASSED, FAILED, UNSUPPORTED = "passed", "failed", "unsupported"
 CELLS = {PASSED: "passed", FAILED: "**failed**", UNSUPPORTED: "–"}
@@ -38,11 +41,13 @@ This table covers the modules. For each combination of ansible-core, controller 
 and removes a member, then takes and verifies a snapshot. `make compatibility` runs it with every installed Python.
 "–" marks a combination that ansible-core does not support.
 
-The role and the playbooks are tested in CI on ansible-core 2.22 with Python 3.14. `make test-all` also runs every
-playbook, `--limit` and a refusal on 2.18. On the versions in between, `make matrix` runs only the unit tests.
+CI tests the role and the playbooks on ansible-core 2.22 with Python 3.14, and runs the role briefly with Debian 12's
+`ansible-core` package. `make test-all` also runs every playbook, `--limit` and a refusal on 2.14 with Python 3.9 and on
+2.16 with Python 3.10, and the tutorial with Debian's package. On the other versions, `make matrix` runs the unit tests.
 
-ansible-core 2.18 and 2.19 no longer receive upstream fixes. They remain supported while these tests pass, because
-they are the last versions that manage hosts with Python 3.8, such as Ubuntu 20.04.
+Versions before 2.20 no longer receive upstream fixes. They remain supported while these tests pass, because stable
+distributions ship them, and because they manage hosts with Python 3.8. Older versions than 2.14 are
+[refused](refusals.md#ansible_unsupported).
 
 """
 
