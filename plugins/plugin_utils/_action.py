@@ -23,7 +23,7 @@ from ..module_utils._core.role.run.consents import with_earlier_consents
 from ..module_utils._core.role.run.play import task_skipped
 from ..module_utils._core.role.run.requirements import check_ansible_core
 from ..module_utils._core.role.run.state import EXCLUDED_HOST, OPTIONS, MissingState, Run, is_foreign
-from ._compat import ANSIBLE_VERSION, fail_with_text
+from ._compat import ANSIBLE_VERSION, fail_with_text, overlooked_failures
 from ._excluded import as_excluded_host
 from ._progress import task_start
 from ._secrecy import conceal_commands, hidden_if_sensitive, without_credentials
@@ -54,6 +54,10 @@ class Action(ActionBase):  # type: ignore[misc]
         task_start()
         conceal_commands(self._connection)
         self.context = variables.get(CALLER_CONTEXT) or self._advice_context(variables)
+        if self.context != advice.MODULE and CALLER_CONTEXT not in variables:
+            failed_hosts = overlooked_failures(self._task, variables["inventory_hostname"])
+            if failed_hosts:
+                return {"failed": True, "msg": f"Stopped because of the failure on {', '.join(failed_hosts)}."}
         if self.context != advice.MODULE:
             given = self._task.environment or []
             self._task.environment = [

@@ -9,12 +9,14 @@ from __future__ import annotations
 
 import contextlib
 import importlib
+import inspect
 import multiprocessing
 import typing as t
 
 from ansible import constants, release, template
 from ansible import context as cli_context
 from ansible.errors import AnsibleActionFail
+from ansible.executor.play_iterator import PlayIterator
 from ansible.executor.task_executor import TaskExecutor
 from ansible.playbook.block import Block
 from ansible.plugins import loader as plugin_loader
@@ -25,6 +27,7 @@ from ansible.vars.plugins import get_vars_from_inventory_sources
 Data = t.Dict[str, t.Any]
 
 ANSIBLE_VERSION: str = release.__version__
+_BEFORE_2_17 = ANSIBLE_VERSION.startswith(("2.14.", "2.15.", "2.16."))
 _SINCE_2_19 = hasattr(template, "trust_as_template")
 
 
@@ -97,6 +100,44 @@ class Loop:
     """
 
     previous_item_failed = False
+
+
+def overlooked_failures(task: t.Any, host_name: str) -> list[str]:
+    """Returns the hosts whose failure should have kept this task from running.
+
+    Before 2.17, `any_errors_fatal` has no effect in a block with `rescue` or `always`: the failed host waits at that
+    section, and the others continue. No variable shows such a failure.
+    """
+    if not (_BEFORE_2_17 and task.any_errors_fatal):
+        return []
+    iterator = _play_iterator()
+    if iterator is None:
+        return []
+    # The whole role may run in a user's `rescue` section, after a failure of all hosts.
+    own_failures = _count_failed_blocks(iterator.get_state_for_host(host_name))
+    overlooked = []
+    for host in task.get_variable_manager()._inventory.get_hosts(play_of(task).hosts):
+        state, next_task = iterator.get_next_task_for_host(host, peek=True)
+        if next_task and _count_failed_blocks(state) > own_failures:
+            overlooked.append(host.name)
+    return overlooked
+
+
+def _play_iterator() -> t.Any:
+    """Returns the strategy's state of all hosts. A worker is forked from the strategy, and so has its call stack."""
+    frame = inspect.currentframe()
+    while frame:
+        if frame.f_code.co_name == "run" and isinstance(frame.f_locals.get("iterator"), PlayIterator):
+            return frame.f_locals["iterator"]
+        frame = frame.f_back
+    return None
+
+
+def _count_failed_blocks(state: t.Any) -> int:
+    if state is None:
+        return 0
+    children = (state.tasks_child_state, state.rescue_child_state, state.always_child_state)
+    return bool(state.fail_state) + sum(_count_failed_blocks(child) for child in children)
 
 
 def exception_text(result: Data) -> str:

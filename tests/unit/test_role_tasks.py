@@ -127,6 +127,14 @@ def test_only_the_cleanup_writes_without_renewing_the_lease():
     assert found == {"lease.release", "maintenance.clean_up"}
 
 
+def test_a_failure_of_another_host_does_not_stop_the_cleanup():
+    """Before ansible-core 2.17, a step with any_errors_fatal refuses to run after such a failure."""
+    items = [item for path in (ROLE / "tasks").rglob("*.yml") for item in load_yaml(path.read_text())]
+    tasks = [task for item in items for task in item.get("always", ())]
+    tasks += [task for parent in tasks for name in included(parent) for task in FILES[name]]
+    assert {task.get("any_errors_fatal") for task in tasks if STEP in task} == {False}
+
+
 def test_a_step_for_one_host_runs_once_and_a_move_runs_on_every_host():
     for task in (task for task in TASKS if STEP in task and "loop" not in task):
         place = STEPS[task[STEP]["name"]][1].place

@@ -38,6 +38,7 @@
       loop_control:
         loop_var: etcd_cluster__leased_host
       run_once: true
+      any_errors_fatal: false
       ignore_unreachable: true
 
     - name: Release the lease

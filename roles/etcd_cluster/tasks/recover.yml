@@ -96,6 +96,7 @@
     - name: Delete the temporary snapshots on the controller
       quorum.etcd.role_step: {name: snapshot_files.clean_up}
       run_once: true
+      any_errors_fatal: false
 
     - name: Release the lease
       ansible.builtin.import_tasks: phases/release.yml

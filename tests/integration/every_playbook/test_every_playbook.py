@@ -278,6 +278,23 @@ def test_reboot_with_a_limit(site):
     assert restarted(site, "reboot", "--limit=n3", reboot_options=reboots.OPTIONS, **without_cas(site)) == ["n3"]
 
 
+@pytest.mark.parametrize("is_rescued", [False, True], ids=["playbook", "rescued"])
+def test_a_failure_on_one_host_stops_the_others_and_releases_the_lease(site, tmp_path, is_rescued):
+    hook = tmp_path / "hook.yml"
+    hook.write_text(json.dumps([{"name": "Drain", "ansible.builtin.fail": {}}]))
+    playbook = "reboot"
+    if is_rescued:
+        block = [{"include_role": {"name": ROLE, "tasks_from": "reboot"}}]
+        rescue = [{"include_role": {"name": ROLE, "tasks_from": "status"}}]
+        playbook = site.write_play(tasks=[{"block": block, "rescue": rescue}])
+    before = invocations(site)
+    tasks = site.run(playbook, before_reboot_tasks=str(hook), reboot_options=reboots.OPTIONS)
+    assert len([task for task in tasks if task.name.endswith("Drain")]) == 1
+    assert invocations(site) == before
+    assert set(site.on_all("find /run -name '*.lease'").values()) == {""}
+    assert any("findings" in task.result for task in tasks) == is_rescued
+
+
 def test_replace(site):
     before = member_ids(site)
     site.shell("n3", "systemctl stop etcd && rm -r /var/lib/etcd/data/member")

@@ -7,4 +7,5 @@
   loop_control:
     loop_var: etcd_cluster__leased_host
   run_once: true
+  any_errors_fatal: false
   ignore_unreachable: true

@@ -59,6 +59,7 @@
     - name: Delete the temporary snapshots
       quorum.etcd.role_step: {name: snapshot_files.clean_up}
       run_once: true
+      any_errors_fatal: false
 
     - name: Release the lease
       ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/release.yml"
