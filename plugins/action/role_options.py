@@ -12,6 +12,7 @@ from ansible.utils.display import Display
 from ..module_utils._core.config.member_address import PLACEHOLDER
 from ..module_utils._core.options import deprecated_names, entry_points, parser
 from ..module_utils._core.options.controller import Controller, absolute_paths
+from ..module_utils._core.options.play_hosts import play_hosts_of
 from ..module_utils._core.options.variables import with_prefix
 from ..module_utils._core.output.report import refusal_result
 from ..module_utils._core.records.discovery import Data
@@ -151,9 +152,11 @@ class ActionModule(Action):
 
     def _describe_controller(self, parsed: parser.Parsed) -> Controller:
         excluded = outside_limit(self._task_vars, self._operation, parsed.variables.get("group", ""))
+        # The role's next task finds out whether these are reachable, and refuses accordingly.
+        dropped = play_hosts_of(self._task_vars).dropped if self._task_vars.get("ansible_role_name") == ROLE else []
         return describe_controller(
             self._task_vars,
-            may_be_absent=[*self._arguments["unreachable"], *excluded],
+            may_be_absent=[*self._arguments["unreachable"], *excluded, *dropped],
             search=self._find_needle,
             derive=lambda name: self._variables.derive(PREFIX + name, parsed, parsed.variables),
         )

@@ -15,6 +15,7 @@ from pathlib import Path
 from ansible.errors import AnsibleError
 
 from ..module_utils._core.options.controller import Controller
+from ..module_utils._core.options.play_hosts import play_hosts_of
 
 # Ansible's search for a file, which takes a directory name such as "files" and a path.
 Search = t.Callable[[str, str], str]
@@ -32,6 +33,7 @@ def describe_controller(
         absolute_path=_absolute_path,
         inventory_dirs=lambda: derive("inventory_dirs"),
         former_ca_dirs=lambda: [path for path in derive("former_ca_dirs") if os.path.exists(path)],
+        play=play_hosts_of(task_vars),
     )
 
 

@@ -37,7 +37,7 @@ def as_excluded_host(
             HOST_UNREACHABLE,
             f"{host} is outside the limit, but the safety checks cover the whole group, and it is unreachable: "
             + str(error).rstrip(". \r\n"),
-            "Bring it back, or remove it from the group if it has failed permanently.",
+            "Run this again. If the host is still unreachable, that run lists the choices.",
         )
         return {"failed": True, **refusal_result(refusal)}
     finally:

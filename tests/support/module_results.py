@@ -21,6 +21,7 @@ WRITTEN = {
     **dict.fromkeys(("apt", "copy", "file", "package", "replace", "systemd_service"), _CHANGED),
     "command": {"changed": True, "rc": 0, "stdout": "", "stderr": ""},
     "setup": {"ansible_facts": {"ansible_pkg_mgr": "apt"}},
+    "ping": {"ping": "pong"},
     "slurp": {"content": "c2VjcmV0"},
     "stat": {"stat": {"exists": False}},
     "wait_for": {},

@@ -223,7 +223,7 @@ def _task(check_mode=False, ignore_errors=False, strategy="linear"):
     play = SimpleNamespace(strategy=strategy)
     keywords = {"run_once": True, "no_log": False, "diff": True, "environment": [], "module_defaults": []}
     return SimpleNamespace(
-        name="task", check_mode=check_mode, ignore_errors=ignore_errors, get_play=lambda: play, **keywords
+        name="task", become=True, check_mode=check_mode, ignore_errors=ignore_errors, get_play=lambda: play, **keywords
     )
 
 

@@ -26,15 +26,17 @@ def check(step: Step) -> Result:
     _plaintext.remove_leftovers()
     # The task's own host may be unreachable.
     run = step.run if step.run.maybe_options else next(connected(step.run), None)
+    errors = connection_errors(step.run)
     if run:
         _check_play(step, run)
+        errors.update(reachability.dropped_errors(step, run))
     step.require(check_same_selection(step.run))
     if run and encrypts_backup(run):
         check_recipients(run.options["backup_recipients"])
     # The list of backups helps to decide whether to wait for an unreachable host.
-    if run and run.operation.restores_file and connection_errors(run):
+    if run and run.operation.restores_file and errors:
         restore_source.locate(step, run)
-    reachability.require(step)
+    reachability.require(step, errors)
     return {}
 
 

@@ -7,18 +7,49 @@
 
 from __future__ import annotations
 
+import typing as t
+
+from ansible.errors import AnsibleConnectionFailure, AnsibleError
+
 from ...module_utils._core.records.cluster import MemberData
-from ...module_utils._core.role.run import reachability
+from ...module_utils._core.role.run import play, reachability
 from ...module_utils._core.role.run.group import connection
-from ...module_utils._core.role.run.state import unique
+from ...module_utils._core.role.run.state import Run, unique
 from .._action import Result
 from .._scope import CONTROLLER, reads
 from .._step import Call, Step
 
 
-def require(step: Step) -> None:
-    if reachability.connection_errors(step.run):
-        step.refuse(reachability.host_unreachable(step.run, _members(step)))
+def require(step: Step, errors: t.Mapping[str, str]) -> None:
+    if errors:
+        step.refuse(reachability.host_unreachable(step.run, errors, _members(step)))
+
+
+def dropped_errors(step: Step, run: Run) -> dict[str, str]:
+    """Returns the connection errors of the required hosts that the play has lost before the role began.
+
+    Ansible does not say why it has dropped a host, and only an unreachable one may be treated as lost.
+    """
+    errors = {host: _connection_error(step, host) for host in play.required_dropped_hosts(run)}
+    reachable = [host for host, error in errors.items() if error is None]
+    if reachable:
+        step.refuse(play.dropped_but_reachable(run, reachable))
+    if run.operation.uses_survivor:
+        return {}
+    return {host: error for host, error in errors.items() if error is not None}
+
+
+def _connection_error(step: Step, host: str) -> str | None:
+    """Pings the host without `become`, whose failure can look like that of the connection."""
+    become = step.task.become
+    step.task.become = False
+    try:
+        step.probe(Call("ansible.legacy.ping", {}, required=False, host=host))
+    except AnsibleError as error:
+        return str(error) if isinstance(error, AnsibleConnectionFailure) else None
+    finally:
+        step.task.become = become
+    return None
 
 
 @reads(CONTROLLER)

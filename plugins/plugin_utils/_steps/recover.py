@@ -45,7 +45,7 @@ def plan_recovery(step: Step, after_stop: bool = False) -> Result:
     run, options = step.run, step.run.options
     args = {
         "hosts": recovery_hosts(run),
-        "unreachable": run.unreachable,
+        "unreachable": run.lost_hosts,
         "survivor": options["recover_from"] or None,
         "database_only": options["recover_database_only"],
         "accept": options["accept"],

@@ -121,7 +121,7 @@ def _host_findings(roster: Roster, members: t.Sequence[Finding]) -> t.Iterator[F
         step = "Correct that error, and run this again."
         yield Finding("inspection_failed", f"The host {host} could not be inspected.", step, name, (error,))
     if seen.skipped:
-        message = f"This run has not inspected {', '.join(seen.skipped)}, because its play or --limit excludes them."
+        message = f"This run excludes {', '.join(seen.skipped)}, and has inspected only the other hosts."
         yield Finding("host_not_inspected", message, "To diagnose the whole cluster, run this on the whole group.")
     # A plaintext member has no certificates, and cannot be queried with the inventory's URLs.
     plaintext = [one for one in seen.others if one.code == "tls_disabled" and "members" not in seen.cluster]

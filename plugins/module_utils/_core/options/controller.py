@@ -12,6 +12,7 @@ import typing as t
 from dataclasses import dataclass
 
 from ..refusals.refusal import INVALID_VARIABLE, NEEDS_ALL_HOSTS, Refusal
+from .play_hosts import PlayHosts
 from .variables import Kind, of_kind
 
 _PATHS, _CERTIFICATES, _TASK_FILES = of_kind(Kind.PATH), of_kind(Kind.CERTIFICATE), of_kind(Kind.TASKS)
@@ -29,6 +30,7 @@ class Controller:
     absolute_path: t.Callable[[str], str]
     inventory_dirs: t.Callable[[], t.Sequence[str]]
     former_ca_dirs: t.Callable[[], t.Sequence[str]]
+    play: PlayHosts
 
 
 def uses_certificates(values: t.Mapping[str, t.Any], source: str) -> bool:
@@ -87,10 +89,9 @@ def absent_hosts(group: str, controller: Controller) -> t.Iterator[Refusal]:
     if absent:
         yield Refusal(
             NEEDS_ALL_HOSTS,
-            f"hosts of the group {group} are unreachable or excluded from this run: {', '.join(absent)}. A safe plan "
+            f"hosts of the group {group} are excluded from this run: {', '.join(absent)}. A safe plan "
             "requires the whole group",
-            "Run without --limit and serial, in a play that has the whole group. Correct any earlier failure on those "
-            "hosts, and remove permanently failed ones from the group.",
+            controller.play.step_to_include(absent),
         )
 
 

@@ -46,14 +46,22 @@ def test_a_play_in_which_every_host_would_make_the_whole_plan_is_refused(tmp_pat
     assert (len(plans(ended)), failures(ended)) == (1, [])
 
 
-@pytest.mark.parametrize(("keywords", "absent"), [({"serial": 1}, "n2, n3"), ({"hosts": "n1:n2"}, "n3")])
-def test_a_part_of_the_group_gets_no_plan(tmp_path, keywords, absent):
+@pytest.mark.parametrize(
+    ("keywords", "absent", "named"),
+    [
+        pytest.param({"serial": 1}, "n2, n3", ["serial"], id="serial"),
+        pytest.param({"hosts": "n1:n2"}, "n3", [], id="pattern"),
+        pytest.param({"pre_tasks": [{"fail": {}, "when": "inventory_hostname == 'n3'"}]}, "n3", [], id="failure"),
+    ],
+)
+def test_a_part_of_the_group_gets_no_plan(tmp_path, keywords, absent, named):
     """With a plan for n1 alone, n1 would be a cluster of its own, and n2 and n3 members too many."""
     variables = {"etcd_cluster_remove_unlisted": True}
     ended = run([own_play(tmp_path, **keywords), inventory(tmp_path, **variables), "--check"], tmp_path)
     assert plans(ended) == []
-    assert f"group etcd are unreachable or excluded from this run: {absent}." in failures(ended)[0]
-    assert codes(ended) == {"needs_all_hosts"}
+    refusal = next(task.result["refusal"] for task in ended if "refusal" in task.result)
+    assert (refusal["code"], absent in refusal["message"]) == ("needs_all_hosts", True)
+    assert re.findall("--limit|serial", refusal["next_step"]) == named
 
 
 @pytest.mark.parametrize("playbook", ["deploy", "status"])

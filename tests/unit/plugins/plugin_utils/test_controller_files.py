@@ -23,7 +23,8 @@ def controller(tmp_path, monkeypatch):
             raise AnsibleError(path)
         return str(tmp_path / directory / path)
 
-    task_vars = {"inventory_hostname": "h1", "groups": {}, "ansible_play_batch": ["h1"]}
+    task_vars = {"inventory_hostname": "h1", "groups": {}}
+    task_vars.update({f"ansible_play_{name}": ["h1"] for name in ("hosts_all", "hosts", "batch")})
     return describe_controller(task_vars, ["h2"], search, {"former_ca_dirs": ["files", "missing"]}.get)
 
 

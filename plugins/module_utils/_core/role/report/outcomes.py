@@ -183,8 +183,8 @@ def _recover(run: Run) -> Notes:
         f"up to revision {snapshot['revision']}. The same data is saved in {snapshot['path']}."
     )
     yield from _remaining_data(run, run.host_of)
-    if run.unreachable:
-        hosts = ", ".join(run.unreachable)
+    if run.lost_hosts:
+        hosts = ", ".join(run.lost_hosts)
         yield _next(f"Prevent etcd from starting on {hosts}: it may have the old cluster's data.")
 
 

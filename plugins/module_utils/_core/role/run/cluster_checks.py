@@ -76,7 +76,7 @@ def monitoring_targets(run: Run, in_lockstep: bool = True) -> t.Iterator[Refusal
             codes.NEEDS_ALL_HOSTS,
             f"this run excludes {', '.join(missing)} of the group {run.options['group']}, which Prometheus would "
             "no longer scrape",
-            "Run it on the whole group, without --limit and run_once. Correct any earlier failure on those hosts.",
+            run.play.step_to_include(missing),
         )
 
 

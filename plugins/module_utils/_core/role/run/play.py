@@ -101,7 +101,22 @@ def _omitted_hosts(run: Run) -> Refusal | None:
         codes.NEEDS_ALL_HOSTS,
         f"the play skips the role on {', '.join(omitted)}, but a safe plan requires the whole group "
         + run.host_options["group"],
-        "Remove run_once from the role, and give it a condition that is true on all hosts of the group.",
+        run.play.step_to_include(omitted),
+    )
+
+
+def required_dropped_hosts(run: Run) -> list[str]:
+    """Returns the dropped hosts that prevent a plan for the whole group."""
+    return run.dropped_hosts if _scope(run).needs_all_hosts else []
+
+
+def dropped_but_reachable(run: Run, hosts: t.Sequence[str]) -> Refusal:
+    """Returns the refusal for hosts that are not lost, and so must stay members."""
+    return Refusal(
+        codes.NEEDS_ALL_HOSTS,
+        f"Ansible can connect to {', '.join(hosts)}, but an earlier task or play has failed or ended there. A safe "
+        f"plan requires the whole group {run.host_options['group']}",
+        run.play.step_to_include(hosts),
     )
 
 

@@ -40,9 +40,8 @@ def member_hosts(run: Run) -> list[Run]:
     return [one for one in hosts if one.options["is_deployed"] or one.options["instance"]]
 
 
-def host_unreachable(run: Run, members: t.Sequence[MemberData]) -> Refusal:
-    """`members` is empty if the cluster could not be queried."""
-    errors = connection_errors(run)
+def host_unreachable(run: Run, errors: t.Mapping[str, str], members: t.Sequence[MemberData]) -> Refusal:
+    """`errors` has the connection error of each host. `members` is empty if the cluster could not be queried."""
     hosts = ", ".join(errors)
     evidence = "; ".join(f"{host}: {' '.join(one.split())[:_ERROR_LENGTH].rstrip('.')}" for host, one in errors.items())
     wait = f"Wait for {hosts} to return or repair the connection, then run this again. "
@@ -66,8 +65,9 @@ def all_unreachable(run: Run, responding: t.Sequence[str]) -> t.Iterator[Refusal
 def _choices(run: Run, hosts: str, members: t.Sequence[MemberData]) -> Text:
     own, leave = next(connected(run), None), f"take {hosts} out of the group"
     if own is None:
+        unlimited = ", and run without --limit" if run.play.is_limited else ""
         return in_order(
-            "No host of this run is reachable, so check the network and Ansible's login, and run without --limit.",
+            f"No host of this run is reachable, so check the network and Ansible's login{unlimited}.",
             terms.IF_ALL_HOSTS_ARE_LOST,
         )
     if own.operation.restores and not own.operation.uses_survivor:

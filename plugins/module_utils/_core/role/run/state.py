@@ -11,6 +11,7 @@ import typing as t
 from collections import ChainMap
 from functools import cached_property
 
+from ...options.play_hosts import PlayHosts, play_hosts_of
 from ...records.certificates import Ca, HostCertificatesData, Issued
 from ...records.clients import Update
 from ...records.cluster import (
@@ -300,6 +301,20 @@ class Run:
     def active_hosts(self) -> list[str]:
         """The hosts of all batches that have not failed."""
         return list(self._variables["ansible_play_hosts"])
+
+    @property
+    def play(self) -> PlayHosts:
+        return play_hosts_of(self._variables)
+
+    @property
+    def dropped_hosts(self) -> list[str]:
+        """The hosts of the group that Ansible has dropped from the play, except those that `recover` has pinged."""
+        return [host for host in self.play.dropped if host in self.group and host not in (self.unreachable or ())]
+
+    @property
+    def lost_hosts(self) -> list[str]:
+        """The hosts without which `recover` continues. It has refused a dropped host that is reachable."""
+        return [*(self.unreachable or ()), *self.dropped_hosts]
 
     def latest_options(self, host: str) -> Options | None:
         """Returns a host's options for this group, even if they are from an earlier batch or use of the role."""

@@ -35,6 +35,8 @@ TOLERATED = {
         ("etcd_authentication", "etcd_role", "etcd_user"),
     ),
     "hosts.select_address": ("getent",),
+    # Only a failed connection matters.
+    "controller.check": ("ping",),
     # Data that cannot be compared is kept.
     **dict.fromkeys(("uninstall.check", "recover.resume_recovery"), (INFO,)),
     "removal.plan_wipe": (INFO, "member_data"),

@@ -10,6 +10,7 @@ from dataclasses import replace
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import controller as role_controller
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import entry_points, parser
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options.play_hosts import PlayHosts
 
 from tests.support.ansible_playbook import ROOT
 from tests.support.fast_yaml import load_yaml
@@ -22,6 +23,7 @@ CONTROLLER = role_controller.Controller(
     absolute_path=lambda path: f"/cwd/{path}",
     inventory_dirs=list,
     former_ca_dirs=list,
+    play=PlayHosts(),
 )
 PRIVATE = {"group": "etcd", "tls": "y", "certificates": "private_ca"}
 GIVEN = {"tls": "y", "certificates": "Given"}

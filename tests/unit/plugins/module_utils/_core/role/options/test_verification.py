@@ -8,6 +8,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options import entry_points, parser
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.controller import Controller
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options.play_hosts import PlayHosts
 from ansible_collections.quorum.etcd.plugins.module_utils._core.options.variables import with_prefix
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.options.discovered import Discovered
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.options.verification import Inputs, verify_options
@@ -30,7 +31,7 @@ def verified(entry_point, member=None, in_run=HOSTS, is_reachable=True, **variab
     parsed = parser.parse(raw, lambda name, _values: raw[name])
     found = {"instances": [member] if member else []} if is_reachable else {}
     discovered = Discovered(found, options["instance"], {}, {}, {}, "", entry_points.scope_of(entry_point, {}))
-    controller = Controller("h1", {"all": HOSTS, "etcd": HOSTS}, in_run, str, str, list, list)
+    controller = Controller("h1", {"all": HOSTS, "etcd": HOSTS}, in_run, str, str, list, list, PlayHosts())
     return verify_options(
         Inputs(options, parsed, dict.fromkeys(parser.SECRETS, ""), discovered, controller), lambda: UNIT
     )

@@ -8,6 +8,7 @@ import re
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.reachability import (
     all_unreachable,
+    connection_errors,
     host_unreachable,
     outside_limit,
 )
@@ -22,6 +23,10 @@ def without(dead, entry_point="main", **options):
     for number in dead:
         run.of[f"h{number}"]["options"] = {"connection_error": "No route\nto host."}
     return run
+
+
+def refused(run, members):
+    return host_unreachable(run, connection_errors(run), members)
 
 
 def offered(step):
@@ -49,17 +54,17 @@ def offered(step):
 )
 def test_choices(entry_point, dead, members, healthy, managed, foreign):
     listed = [member(number, healthy=number in healthy) for number in members]
-    refusal = host_unreachable(without(dead, entry_point).context(), listed)
+    refusal = refused(without(dead, entry_point).context(), listed)
     assert "h1: No route to host" in refusal.message
     assert (offered(playbook_step(refusal)), offered(foreign_step(refusal))) == (managed, foreign)
 
 
 def test_hosts_without_members_have_nothing_to_remove():
-    assert offered(playbook_step(host_unreachable(without("1", is_deployed=False).context(), []))) == "restore"
+    assert offered(playbook_step(refused(without("1", is_deployed=False).context(), []))) == "restore"
 
 
 def test_an_unstarted_member_is_removed_by_its_id():
-    refusal = host_unreachable(without("1").context(), [member(1, name="", healthy=False), member(2), member(3)])
+    refusal = refused(without("1").context(), [member(1, name="", healthy=False), member(2), member(3)])
     assert arguments_in(playbook_step(refusal), "remove") == ["-e", "etcd_cluster_member=0xa1"]
 
 
@@ -72,3 +77,8 @@ def test_any_reachable_host_knows_those_outside_the_limit():
 def test_a_recovery_needs_one_reachable_host(responding, codes):
     run = Run("recover").context(unreachable=["h1", "h2"])
     assert [refusal.code for refusal in all_unreachable(run, responding)] == codes
+
+
+def test_the_limit_is_named_only_if_the_run_has_one():
+    assert "--limit" not in playbook_step(refused(without("123").context(), []))
+    assert "--limit" in playbook_step(refused(without("1").limit("h1").context(), []))
