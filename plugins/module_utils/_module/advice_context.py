@@ -10,7 +10,7 @@ from __future__ import annotations
 import os
 import typing as t
 
-from .._core.refusals.advice import CONTEXT_VARIABLE, CONTEXTS, MODULE, PROBE_VARIABLE, worded
+from .._core.refusals.advice import CONTEXT_VARIABLE, CONTEXTS, INTERIM_VARIABLE, MODULE, PROBE_VARIABLE, worded
 
 
 def advice_context() -> str:
@@ -20,6 +20,10 @@ def advice_context() -> str:
 
 def is_probe() -> bool:
     return PROBE_VARIABLE in os.environ
+
+
+def is_interim() -> bool:
+    return INTERIM_VARIABLE in os.environ
 
 
 def in_context(data: t.Any) -> t.Any:

@@ -15,6 +15,7 @@ from .._core.output.masking import join_settings_check
 from .._core.output.report import joining_data
 from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.member.apply import apply
+from .advice_context import is_interim
 from .arguments import connection_of
 from .identity_options import identity_of
 from .outcome import outcome_data
@@ -49,6 +50,7 @@ def goal_of(params: t.Mapping[str, t.Any], check_mode: bool) -> Goal:
         release=params["release"] or "",
         assumes_join=check_mode and params["state"] == PROMOTED,
         check_result=_masking_check(params, identity),
+        is_interim=is_interim(),
     )
 
 

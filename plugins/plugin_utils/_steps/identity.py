@@ -13,6 +13,8 @@ from ...module_utils._client.errors import PUBLIC_CODES, EtcdError
 from ...module_utils._core.records.hosts import HistoryRecord
 from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role.identity import host_history, identity
+from ...module_utils._core.role.identity.identity_report import context_of
+from ...module_utils._core.role.report.resolution import concerns_in, unresolved
 from ...module_utils._core.role.run import cluster_checks
 from ...module_utils._core.role.run.operations import Guard
 from ...module_utils._core.role.run.state import Run
@@ -47,6 +49,7 @@ def require(step: Step, problems: t.Iterable[identity.Problem]) -> None:
 
 
 def warn_of_concerns(step: Step, result: Result) -> None:
+    """Warns of all that the cluster reports after a change."""
     for concern in result.get("concerns", ()):
         step.warn(concern["message"])
 
@@ -57,7 +60,6 @@ def query(step: Step, call: Call) -> Result:
     require(step, identity.response_problems(step.run, result))
     if call.required and result.get("failed"):
         raise End(result)
-    warn_of_concerns(step, result)
     return tolerated(result)
 
 
@@ -75,6 +77,8 @@ def verify(step: Step, queries: bool = True) -> Result:
     if not queries or run.desired["backup"]["src"]:
         return reviewed
     status = query(step, step.etcd("etcd_cluster_info", expires_within_days=0)._replace(required=False))
+    for finding in unresolved(run, status, concerns_in(status)):
+        step.warn(finding.text(context_of(run)))
     return {**status, **reviewed}
 
 

@@ -7,9 +7,12 @@
 
 from __future__ import annotations
 
-from ...filter.status_table import status_table
+from ...module_utils._core.diagnosis.diagnose import diagnose
+from ...module_utils._core.diagnosis.observation import Observation
 from ...module_utils._core.health.space import rooms_of
+from ...module_utils._core.output.status_text import status_text
 from ...module_utils._core.records.hosts import Disk
+from ...module_utils._core.role.report.resolution import unresolved
 from .. import _leases
 from .._action import Result
 from .._scope import EACH_HOST, LEASED_HOST, QUERY_HOST, reads, writes
@@ -19,7 +22,9 @@ from . import change, lease, members
 
 @reads(QUERY_HOST)
 def show_sizes(step: Step) -> Result:
-    return step.show(status_table(step.call(step.etcd("etcd_cluster_info", expires_within_days=0))))
+    status = step.call(step.etcd("etcd_cluster_info", expires_within_days=0))
+    seen = Observation(status)
+    return step.show(status_text(seen, unresolved(step.run, status, diagnose(seen).findings)))
 
 
 def _removal(step: Step) -> Call:

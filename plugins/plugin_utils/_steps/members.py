@@ -17,6 +17,8 @@ from ...module_utils._core.role.run import pending
 from ...module_utils._core.role.run.group import other_host, query_host
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.state.versions import same_release
+from ...module_utils._core.refusals.advice import INTERIM_VARIABLE
+from ...module_utils._core.role.run.sequence import is_last_membership_change
 from .._action import Result
 from .._progress import INTERVAL_SECONDS, report
 from .._scope import EACH_HOST, MOVE_HOST, MOVE_OTHER_HOST, MOVE_QUERY_HOST, writes
@@ -267,7 +269,9 @@ def stop(step: Step) -> Result:
 
 @writes(MOVE_QUERY_HOST)
 def remove(step: Step) -> Result:
-    return step.call(waiting_call(step, "etcd_member", member_id=f"0x{step.run.move['id']}", state="absent"))
+    variables = {} if is_last_membership_change(step.run) else {INTERIM_VARIABLE: "1"}
+    with step.environment(**variables):
+        return step.call(waiting_call(step, "etcd_member", member_id=f"0x{step.run.move['id']}", state="absent"))
 
 
 @writes(MOVE_HOST)

@@ -26,7 +26,7 @@ from .._action import Result
 from .._play import is_in_lockstep
 from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, reads, writes
 from .._step import Call, Step, tolerated
-from . import change
+from . import change, identity
 
 
 def _info(step: Step, **args: object) -> Call:
@@ -85,7 +85,10 @@ def summarize(step: Step) -> Result:
         return {"summary": data, **step.show(summary_text(data)), **changes.reported(run)}
     state = known_state(run)
     if not (state and state.get("quorum")) and not run.operation.removes_cluster:
-        state = t.cast(Membership, step.call(_info(step)))
+        status = step.call(_info(step))
+        state = t.cast(Membership, status)
+        if run.operation.maintains:
+            identity.warn_of_concerns(step, status)
     data = summary(run, state, os.path.exists)
     stats = {"data": {"etcd_clusters": {run.options["group"]: data}}, "per_host": False, "aggregate": True}
     return {"summary": data, **step.show(summary_text(data)), **changes.reported(run), "ansible_stats": stats}

@@ -39,9 +39,8 @@ class Threshold(t.NamedTuple):
     percent: float = 50
     min_size: int = 100 * MIB
 
-    def is_exceeded(self, status: Status) -> bool:
-        free = status.db_size - status.db_size_in_use
-        return status.db_size >= self.min_size and 100 * free > self.percent * status.db_size
+    def is_exceeded(self, size: int, in_use: int) -> bool:
+        return size >= self.min_size and 100 * (size - in_use) > self.percent * size
 
 
 class Skip(t.NamedTuple):
@@ -164,7 +163,7 @@ def _reason_to_skip(cluster: Cluster, member: Member, threshold: Threshold) -> s
     status = cluster.status_of(member.member_id)
     if status is None:
         return "does not respond"
-    if threshold.is_exceeded(status):
+    if threshold.is_exceeded(status.db_size, status.db_size_in_use):
         return ""
     free = status.db_size - status.db_size_in_use
     share = 100 * free // status.db_size if status.db_size else 0

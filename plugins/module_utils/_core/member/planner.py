@@ -184,10 +184,9 @@ def _plan_absent(cluster: Cluster, goal: Goal, target: Member | None) -> Verdict
         warnings = (*plan_warnings.absence_warnings(cluster, goal.identity), *plan_warnings.alarm_warnings(cluster))
         return removal.id_not_rounded(cluster, goal.identity) or Plan(warnings=warnings)
     remove = Step(REMOVE, target.member_id, target.name, target.peer_urls)
-    warnings = (
-        *plan_warnings.removal_warnings(cluster, remove, target),
-        *plan_warnings.alarm_warnings(cluster),
-    )
+    warnings = plan_warnings.alarm_warnings(cluster)
+    if not goal.is_interim:
+        warnings = (*plan_warnings.removal_warnings(cluster, remove, target), *warnings)
     if goal.move_leader:
         warnings += plan_warnings.leadership_warnings(cluster, target)
     return _checked_plan(

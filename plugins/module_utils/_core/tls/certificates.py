@@ -25,10 +25,10 @@ from .certificate_plan import (
     Intent,
     changes_trust,
 )
-from .expiry import expiry_lines
+from .expiry import Expiring, expiry_lines
 from .keyless import assess
 from .lost_ca import refuse_lost_ca
-from .renewal import CA_REPLACED
+from .renewal import CA_REPLACED, SECONDS_PER_DAY
 from .rotation_text import rotation_text
 from .trust import TRUST_MARK, TlsFiles, bundle_digest, check_mutual_trust, is_trusted
 
@@ -103,7 +103,7 @@ def _plan(
         text=rotation_text(ca.stage, hosts, plans, intent),
         renew=intent.renew,
         is_private=intent.is_private,
-        warnings=_warnings(hosts, plans, intent),
+        warnings=_warnings(hosts, plans, intent, _days_of_bundles(ca, read, now)),
         recovery=_plan_recovery(expired, hosts, intent),
         changes_trust=changes_trust(hosts, plans),
         switches_ca=any(_switches_ca(host, read) for host in hosts if host.serves_tls),
@@ -175,12 +175,32 @@ def _plan_recovery(expired: tuple[str, ...], hosts: t.Sequence[HostCertificates]
     )
 
 
-def _warnings(hosts: t.Sequence[HostCertificates], plans: t.Sequence[HostPlan], intent: Intent) -> tuple[str, ...]:
+def _days_of_bundles(ca: CaState, read: Reader, now: float) -> dict[str, float]:
+    """Returns the days until the first CA expires, for each bundle that the hosts are to get."""
+    bundles = {f"{name}.crt": ca.bundle(name) for name in CAS}
+    chains = {file: read(CA_SOURCE, file, text) for file, text in bundles.items() if text}
+    ends = {file: min(signed.not_after for signed in chain) for file, chain in chains.items() if chain}
+    return {file: (end - now) / SECONDS_PER_DAY for file, end in ends.items()}
+
+
+def _is_replaced(expiring: Expiring, plan: HostPlan, intent: Intent, new_days: t.Mapping[str, float]) -> bool:
+    """Returns whether the run itself takes this certificate off the host."""
+    if not expiring.is_ca:
+        return expiring.file in plan.reasons
+    if intent.renew == ROTATE_CA and not (intent.keep_old_ca or intent.pause):
+        return True
+    # `days` is rounded down, and comes from another clock.
+    return plan.installs_ca and new_days.get(expiring.file, expiring.days) > expiring.days + 2
+
+
+def _warnings(
+    hosts: t.Sequence[HostCertificates], plans: t.Sequence[HostPlan], intent: Intent, new_days: t.Mapping[str, float]
+) -> tuple[str, ...]:
     not_renewed = [
         one
         for host, plan in zip(hosts, plans)
         for one in host.expiring
-        if (one.is_ca or one.file not in plan.reasons) and not host.depends_on_expired(one)
+        if not (_is_replaced(one, plan, intent, new_days) or host.depends_on_expired(one))
     ]
     advice = _REPLACE_PRIVATE_CA if intent.is_private else _PROVIDE_NEW
     return expiry_lines(not_renewed, advice)

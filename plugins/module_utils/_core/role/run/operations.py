@@ -77,6 +77,8 @@ class Operation(t.NamedTuple):
     removes_member: bool = False
     replaces_member: bool = False
     removes_cluster: bool = False
+    # It disarms the alarms, and defragments the databases.
+    maintains: bool = False
     # It makes another tool's members the role's own.
     takes_over: bool = False
 
@@ -206,6 +208,7 @@ MAINTAIN = Operation(
     "maintain",
     exempt=_USES_API | Guard.VARIABLES,
     relies_on=("compact",),
+    maintains=True,
     acts_without_plan=True,
     on_foreign=True,
     on_distribution=True,

@@ -88,3 +88,9 @@ def _member_move(run: Run, action: str, member: MemberIdentity) -> Turn:
     }
     snapshot = find_named(plan["snapshots"], name)
     return {**turn, "snapshot": snapshot} if snapshot else turn
+
+
+def is_last_membership_change(run: Run) -> bool:
+    """Returns whether the current removal leaves the voting members with which the plan ends."""
+    changes = [move for move in run.plan["plan"] if move["action"] in ("remove", "promote", "add_voter")]
+    return all(move["action"] == "remove" and move["member"]["id"] == run.move["id"] for move in changes[-1:])

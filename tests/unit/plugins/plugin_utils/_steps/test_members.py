@@ -217,3 +217,19 @@ def test_new_peer_urls_are_committed_only_if_the_cluster_has_them(restarted, ans
     update = play("members.update_peer_urls", at_move(run, "update_peer_urls", host="h1"), etcd_member=answer)
     commit = play("members.commit_peer_urls", at_move(run, "update_peer_urls", update=update.result))
     assert (update.outcome, commit.labels) == (outcome, labels)
+
+
+@pytest.mark.parametrize(
+    ("moves", "is_interim"),
+    [
+        pytest.param([move("promote", 4), move("remove", 3), move("restart", 1)], False, id="last"),
+        pytest.param([move("remove", 3), move("promote", 3)], True, id="rebuilt"),
+        pytest.param([move("remove", 3), move("remove", 2)], True, id="another removal"),
+    ],
+)
+def test_only_the_last_membership_change_may_warn_of_the_fault_tolerance(moves, is_interim):
+    run = Run()
+    state = at_move(run, "remove", host="h1")
+    run.moves(*moves)
+    (call,) = play("members.remove", state).all("etcd_member absent")
+    assert ("QUORUM_ETCD_INTERIM" in call.environment) == is_interim

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import pytest
 
 from tests.support.next_steps import module_step
@@ -190,3 +192,7 @@ def test_corrupt_alarm_blocks_removing_dead_members():
     assert found.code == "would_lose_quorum"
     assert "alarm on m2" in module_step(found)
     assert verdict(observed, absent("m3", accept=("would_lose_quorum",))) == "remove m3"
+
+
+def test_a_removal_before_further_changes_does_not_warn_of_the_fault_tolerance():
+    assert not warnings(cluster(*voters(3)), replace(absent("m3"), is_interim=True))

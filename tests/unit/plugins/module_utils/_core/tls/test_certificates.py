@@ -317,6 +317,24 @@ def test_expiring_certificate_warns_unless_renewed():
     )
 
 
+EXPIRING_CA = (Expiring("n1", "ca.crt", 9, True, "old"),)
+
+
+@pytest.mark.parametrize(("intent", "count"), [({}, 0), ({"keep_old_ca": True}, 1), ({"pause": True}, 1)])
+def test_a_whole_rotation_does_not_warn_of_the_ca_that_it_replaces(intent, count):
+    assert len(plan(AT_REST, host(AT_REST, expiring=EXPIRING_CA), renew=ROTATE_CA, **intent).warnings) == count
+
+
+@pytest.mark.parametrize(("days", "count"), [(365, 0), (9.5, 1)])
+def test_a_given_ca_is_reported_only_if_the_new_bundle_also_expires(days, count):
+    def read_with_expiry(*file):
+        return tuple(replace(signed, not_after=days * 86400) for signed in read(*file))
+
+    given = given_cas({name: text + NEW[name] for name, text in OLD.items()})
+    hosts = [host(given_cas(OLD), expiring=EXPIRING_CA)]
+    assert len(plan_certificates(given, hosts, Intent(is_private=False), read_with_expiry).warnings) == count
+
+
 # Rotation
 
 
