@@ -62,7 +62,8 @@ def install(step: Step) -> Result:
         for job in due:
             _enable(step, job)
             step.command("systemctl", "stop" if jobs.is_dormant(run, job) else "restart", f"{job['unit']}.timer")
-    return {"jobs": [job["name"] for job in due], "time": run.observed["time"]}
+    changes = {job["name"]: jobs.due_change(run, job) for job in due}
+    return {"jobs": list(changes), "changes": changes, "time": run.observed["time"]}
 
 
 def verify_login(step: Step) -> None:
@@ -81,7 +82,7 @@ def _enable(step: Step, job: JobData) -> None:
 def correct(step: Step) -> Result:
     step.when(step.run.maybe_observed and jobs.to_correct(step.run), "a timer on this host would start etcd")
     correct_installed(step)
-    return {}
+    return {"jobs": [job["name"] for job, _timer in jobs.to_correct(step.run)], "time": step.run.observed["time"]}
 
 
 def correct_installed(step: Step) -> None:

@@ -46,6 +46,7 @@
 
 - name: Correct the timers that would start etcd
   quorum.etcd.role_step: {name: jobs.correct}
+  register: etcd_cluster__corrected
 
 - name: Update the timers of another tool's cluster
   ansible.builtin.include_tasks: phases/schedule.yml

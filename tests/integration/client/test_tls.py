@@ -194,6 +194,14 @@ def test_an_expired_server_certificate(client, ca):
         assert "expired" in tls_failure(client(f"https://{address}", ca_cert=ca)).message
 
 
+def test_a_server_certificate_from_the_future_points_to_the_clock(client, ca):
+    start = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(days=1)
+    leaf = ca_of_testbed().issue_cert("127.0.0.1", not_before=start)
+    with servers.server(servers.silent, server_context(leaf)) as address:
+        step = module_step(tls_failure(client(f"https://{address}", ca_cert=ca)))
+    assert ("clock" in step, "ca_cert" in step) == (True, False)
+
+
 def test_a_server_certificate_for_another_host(client, ca):
     with servers.server(servers.silent, server_context(ca_of_testbed().issue_cert("other.example"))) as address:
         assert "another host" in tls_failure(client(f"https://{address}", ca_cert=ca)).message

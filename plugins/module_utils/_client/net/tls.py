@@ -185,6 +185,7 @@ _SET_IDENTITY = advise("Set {} and {}.", terms.option("client_cert"), terms.opti
 
 
 # OpenSSL's certificate verification error codes (openssl/x509_vfy.h).
+_NOT_YET_VALID = 9
 _EXPIRED = 10
 SELF_SIGNED = 18
 # Issuer not found, self-signed, self-signed in the chain, issuer not found locally, no signature verified.
@@ -236,6 +237,8 @@ def _explain_certificate(error: ssl.SSLCertVerificationError, connection: Connec
                 "Set etcd_cluster_client_urls of that host to a URL whose host is listed in the certificate.",
             ),
         )
+    if error.verify_code == _NOT_YET_VALID:
+        return "the server's certificate or its CA is not valid yet", "Check the clocks of this host and of the issuer."
     if error.verify_code == _EXPIRED:
         return _explain_expiry(connection.ca_cert)
     source = connection.ca_cert or "the system's trust store"

@@ -16,8 +16,8 @@ from ..health.consistency import DIFFERS
 from ..health.job_findings import job_concerns
 from ..state.finding import FAILURE, Finding
 from ..state.model import STALLING_DISKS
-from . import membership, network, repairs, symptoms
-from .certificates import expiring_certificates, unusable_certificates
+from . import clocks, membership, network, repairs, symptoms
+from .certificates import expiring_certificates, has_disputed_dates, unusable_certificates
 from .known_faults import known_faults
 from .members import member_findings
 from .observation import Observation
@@ -100,7 +100,7 @@ def _ordered(seen: Observation, found: t.Sequence[Finding]) -> list[Finding]:
 def _other_findings(seen: Observation, found: t.Sequence[Finding], causes: t.Sequence[Finding]) -> list[Finding]:
     has_network_cause = any(cause.code in symptoms.BETWEEN_HOSTS for cause in causes)
     handshakes = [] if has_network_cause else list(_handshakes(seen))
-    has_expired = any(one.code == "certificate_expired" for one in causes)
+    has_expired = any(one.code == "certificate_expired" for one in causes) or has_disputed_dates(seen)
     return [
         *handshakes,
         *_slow_disks(seen, [one.member for one in found if one.code == "slow_disk"], bool(causes)),
@@ -134,7 +134,7 @@ def _host_findings(roster: Roster, members: t.Sequence[Finding]) -> t.Iterator[F
     yield from network.blocked_ports(seen, down)
     if not certificates:
         yield from network.failed_handshakes(seen, down)
-    yield from network.clock_skew(seen)
+    yield from clocks.clock_skew(seen)
 
 
 def _slow_disks(seen: Observation, reported: t.Container[str], has_causes: bool) -> t.Iterator[Finding]:

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Problems between the hosts: unresolved names, blocked peer ports, failed handshakes and clock skew."""
+"""Problems between the hosts: unresolved names, blocked peer ports and failed handshakes."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ..refusals.advice import Advice, advise, in_order
 from ..state.finding import Finding
 from ..state.peer_urls import are_loopback
 from . import exits
-from .observation import MemberHost, Observation
+from .observation import Observation
 
 TLS_STEP = Advice(
     in_order(
@@ -23,8 +23,6 @@ TLS_STEP = Advice(
     ),
     foreign="Correct the TLS files with the tool that issued them.",
 )
-# etcd warns from this difference on (server/etcdserver/api/rafthttp/probing_status.go).
-_SKEW_SECONDS = 1.0
 
 
 def unresolved_names(seen: Observation) -> t.Iterator[Finding]:
@@ -80,27 +78,3 @@ def failed_handshakes(seen: Observation, down: t.Container[str]) -> t.Iterator[F
     )
     if errors:
         yield Finding("tls_error", "TLS connections between members fail.", TLS_STEP, evidence=errors)
-
-
-def _offset(host: MemberHost) -> tuple[float, float]:
-    """The bounds of how far the host's clock is ahead of the controller's."""
-    before, after = host.observed["requested"]
-    return host.evidence["ended"] - after, host.evidence["began"] - before
-
-
-def clock_skew(seen: Observation) -> t.Iterator[Finding]:
-    """The bounds are as wide as Ansible's overhead, so only etcd's own log shows a small difference."""
-    pairs = [
-        (ahead.name, behind.name, seconds)
-        for ahead in seen.hosts
-        for behind in seen.hosts
-        for seconds in [_offset(ahead)[0] - _offset(behind)[1]]
-        if ahead is not behind and seconds > _SKEW_SECONDS
-    ]
-    measured = [f"{ahead} is at least {seconds:.0f} s ahead of {behind}" for ahead, behind, seconds in pairs]
-    logged = [f"{one.name}: {line}" for one in seen.hosts for line in one.evidence["complaints"] if "clock d" in line]
-    if measured or logged:
-        common = [one.name for one in seen.hosts if all(one.name in pair for pair in pairs)]
-        step = "Check timedatectl on the hosts, and run a time service. A wrong date invalidates certificates."
-        member = common[0] if len(common) == 1 else ""
-        yield Finding("clock_skew", "The clocks of the hosts differ.", step, member, tuple(measured or logged))

@@ -90,6 +90,8 @@ class Observation:
     identity: t.Sequence[Finding] = ()
     others: t.Sequence[Finding] = ()
     context: str = PLAYBOOK
+    # The hosts have listed the certificates that expire within this time.
+    renew_before_days: float = 0
     # A run has failed in the middle of a change, which it continues when it is repeated.
     is_resumable: bool = False
 

@@ -101,6 +101,10 @@ class OutcomeData(t.TypedDict):
     changed: bool
 
 
+class Maintained(OutcomeData):
+    done: list[str]
+
+
 class Enabled(OutcomeData, total=False):
     """The result of etcd_authentication, if the step had work."""
 

@@ -31,6 +31,8 @@ class CertificateFile(t.TypedDict):
     # Both are None if the file has no certificate.
     not_before: str | None
     not_after: str | None
+    # `not_after` in seconds since the epoch, or 0.
+    expires_at: float
     problem: str
 
 

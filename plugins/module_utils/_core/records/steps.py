@@ -21,6 +21,8 @@ class Scheduled(OutcomeData):
     """The jobs that were installed or removed."""
 
     jobs: list[str]
+    # For an installation, the change to each job.
+    changes: dict[str, str]
 
 
 class GroupCertificates(CertificatePlanData, total=False):

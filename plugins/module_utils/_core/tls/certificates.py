@@ -136,8 +136,8 @@ def _refuse_expired_ca(ca: CaState, expired: t.Sequence[str], intent: Intent) ->
     return Refusal(
         codes.UNUSABLE_CERTIFICATE,
         f"the private {noun} {' and '.join(files)} in etcd_cluster_ca_dir {verb} expired",
-        "Check the clocks of the hosts, then run quorum.etcd.rotate_certificates. It extends expired CAs and restarts "
-        "all members at the same time; data and IDs are kept.",
+        "Check the clocks of the hosts and the controller, then run quorum.etcd.rotate_certificates. It extends "
+        "expired CAs and restarts all members at the same time; data and IDs are kept.",
     )
 
 

@@ -40,12 +40,18 @@ def _certificate(path: str, key: str) -> CertificateFile:
         chain = read_certificates(read_bytes(path))
     except (OSError, InvalidCertificate) as error:
         problem = str(getattr(error, "strerror", error))
-        return {"path": path, "ca": False, "not_before": None, "not_after": None, "problem": problem}
+        return {"path": path, "ca": False, "not_before": None, "not_after": None, "expires_at": 0, "problem": problem}
     is_ca = chain[0].is_ca and not key
     # A bundle may keep a retired CA, or already have a future one.
     one = max(chain, key=lambda ca: (ca.not_before <= time.time(), ca.not_after)) if is_ca else chain[0]
-    start, end = time_text(one.not_before), time_text(one.not_after)
-    return {"path": path, "ca": is_ca, "not_before": start, "not_after": end, "problem": pair_problem(path, key)}
+    return {
+        "path": path,
+        "ca": is_ca,
+        "not_before": time_text(one.not_before),
+        "not_after": time_text(one.not_after),
+        "expires_at": one.not_after,
+        "problem": pair_problem(path, key),
+    }
 
 
 def last_change(data_dir: str, wal_dir: str) -> float:

@@ -20,6 +20,9 @@ from ..run.operations import Operation
 from ..run.state import Run
 from .job_configs import CONFIGS
 
+# What a job that is due needs.
+INSTALL, UPDATE, START = "install", "update", "start"
+
 
 def desired_job(options: Options, name: str) -> JobData:
     """Only the backup runs the user's commands. The others need root for the lease and the other jobs' files."""
@@ -143,6 +146,13 @@ def has_current_files(run: Run, job: JobData) -> bool:
     texts = {one["path"]: one["content"] for one in public_files(run, job) if "content" in one}
     texts[job["config_file"]] = config_text(run, job)
     return all(run.observed["files"][path] == _checksum(text) for path, text in texts.items())
+
+
+def due_change(run: Run, job: JobData) -> str:
+    """Returns what changes for a job of `to_install`. One with current files is stopped, or has failed."""
+    if is_missing(run, job):
+        return INSTALL
+    return START if has_current_files(run, job) else UPDATE
 
 
 def _is_current(run: Run, job: JobData) -> bool:

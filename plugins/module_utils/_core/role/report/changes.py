@@ -14,6 +14,8 @@ import typing as t
 from ...records.cluster import OutcomeData
 from ...records.steps import HistoryData
 from ...service.jobs import KINDS
+from ...state.steps import COMPACT, DEFRAGMENT, DISARM_CORRUPT, DISARM_NOSPACE
+from ..install import jobs
 from ..install.etcdctl import due_script, lacks_script
 from ..run.pending import stages_certificates
 from ..run.state import Run, label
@@ -44,6 +46,7 @@ _WORDS = {
     "script": "Updated the etcdctl script on",
     "history": "Recorded the cluster's history on",
 }
+_JOB_WORDS = {jobs.INSTALL: "Installed", jobs.UPDATE: "Updated", jobs.START: "Restarted"}
 # The registered results that show a change on their own.
 _RESULTS: dict[str, t.Callable[[Run], OutcomeData | None]] = {
     "Created new private CAs.": lambda run: run.ca_created,
@@ -51,7 +54,8 @@ _RESULTS: dict[str, t.Callable[[Run], OutcomeData | None]] = {
     "Changed the root password.": lambda run: run.enabled if has_changed_password(run) else None,
     "Reset the root password.": lambda run: run.password_reset,
     "Updated the clients.": lambda run: run.client_results,
-    "Freed database space and disarmed the alarms.": lambda run: run.alarms,
+    "Freed database space.": lambda run: _maintenance(run, COMPACT, DEFRAGMENT),
+    "Disarmed the alarms.": lambda run: _maintenance(run, DISARM_NOSPACE, DISARM_CORRUPT),
     "Defragmented the databases above the threshold.": lambda run: run.defrag,
     "Canceled the downgrade.": lambda run: run.cancelled,
 }
@@ -59,6 +63,12 @@ _RESULTS: dict[str, t.Callable[[Run], OutcomeData | None]] = {
 
 def has_changed_password(run: Run) -> bool:
     return bool(run.enabled and run.enabled.get("password_changed"))
+
+
+def _maintenance(run: Run, *actions: str) -> OutcomeData | None:
+    """Returns the result of etcd_alarm if it has taken one of these actions."""
+    done = run.alarms.get("done", ()) if run.alarms else ()
+    return run.alarms if any(action in done for action in actions) else None
 
 
 def applied(run: Run) -> list[list[str]]:
@@ -89,7 +99,7 @@ def reported(run: Run) -> HistoryData:
     results = [read(one) for one in run.everywhere for read in _RESULTS.values()]
     results += [
         run.maybe_backup_run,
-        *(own for one in run.everywhere for own in (one.change, one.scheduled, one.unscheduled)),
+        *(own for one in run.everywhere for own in (one.change, one.scheduled, one.unscheduled, one.corrected)),
     ]
     return {"applied": [], "reported": {_digest(one): True for one in results if one}}
 
@@ -112,12 +122,26 @@ def changes(run: Run) -> t.Iterator[str]:
         if words in names:
             yield f"{words} {', '.join(sorted(set(names[words])))}{version}."
     yield from (text for text, read in _RESULTS.items() if any(is_new(run, read(one)) for one in run.everywhere))
-    yield from dict.fromkeys(
-        f"{verb} the {KINDS[name].title}."
-        for one in run.everywhere
-        for verb, result in (("Installed", one.scheduled), ("Removed", one.unscheduled))
-        for name in (result["jobs"] if result and is_new(run, result) else ())
-    )
+    yield from _job_lines(run)
+
+
+def _job_lines(run: Run) -> t.Iterator[str]:
+    """Names the hosts of a change, unless the whole group has had it."""
+    hosts_by_text: dict[str, list[str]] = {}
+    for own in run.everywhere:
+        for text in _job_changes(run, own):
+            hosts_by_text.setdefault(text, []).append(own.host)
+    for text, hosts in hosts_by_text.items():
+        yield f"{text}." if hosts == run.group else f"{text} on {', '.join(hosts)}."
+
+
+def _job_changes(run: Run, own: Run) -> t.Iterator[str]:
+    if own.scheduled and is_new(run, own.scheduled):
+        for name, change in own.scheduled["changes"].items():
+            yield f"{_JOB_WORDS[change]} the {KINDS[name].title}"
+    for words, result in (("Corrected the timer of", own.corrected), ("Removed", own.unscheduled)):
+        if result and is_new(run, result):
+            yield from (f"{words} the {KINDS[name].title}" for name in result["jobs"])
 
 
 def _notable(run: Run) -> t.Iterator[tuple[str, str]]:

@@ -93,9 +93,10 @@ def job_differences(run: Run) -> list[DifferenceData]:
 
 
 def due_job(run: Run, job: JobData) -> DifferenceData:
-    if jobs.is_missing(run, job):
+    change = jobs.due_change(run, job)
+    if change == jobs.INSTALL:
         return difference(f"+ install the {jobs.timer_label(job)}: {job['calendar']}", SCHEDULE, job["name"])
-    if jobs.has_current_files(run, job):
+    if change == jobs.START:
         return difference(f"~ start and test the {jobs.timer_label(job)}", JOB_STATE, job["name"])
     return difference(f"~ update the {jobs.timer_label(job)}: {job['calendar']}", OTHER, job["name"])
 

@@ -105,6 +105,7 @@ def observation(
         skipped=skipped,
         identity=identity,
         context=context_of(run),
+        renew_before_days=run.options["renew_before_days"],
         is_resumable=bool(run.maybe_move) and run.operation.installs,
     )
 

@@ -48,8 +48,7 @@ def _resolves(run: Run, status: Result, finding: Finding) -> bool:
     if operation.removes_member:
         return _removal_resolves(run.options["member"], status, finding)
     if operation.maintains:
-        threshold = Threshold(run.options["defrag_threshold"], run.options["defrag_min_size"])
-        return _maintenance_resolves(threshold, status["members"], finding)
+        return _maintenance_resolves(run, status["members"], finding)
     return operation.downgrades and run.options["downgrade_cancel"] and finding.code == "downgrade"
 
 
@@ -85,7 +84,7 @@ def _ends_lack_of_tolerance(leaving: Result, staying: t.Sequence[Result], status
     return after.fault_tolerance > 0 or after.healthy == after.voters
 
 
-def _maintenance_resolves(threshold: Threshold, members: t.Sequence[Result], finding: Finding) -> bool:
+def _maintenance_resolves(run: Run, members: t.Sequence[Result], finding: Finding) -> bool:
     """The space that a compaction frees is unknown, so `maintain` reports at its end what has remained."""
     if finding.code == "alarm":
         return True
@@ -96,6 +95,9 @@ def _maintenance_resolves(threshold: Threshold, members: t.Sequence[Result], fin
         return False
     if any(NOSPACE in member["alarms"] for member in members):
         return True
+    if finding.code == "quota" and run.options["compact"]:
+        return True
+    threshold = Threshold(run.options["defrag_threshold"], run.options["defrag_min_size"])
     concerned = [member for member in members if finding.member in (member["name"], member["id"])]
     return all(_defragmentation_resolves(threshold, member, finding.code) for member in concerned)
 

@@ -17,6 +17,7 @@ from ...records.clients import Update
 from ...records.cluster import (
     Added,
     Enabled,
+    Maintained,
     MemberData,
     MemberIdentity,
     Membership,
@@ -158,13 +159,14 @@ class Run:
     handshakes = _Optional[Data]()
     scheduled = _Optional[Scheduled]("jobs")
     unscheduled = _Optional[Scheduled]("jobs")
+    corrected = _Optional[Scheduled]("jobs")
+    alarms = _Optional[Maintained](shared=True)
     # The results for the hosts outside --limit, on which nothing can be registered.
     excluded_options = _Optional[Data]("results", shared=True)
     excluded_observed = _Optional[Data]("results", shared=True)
     # The summary needs only to know whether these have changed.
     ca_created = _Optional[OutcomeData](shared=True)
     password_reset = _Optional[OutcomeData](shared=True)
-    alarms = _Optional[OutcomeData](shared=True)
     defrag = _Optional[OutcomeData](shared=True)
     cancelled = _Optional[OutcomeData](shared=True)
     maybe_backup_run = _Optional[BackupData](shared=True, name="backup_run")

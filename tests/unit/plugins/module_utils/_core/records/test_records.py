@@ -36,6 +36,7 @@ ADDED = {*COMMON, "time", "requested"}
 DOCUMENTED = [
     (cluster.Enabled, "etcd_authentication"),
     (cluster.OutcomeData, "etcd_alarm"),
+    (cluster.Maintained, "etcd_alarm"),
     (certificates.Ca, "etcd_ca_info"),
     (certificates.CertificatePlanData, "etcd_certificate_plan"),
     (certificates.HostCertificatesData, "etcd_certificate_plan.hosts"),

@@ -74,8 +74,17 @@ def test_maintenance_keeps_neither_a_consent_for_one_run_nor_the_previous_tools_
 def test_the_summary_names_each_job_once():
     run = Run()
     for own in run.of.values():
-        own.update(scheduled={"changed": True, "jobs": ["backup", "metrics"]})
-    assert len(summarized(run.context())["changes"]) == 2
+        own.update(scheduled={"changed": True, "jobs": ["backup"], "changes": {"backup": jobs.UPDATE}})
+    assert summarized(run.context())["changes"] == ["Updated the scheduled backup."]
+
+
+def test_the_summary_says_what_has_changed_on_which_host():
+    run = Run()
+    for host, change in (("h1", jobs.START), ("h2", jobs.INSTALL)):
+        run.of[host].update(scheduled={"changed": True, "jobs": ["backup"], "changes": {"backup": change}})
+    run.of["h3"].update({name: {"changed": True, "jobs": ["metrics"]} for name in ("corrected", "unscheduled")})
+    lines = [(line.split()[0], line.split()[-1]) for line in summarized(run.context())["changes"]]
+    assert lines == [("Restarted", "h1."), ("Installed", "h2."), ("Corrected", "h3."), ("Removed", "h3.")]
 
 
 @pytest.mark.parametrize(("enabled", "due"), [(True, ["metrics"]), (False, ["backup", "metrics"])])

@@ -107,11 +107,12 @@ def test_a_symptom_ends_with_its_last_cause():
         pytest.param(sized(GIB, GIB // 4), {"defrag_threshold": 90}, ["fragmented"], id="below the threshold"),
         pytest.param(sized(GIB, GIB // 4, GIB), {}, [], id="full of free space"),
         pytest.param(sized(GIB, GIB, GIB), {}, ["quota"], id="full of data"),
+        pytest.param(sized(GIB, GIB, GIB), {"compact": True}, [], id="compacted"),
         pytest.param(sized(GIB, GIB - 9, GIB), {"defrag_threshold": 0}, ["quota"], id="full after a defragmentation"),
     ],
 )
 def test_maintenance_reports_what_it_cannot_repair(observed, options, remaining):
-    assert reported(observed, "maintain", **options) == remaining
+    assert reported(observed, "maintain", **{"compact": False, **options}) == remaining
 
 
 def test_maintenance_compacts_a_database_that_has_raised_the_alarm():
