@@ -101,6 +101,26 @@ def test_a_result_that_later_steps_need_is_never_replaced_by_a_skip(name):
     assert [task["name"] for task in registering if "when" in task] == []
 
 
+# A step with a condition is `ok` even if it does nothing. The names of these are true in that case too.
+TRUE_WHEN_IDLE = {
+    # Another task of the run does the work, or has done it.
+    *("plan.first", "plan.check", "hosts.check", "hosts.inspect_again", "change.finish", "members.commit_peer_urls"),
+    # The host is unreachable, has no member, or is not among those that the task concerns.
+    *("lease.join", "replay.read_logs", "drift.compare_host", "members.start", "members.await_started"),
+    # The work is already done on this host.
+    *("restore.stop", "uninstall.begin", "uninstall.stop", "uninstall.delete"),
+    # The next task fails with the reason.
+    "reports.compare",
+}
+
+
+def test_the_name_of_a_task_that_may_do_nothing_says_so():
+    conditional = {name for name, (function, _scope) in STEPS.items() if "step.when(" in inspect.getsource(function)}
+    assert conditional >= TRUE_WHEN_IDLE
+    names = {task["name"] for task in TASKS if STEP in task and task[STEP]["name"] in conditional - TRUE_WHEN_IDLE}
+    assert sorted(name for name in names if not re.search(r"\b(if|any|look for)\b", name, re.IGNORECASE)) == []
+
+
 def test_every_declared_step_is_used():
     assert {task[STEP]["name"] for task in TASKS if STEP in task} == set(STEPS)
 

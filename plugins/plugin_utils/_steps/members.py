@@ -11,14 +11,14 @@ import time
 import typing as t
 from urllib.parse import urlsplit
 
+from ...module_utils._core.refusals.advice import INTERIM_VARIABLE
 from ...module_utils._core.refusals.failure import VERIFICATION_FAILED, Failure
 from ...module_utils._core.role.install.files import first_start_file
 from ...module_utils._core.role.run import pending
 from ...module_utils._core.role.run.group import other_host, query_host
+from ...module_utils._core.role.run.sequence import is_last_membership_change
 from ...module_utils._core.role.run.state import Run
 from ...module_utils._core.state.versions import same_release
-from ...module_utils._core.refusals.advice import INTERIM_VARIABLE
-from ...module_utils._core.role.run.sequence import is_last_membership_change
 from .._action import Result
 from .._progress import INTERVAL_SECONDS, report
 from .._scope import EACH_HOST, MOVE_HOST, MOVE_OTHER_HOST, MOVE_QUERY_HOST, writes

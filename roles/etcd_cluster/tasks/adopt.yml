@@ -13,7 +13,7 @@
       register: etcd_cluster__ca
       run_once: true
 
-    - name: Plan the renewal of expired certificates
+    - name: Plan the renewal of any expired certificates
       quorum.etcd.role_step: {name: expired.plan}
       register: etcd_cluster__expired
       run_once: true

@@ -8,13 +8,13 @@
 - name: Inspect the reachable hosts
   ansible.builtin.import_tasks: phases/examine_reachable.yml
 
-- name: Copy the etcd binary from its image
+- name: Provide an etcd binary for rehearsals, if the host needs one
   quorum.etcd.role_step: {name: restore.copy_binary}
 
 - name: Take a backup
   ansible.builtin.import_tasks: phases/backup.yml
 
-- name: Correct the timers that would start etcd
+- name: Correct any timers that would start etcd
   quorum.etcd.role_step: {name: jobs.correct}
   register: etcd_cluster__corrected
 

@@ -13,7 +13,7 @@
   register: etcd_cluster__status
   run_once: true
 
-- name: Verify TLS connections between the healthy members
+- name: Verify any TLS connections between the healthy members
   quorum.etcd.role_step: {name: reports.try_handshakes}
   register: etcd_cluster__handshakes
 
@@ -23,7 +23,7 @@
   ignore_unreachable: true
   any_errors_fatal: false
 
-- name: Compare authentication and users with the inventory
+- name: Compare authentication and users with the inventory, if it sets them
   quorum.etcd.role_step: {name: drift.compare_access}
   register: etcd_cluster__compared_access
   run_once: true

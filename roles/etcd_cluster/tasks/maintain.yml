@@ -13,7 +13,7 @@
     - name: Take the lease
       ansible.builtin.import_tasks: phases/lease.yml
 
-    - name: Delete the copies that earlier defragmentations have left
+    - name: Delete any copies that earlier defragmentations have left
       quorum.etcd.role_step: {name: maintenance.remove_leftovers}
       register: etcd_cluster__observed
       any_errors_fatal: true
@@ -22,12 +22,12 @@
       quorum.etcd.role_step: {name: maintenance.show_sizes}
       run_once: true
 
-    - name: Free database space and disarm the alarms
+    - name: Free database space and disarm the alarms, if needed
       quorum.etcd.role_step: {name: maintenance.disarm_alarms}
       register: etcd_cluster__alarms
       run_once: true
 
-    - name: Defragment the members above the threshold
+    - name: Defragment any members above the threshold
       quorum.etcd.role_step: {name: maintenance.defragment}
       register: etcd_cluster__defrag
       run_once: true
@@ -44,7 +44,7 @@
     - name: Release the lease
       ansible.builtin.import_tasks: phases/release.yml
 
-- name: Correct the timers that would start etcd
+- name: Correct any timers that would start etcd
   quorum.etcd.role_step: {name: jobs.correct}
   register: etcd_cluster__corrected
 

@@ -8,7 +8,7 @@
 - name: Plan the deployment
   any_errors_fatal: true
   block:
-    - name: Warn about a run in progress
+    - name: Warn about a run in progress, if any
       quorum.etcd.role_step: {name: lease.warn}
       run_once: true
 

@@ -38,7 +38,7 @@
   any_errors_fatal: true
   vars: *unreachable
   block:
-    - name: Copy the etcd binary from its image
+    - name: Provide an etcd binary for rehearsals, if the host needs one
       quorum.etcd.role_step: {name: restore.copy_binary}
 
     - name: Preflight
@@ -54,7 +54,7 @@
       diff: true
       run_once: true
 
-    - name: Plan the rest of an interrupted recovery
+    - name: Plan the rest of an interrupted recovery, if any
       quorum.etcd.role_step: {name: recover.resume_recovery}
       register: etcd_cluster__plan
       run_once: true
@@ -74,7 +74,7 @@
       ansible.builtin.include_tasks: phases/rebuild.yml
       when: etcd_cluster__recovery.action == 'recover' and not etcd_cluster__desired.check_mode
 
-    - name: Start the API servers and remove the temporary files
+    - name: Start any API servers and remove any temporary files
       quorum.etcd.role_step: {name: restore.finish_foreign}
 
     - name: Commit the change and verify the result
@@ -85,15 +85,15 @@
       ansible.builtin.include_tasks: phases/complete.yml
       when: etcd_cluster__plan.needs_completion
 
-    - name: Verify the access to the restored data
+    - name: Verify the access to the restored data, if any
       quorum.etcd.role_step: {name: restore.verify_access}
       register: etcd_cluster__compared_access
       run_once: true
 
-    - name: Mark the recovery as finished
+    - name: Mark the recovery as finished, if there was one
       quorum.etcd.role_step: {name: recover.end_recovery}
   always:
-    - name: Delete the temporary snapshots on the controller
+    - name: Delete the temporary snapshots on the controller, if any
       quorum.etcd.role_step: {name: snapshot_files.clean_up}
       run_once: true
       any_errors_fatal: false

@@ -18,12 +18,12 @@
       register: etcd_cluster__status
       run_once: true
 
-    - name: Check that the member can be removed
+    - name: Check that the member can be removed, if it is running
       quorum.etcd.role_step: {name: removal.check}
       register: etcd_cluster__removal
       run_once: true
 
-    - name: Plan the wipe
+    - name: Plan the wipe, if requested
       quorum.etcd.role_step: {name: removal.plan_wipe}
       register: etcd_cluster__disposal
       run_once: true
@@ -34,7 +34,7 @@
       vars:
         etcd_cluster__draining: true
 
-    - name: Stop the member before its removal
+    - name: Stop the member before its removal, if that is safe
       quorum.etcd.role_step: {name: removal.stop_first}
       any_errors_fatal: true
 
@@ -43,11 +43,11 @@
       register: etcd_cluster__removal
       run_once: true
 
-    - name: Stop and disable the member's service
+    - name: Stop and disable the member's service, if it is on this host
       quorum.etcd.role_step: {name: removal.decommission}
       register: etcd_cluster__wiped
 
-    - name: Update the endpoints of etcdctl.sh
+    - name: Update the endpoints of etcdctl.sh, if needed
       quorum.etcd.role_step: {name: removal.update_script}
 
     - name: Show the changes to the clients
@@ -64,7 +64,7 @@
       ansible.builtin.include_tasks: moves/update_clients.yml
       when: etcd_cluster__has_clients and not etcd_cluster__desired.check_mode
 
-    - name: Delete the secrets and timers on the host that leaves
+    - name: Delete the secrets and timers on the host that leaves, if it is reachable
       quorum.etcd.role_step: {name: former_hosts.clean}
       register: etcd_cluster__retired
       run_once: true

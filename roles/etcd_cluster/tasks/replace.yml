@@ -32,7 +32,7 @@
       ansible.builtin.include_tasks: phases/complete.yml
       when: etcd_cluster__plan.needs_completion
 
-    - name: Delete the secrets and timers on the host that leaves
+    - name: Delete the secrets and timers on the host that leaves, if it is reachable
       quorum.etcd.role_step: {name: former_hosts.clean}
       register: etcd_cluster__retired
       run_once: true

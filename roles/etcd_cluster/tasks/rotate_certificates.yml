@@ -44,7 +44,7 @@
       ansible.builtin.include_tasks: phases/backup.yml
       when: etcd_cluster__rotation.back_up
 
-    - name: Protect the CA keys
+    - name: Protect the CA keys, if needed
       quorum.etcd.role_step: {name: ca.protect}
       register: etcd_cluster__ca
       run_once: true
@@ -73,7 +73,7 @@
       ansible.builtin.include_tasks: rotation/roll_out.yml
       when: etcd_cluster__rotation.replace_ca
 
-    - name: Verify TLS connections and release the lease
+    - name: Verify any TLS connections and release the lease
       quorum.etcd.role_step: {name: change.verify_tls}
   always:
     - name: Release the lease

@@ -20,12 +20,12 @@
       quorum.etcd.role_step: {name: identity.verify}
       run_once: true
 
-    - name: Check the confirmation and query the cluster
+    - name: Check the confirmation and query the cluster, if it runs
       quorum.etcd.role_step: {name: uninstall.query}
       register: etcd_cluster__status
       run_once: true
 
-    - name: Read the member list from the data
+    - name: Read the member list from the data, if needed
       quorum.etcd.role_step: {name: uninstall.read_data}
       register: etcd_cluster__data_dir
 
@@ -44,7 +44,7 @@
     - name: Remove the timers and stop the member
       quorum.etcd.role_step: {name: uninstall.stop}
 
-    - name: Set aside the data that has no backup
+    - name: Set aside any data that has no backup
       quorum.etcd.role_step: {name: uninstall.set_aside}
 
     - name: Delete the files

@@ -81,7 +81,9 @@ def unusable_certificates(seen: Observation) -> t.Iterator[Finding]:
             yield Finding(
                 code,
                 f"{message.format(', '.join(names))} Open connections keep working, but new ones fail.",
-                _CORRECT_CLOCKS if kind == _CLOCK else in_order("Check the clocks, and restart no member yet.", renewal),
+                _CORRECT_CLOCKS
+                if kind == _CLOCK
+                else in_order("Check the clocks, and restart no member yet.", renewal),
                 names[0] if len(names) == 1 else "",
                 tuple(f"{file['path']} on {host.host}: {text}" for host, file, text in files),
             )

@@ -65,7 +65,9 @@ def _between_hosts(seen: Observation) -> t.Iterator[Finding]:
         if ahead is not behind and seconds > _SKEW_SECONDS
     ]
     measured = [f"{ahead} is at least {seconds:.0f} s ahead of {behind}" for ahead, behind, seconds in pairs]
-    logged = [f"{host.name}: {line}" for host in seen.hosts for line in host.evidence["complaints"] if "clock d" in line]
+    logged = [
+        f"{host.name}: {line}" for host in seen.hosts for line in host.evidence["complaints"] if "clock d" in line
+    ]
     if measured or logged:
         common = [host.name for host in seen.hosts if all(host.name in pair for pair in pairs)]
         member = common[0] if len(common) == 1 else ""

@@ -12,7 +12,7 @@
   run_once: true
 
 # Its result replaces the certificate, so that later tasks of the play cannot read it.
-- name: Give the timers the new root password
+- name: Give the timers the root password, if it is new
   quorum.etcd.role_step: {name: root_password.store, options: {is_reset: true}}
   register: etcd_cluster__root_certificate
 

@@ -11,10 +11,10 @@
   ignore_unreachable: true
   run_once: true
 
-- name: Compare the clients and their users with the inventory
+- name: Compare any clients and their users with the inventory
   quorum.etcd.role_step: {name: clients.find_work}
   register: etcd_cluster__client_work
   run_once: true
 
-- name: Verify TLS connections between members and from clients
+- name: Verify any TLS connections between members and from clients
   quorum.etcd.role_step: {name: change.verify_tls}

@@ -1,6 +1,6 @@
 ---
 # phases/examine.yml for a run with --limit.
-- name: Read the CAs
+- name: Read the CAs, if any
   quorum.etcd.role_step: {name: ca.read}
   register: etcd_cluster__ca
   run_once: true

@@ -8,6 +8,6 @@
   quorum.etcd.role_step: {name: members.join}
   register: etcd_cluster__started
 
-- name: Check that another host reaches etcd
+- name: Check that another host reaches etcd, if there is one
   quorum.etcd.role_step: {name: members.check_reachable}
   run_once: true

@@ -16,7 +16,7 @@
   vars:
     etcd_cluster__second_pass: true
 
-- name: Check the certificates that stay on the host
+- name: Check any certificates that stay on the host
   quorum.etcd.role_step: {name: plan.check_host_certificates}
 
 - name: Make the remaining moves

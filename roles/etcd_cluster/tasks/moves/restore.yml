@@ -6,7 +6,7 @@
 - name: Record the new revision
   quorum.etcd.role_step: {name: restore.record_revision}
 
-- name: Mark the clients for a reload
+- name: Mark the clients for a reload, if any
   quorum.etcd.role_step: {name: restore.request_reload}
   loop: "{{ lookup('quorum.etcd.role_value', 'client_targets') }}"
   loop_control:
@@ -17,7 +17,7 @@
   ignore_unreachable: true
   run_once: true
 
-- name: Stop the API servers
+- name: Stop the API servers, if any
   quorum.etcd.role_step: {name: restore.stop_api_servers}
 
 # The cluster is down from here until the next move has started it.

@@ -1,9 +1,9 @@
 ---
 # Stops the old cluster, and replaces the trial snapshot of a recovery with the final one.
-- name: Check the disk space
+- name: Check the disk space, if a member still runs
   quorum.etcd.role_step: {name: recover.require_recovery_space}
 
-- name: Stop the API servers
+- name: Stop the API servers, if any
   quorum.etcd.role_step: {name: restore.stop_api_servers}
 
 - name: Stop etcd

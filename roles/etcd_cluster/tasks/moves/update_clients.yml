@@ -1,5 +1,5 @@
 ---
-- name: Create the users and roles of clients that move to other endpoints
+- name: Create the users and roles of any clients that move to other endpoints
   quorum.etcd.role_step: {name: clients.before_update}
   run_once: true
   any_errors_fatal: true
@@ -21,7 +21,7 @@
   quorum.etcd.role_step: {name: clients.require_inspected}
   run_once: true
 
-- name: Issue the client certificates
+- name: Issue the client certificates, if any are due
   quorum.etcd.role_step: {name: ca.issue, options: {for_clients: true}}
   register: etcd_cluster__issued
   no_log: true

@@ -1,5 +1,5 @@
 ---
-- name: Record whether backups are encrypted
+- name: Record whether backups are encrypted, if that changes
   quorum.etcd.role_step: {name: protections.record_encryption}
   ignore_unreachable: true
 

@@ -15,7 +15,7 @@
       ansible.builtin.include_tasks: phases/review.yml
       when: etcd_cluster__plan.needs_review
 
-    - name: Download and verify the archives on the controller
+    - name: Download and verify the archives on the controller, if needed
       quorum.etcd.role_step: {name: install.download}
       register: etcd_cluster__downloads
       run_once: true
@@ -40,7 +40,7 @@
       register: etcd_cluster__verified
       run_once: true
 
-    - name: Verify TLS connections and release the lease
+    - name: Verify any TLS connections and release the lease
       quorum.etcd.role_step: {name: change.finish}
       register: etcd_cluster__history
   always:

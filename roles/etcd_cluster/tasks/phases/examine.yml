@@ -1,5 +1,5 @@
 ---
-- name: Read the CAs
+- name: Read the CAs, if any
   quorum.etcd.role_step: {name: ca.read}
   register: etcd_cluster__ca
   run_once: true

@@ -1,5 +1,5 @@
 ---
-- name: Read the WALs that a newer member must replay
+- name: Read any WALs that a newer member must replay
   quorum.etcd.role_step: {name: hosts.inspect_again}
   register: etcd_cluster__observed
 

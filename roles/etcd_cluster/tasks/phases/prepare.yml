@@ -1,8 +1,8 @@
 ---
-- name: Finish or roll back an interrupted change
+- name: Finish or roll back an interrupted change, if any
   quorum.etcd.role_step: {name: hosts.resume}
 
-- name: Select the address
+- name: Select the address, if the host has none
   quorum.etcd.role_step: {name: hosts.select_address}
   register: etcd_cluster__options
 
@@ -15,6 +15,6 @@
   register: etcd_cluster__checked
 
 # The plan queries the members through the firewall.
-- name: Open the firewall ports
+- name: Open the firewall ports, if requested
   quorum.etcd.role_step: {name: firewall.open_ports}
   register: etcd_cluster__firewall

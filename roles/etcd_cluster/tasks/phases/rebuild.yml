@@ -5,7 +5,7 @@
   register: etcd_cluster__snapshot
   run_once: true
 
-- name: Open the firewall ports
+- name: Open the firewall ports, if requested
   quorum.etcd.role_step: {name: firewall.open_ports, options: {after_rehearsal: true}}
 
 - name: Plan the cluster changes

@@ -1,5 +1,5 @@
 ---
-- name: Check the certificates that stay on the host
+- name: Check any certificates that stay on the host
   quorum.etcd.role_step: {name: plan.check_host_certificates}
 
 - name: Check the plan

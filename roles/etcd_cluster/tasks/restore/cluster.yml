@@ -8,7 +8,7 @@
       register: etcd_cluster__snapshot
       run_once: true
 
-    - name: Copy the etcd binary from its image
+    - name: Provide an etcd binary for rehearsals, if the host needs one
       quorum.etcd.role_step: {name: restore.copy_binary}
 
     - name: Preflight
@@ -21,7 +21,7 @@
     - name: Plan
       ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/plan.yml"
 
-    - name: Fetch the snapshot for the other hosts
+    - name: Fetch the snapshot for the other hosts, if needed
       quorum.etcd.role_step: {name: snapshot_files.fetch}
       register: etcd_cluster__snapshot
       run_once: true
@@ -40,7 +40,7 @@
         loop_var: etcd_cluster__move
         label: "{{ etcd_cluster__move.label }}"
 
-    - name: Start the API servers and remove the temporary files
+    - name: Start any API servers and remove any temporary files
       quorum.etcd.role_step: {name: restore.finish_foreign}
 
     - name: Commit the change and verify the result
@@ -51,12 +51,12 @@
       ansible.builtin.include_tasks: phases/complete.yml
       when: etcd_cluster__plan.needs_completion
 
-    - name: Verify the access to the restored data
+    - name: Verify the access to the restored data, if any
       quorum.etcd.role_step: {name: restore.verify_access}
       register: etcd_cluster__compared_access
       run_once: true
   always:
-    - name: Delete the temporary snapshots
+    - name: Delete the temporary snapshots, if any
       quorum.etcd.role_step: {name: snapshot_files.clean_up}
       run_once: true
       any_errors_fatal: false

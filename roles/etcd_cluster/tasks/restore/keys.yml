@@ -26,7 +26,7 @@
       diff: true
       run_once: true
 
-    - name: Copy the etcd binary from its image
+    - name: Provide an etcd binary for rehearsals, if the host needs one
       quorum.etcd.role_step: {name: restore.copy_binary}
       when: etcd_cluster__key_plan.takes_backup
 
@@ -34,12 +34,12 @@
       ansible.builtin.include_tasks: phases/backup.yml
       when: etcd_cluster__key_plan.takes_backup
 
-    - name: Write the keys and read them back
+    - name: Write the keys and read them back, if any differ
       quorum.etcd.role_step: {name: restore_keys.write}
       register: etcd_cluster__written_keys
       run_once: true
   always:
-    - name: Delete the temporary snapshots
+    - name: Delete the temporary snapshots, if any
       quorum.etcd.role_step: {name: snapshot_files.clean_up}
       run_once: true
       any_errors_fatal: false

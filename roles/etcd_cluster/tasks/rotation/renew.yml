@@ -3,12 +3,12 @@
   vars:
     etcd_cluster__certificates_only: true
   block:
-    - name: Issue the certificates
+    - name: Issue the certificates, if any are due
       quorum.etcd.role_step: {name: ca.issue}
       register: etcd_cluster__issued
       no_log: true
 
-    - name: Stage and test the changed files
+    - name: Stage and test the changed files, if any
       quorum.etcd.role_step: {name: change.stage}
       register: etcd_cluster__change
 

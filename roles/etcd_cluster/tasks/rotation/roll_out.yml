@@ -17,12 +17,12 @@
 - name: Roll out the CA bundles
   when: etcd_cluster__plan.has_due_certificates or etcd_cluster__plan.has_moves
   block:
-    - name: Issue the certificates
+    - name: Issue the certificates, if any are due
       quorum.etcd.role_step: {name: ca.issue}
       register: etcd_cluster__issued
       no_log: true
 
-    - name: Stage and test the changed files
+    - name: Stage and test the changed files, if any
       quorum.etcd.role_step: {name: change.stage}
       register: etcd_cluster__change
 

@@ -1,5 +1,5 @@
 ---
-- name: Read the CA keys on the members
+- name: Read the CA keys on the members, if needed
   quorum.etcd.role_step: {name: ca.read_key}
   register: etcd_cluster__imported_keys
   loop: "{{ lookup('quorum.etcd.role_value', 'ca_imports') }}"

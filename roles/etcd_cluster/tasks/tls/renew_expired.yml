@@ -12,14 +12,14 @@
   quorum.etcd.role_step: {name: identity.verify, options: {queries: false}}
   run_once: true
 
-- name: Check the disks, and update the CA directory
+- name: Check the disks, and update the CA directory, if needed
   quorum.etcd.role_step: {name: expired.prepare}
   run_once: true
 
-- name: Install the renewed certificates
+- name: Install the renewed certificates, if any
   quorum.etcd.role_step: {name: expired.install}
 
-- name: Start the members that are stopped or have an expired CA
+- name: Start any members that are stopped or have an expired CA
   quorum.etcd.role_step: {name: expired.start}
 
 - name: Discover the renewed certificates
@@ -32,7 +32,7 @@
   when: etcd_cluster__expired.is_cut_off and not etcd_cluster__desired.check_mode
   run_once: true
 
-- name: Read the CAs again
+- name: Read the CAs again, if any
   quorum.etcd.role_step: {name: ca.read}
   register: etcd_cluster__ca
   run_once: true

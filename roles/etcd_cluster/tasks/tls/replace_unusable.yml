@@ -8,16 +8,16 @@
   vars:
     etcd_cluster__certificates_only: true
   block:
-    - name: Issue the certificates
+    - name: Issue the certificates, if any are due
       quorum.etcd.role_step: {name: ca.issue, options: {only_unusable: true}}
       register: etcd_cluster__issued
       no_log: true
 
-    - name: Stage and test the changed files
+    - name: Stage and test the changed files, if any
       quorum.etcd.role_step: {name: change.stage_usable_certificates}
       register: etcd_cluster__change
 
-    - name: Restart the members together, because a CA has expired
+    - name: Restart the members together, if a CA has expired
       quorum.etcd.role_step: {name: members.restart_together}
 
     - name: Commit the change

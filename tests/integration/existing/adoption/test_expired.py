@@ -50,7 +50,7 @@ def test_all_certificates_and_no_quorum(tmp_path):
         cause = next(one for one in failures_in(cluster.run("status")) if one["code"] == "certificate_expired")
         assert f"{SSL}/member-node2.pem" in evidence_of(cause)
         preview = day_two.succeeds(cluster, "adopt", "--check", "--diff")
-        assert len(day_two.result_of(preview, "Install the renewed certificates")["diff"]) == 7
+        assert len(day_two.result_of(preview, "Install the renewed certificates, if any")["diff"]) == 7
         assert "PRIVATE KEY" not in str(preview)
         assert (cluster.configuration(), list(cluster.inventory.parent.glob("etcd-ca"))) == (before, [])
         assert follow(cause, cluster.shell, cluster.failures) == ["adopt"]

@@ -68,6 +68,20 @@ def test_a_host_clock_that_is_ahead(site):
     assert [one["member"] for one in found if one["code"] == "clock_skew"] == ["n3"]
 
 
+@pytest.mark.parametrize("days", [-1, 36500])
+def test_a_clock_outside_the_validity_of_the_certificates_gets_no_renewal(site, days):
+    path = "$(python3 -c 'import sitecustomize; print(sitecustomize.__file__)')"
+    site.shell("n3", f"echo 'import time; time.time = lambda now=time.time: now() + {days * 86400}' >> {path}")
+    found = findings_in(site.run("status"))
+    site.shell("n3", f"sed -i '$d' {path}")
+    about_time = [one for one in found if one["code"].startswith(("certificate", "clock"))]
+    assert [(one["code"], one["member"]) for one in about_time] == [
+        ("certificate_unusable", "n3"),
+        ("clock_skew", "n3"),
+    ]
+    assert "rotate_certificates" not in str(found)
+
+
 def test_a_play_gets_the_findings(site):
     def role(entry_point):
         return {"include_role": {"name": "quorum.etcd.etcd_cluster", "tasks_from": entry_point}}

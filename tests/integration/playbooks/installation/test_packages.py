@@ -298,5 +298,5 @@ def restarts_a_program_that_was_replaced_by_hand(host: AptHost) -> None:
     assert BEFORE in words
     host.root(LOWER)
     ended = host.play("restart", "--check", "--diff", etcd_cluster_install_from="present")
-    (written,) = (task.result["diff"] for task in ended if task.name.endswith("Stage and test the changed files"))
+    (written,) = (task.result["diff"] for task in ended if "Stage and test the changed files" in task.name)
     assert 'ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT="2000"' in str(written)

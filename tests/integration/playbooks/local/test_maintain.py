@@ -17,7 +17,7 @@ from etcd_testbed.writer import Writer
 from tests.support import ansible_playbook
 from tests.support.ansible_playbook import TaskEnded
 
-ROOM, DEFRAGMENTATION = "Free database space", "Defragment the members"
+ROOM, DEFRAGMENTATION = "Free database space", "Defragment any members"
 
 
 class Maintenance:

@@ -40,7 +40,9 @@ def test_another_cluster_in_the_group_stops_only_the_runs_that_it_could_affect(e
 @pytest.mark.parametrize(("entry_point", "warnings"), [("remove", []), ("uninstall", []), ("backup", ["4 voters"])])
 def test_a_run_does_not_warn_of_what_it_resolves(entry_point, warnings):
     answer = {**EVEN_SIZE, "members": [member(number) for number in (1, 2, 3, 4)]}
-    assert play("identity.verify", Run(entry_point, member="n4").context(), etcd_cluster_info=answer).warnings == warnings
+    assert (
+        play("identity.verify", Run(entry_point, member="n4").context(), etcd_cluster_info=answer).warnings == warnings
+    )
 
 
 @pytest.mark.parametrize(("entry_point", "warnings"), [("maintain", ["4 voters"]), ("reboot", [])])

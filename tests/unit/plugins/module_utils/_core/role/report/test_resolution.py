@@ -79,7 +79,9 @@ def test_a_removal_reports_exactly_the_findings_that_outlast_it(observed, leavin
 
 
 @pytest.mark.parametrize(
-    ("observed", "name"), [(cluster(*voters(3), dead("m4")), "m9"), (cluster(*voters(3, 2)), "m3")], ids=["typo", "outage"]
+    ("observed", "name"),
+    [(cluster(*voters(3), dead("m4")), "m9"), (cluster(*voters(3, 2)), "m3")],
+    ids=["typo", "outage"],
 )
 def test_a_removal_that_cannot_happen_resolves_nothing(observed, name):
     assert reported(observed, "remove", member=name) == reported(observed, "status")
