@@ -32,7 +32,7 @@ HOSTS = ["n1", "n2", "n3"]
 AROUND = {
     "inventory_hostname": "n1",
     "groups": {"all": HOSTS, "etcd": HOSTS},
-    "ansible_play_batch": HOSTS,
+    **{f"ansible_play_{name}": HOSTS for name in ("hosts_all", "hosts", "batch")},
     "hostvars": {name: {"inventory_dir": "/srv/inventory"} for name in HOSTS},
     "playbook_dir": "/srv/inventory",
     "ansible_inventory_sources": ["/srv/inventory/hosts.yml"],

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A play that gathers facts has dropped a lost host before the role begins. Its advice must still repair the cluster."""
+"""A play that gathers facts drops a lost host before the role begins. The advice must still repair the cluster."""
 
 from __future__ import annotations
 
