@@ -60,6 +60,9 @@ def test_the_printed_steps_remove_a_lost_voter(site):
     assert (summary["quorum"]["voters"], summary["quorum"]["healthy"]) == (3, 3)
     assert [finding for finding in findings_in(site.play("status")) if finding["severity"] == "failure"] == []
 
+    # Between its removal and its join, the two other members tolerate no failure.
+    assert warnings_in(site.play("replace", member="n4")) == []
+
 
 def test_a_recovery_continues_without_the_dropped_host(site):
     site.group = ["n1", "n2"]
