@@ -71,6 +71,7 @@ options:
   replaced_settings:
     description:
       - The flags of another tool's unit that the role is about to replace. They are the old values in RV(host.changes).
+      - If they have the same O(data_dir), they also take the place of O(settings_file) in RV(host.past).
     type: dict
     default: {}
     version_added: 0.2.0
@@ -492,7 +493,7 @@ host:
           returned: always
           sample: /var/lib/etcd
         process_data_dir:
-          description: The data directory of the running process. V(null) if unknown.
+          description: The data directory of the running process. V(null) if unknown, as with a configuration file.
           type: str
           returned: always
           sample: /var/lib/etcd

@@ -14,7 +14,8 @@ import time
 import typing as t
 
 from .._core.config.environment import environment_of, settings_for
-from .._core.config.sources import changed_settings, process_settings
+from .._core.config.sources import CONFIG_FILE, Settings, changed_settings, process_settings
+from .._core.discovery.launch import Launch, settings_without_file
 from .._core.discovery.supervisors import NONE, STATIC_POD, SYSTEMD
 from .._core.discovery.units import hardening_of
 from .._core.state.hosts import DATA
@@ -26,12 +27,11 @@ from .._operations.data.data_dir import has_wal, inspect_data_dir, is_in_use, se
 from .._operations.data.database_file import read_database
 from .._operations.discovery.host_files import read_text
 from .._operations.discovery.schedule import backup_settings
-from .._operations.host.data_paths import DataPaths, configured_data_paths, process_data_paths
 from .._operations.host.disks import find_disks
+from .._operations.host.etcd_process import running_launch
 from .._operations.host.file_facts import CertificateSpec, certificate_due, checksum, expiring, is_usable, text_of
 from .._operations.host.history import read_history
 from .._operations.host.host_files import access_of
-from .._operations.host.proc import environment
 from .._operations.host.programs import Runner, binary_version
 from .._operations.host.service import Service, can_sandbox, find_service
 from .._operations.host.service_environment import marker_variables, outdated, read_environment_file
@@ -133,6 +133,7 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
         params = {**params, "settings_file": _settings_in_use(params["settings_file"], service)}
     # The environment of another tool's process says nothing about the role's settings.
     pid = 0 if params["supervisor"] else service.pid
+    launch = running_launch(pid) if pid else None
     # A unit that has started a container may have no process of its own.
     is_running = bool(service.pid) or (bool(params["supervisor"]) and is_in_use(params["data_dir"]))
     first_start = read_environment_file(params["first_start_file"]) if params["first_start_file"] else {}
@@ -150,9 +151,9 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
             "data_dir": _data_dir(params["data_dir"], params["wal_dir"] or "", is_running=is_running),
             "running": is_running,
             "outdated": outdated(pid, wanted) if pid else [],
-            "changes": _changes(params, pid, release),
+            "changes": _changes(params, launch, release),
             "first_start": _first_start(first_start),
-            "past": _prior_config(params, pid),
+            "past": _prior_config(params, launch),
             "release": release or None,
             "raft_files": _raft_files(params) if params["raft_files"] else None,
         },
@@ -190,7 +191,7 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
         "backups": _backup_job(run, params["backup_timer"], params["backup_dir"]) if params["backup_timer"] else None,
         "jobs": {job["name"]: _named_job(run, job["timer"], job["directory"]) for job in params["jobs"]},
         "expiring": [one for path in params["expiry_files"] for one in _expiring(params, path)],
-        "evidence": _evidence(params, run, service, pid, began) if params["evidence"] else None,
+        "evidence": _evidence(params, run, service, launch, began) if params["evidence"] else None,
     }
 
 
@@ -200,11 +201,14 @@ def _settings_in_use(path: str, service: Service) -> str:
     return next((one for one in files if os.path.basename(one) == os.path.basename(path)), path)
 
 
-def _evidence(params: t.Mapping[str, t.Any], run: Runner, service: Service, pid: int, began: float) -> Result:
+def _evidence(
+    params: t.Mapping[str, t.Any], run: Runner, service: Service, launch: Launch | None, began: float
+) -> Result:
     # Only a diagnosis needs it.
     from .._operations.evidence.collect import Subject, collect_evidence  # pylint: disable=import-outside-toplevel
 
-    settings = process_settings((), _variables(params, pid))
+    current = _current_settings(params, launch)
+    settings = {} if CONFIG_FILE in current else current
     subject = Subject(service, params["data_dir"], params["wal_dir"] or "", settings, params["peer_urls"])
     return dict(collect_evidence(run, params["evidence"], subject, began))
 
@@ -270,18 +274,24 @@ def _dependents(params: t.Mapping[str, t.Any], run: Runner) -> Result:
     return {"dependents": sorted(units), "dependents_recorded": os.path.exists(record_path(supervisor["name"]))}
 
 
-def _variables(params: t.Mapping[str, t.Any], pid: int) -> dict[str, str]:
-    """Those of the process, or else those with which it would start."""
+def _file_settings(params: t.Mapping[str, t.Any]) -> Settings:
     variables = read_environment_file(params["settings_file"]) if params["settings_file"] else {}
-    with contextlib.suppress(FileNotFoundError):
-        variables = environment(pid) if pid else variables
-    return variables
+    return process_settings((), variables)
 
 
-def _changes(params: t.Mapping[str, t.Any], pid: int, release: str) -> Result:
-    variables = _variables(params, pid)
-    is_replaced = params["replaced_settings"] and "QUORUM_ETCD_UNIT" not in variables
-    old = params["replaced_settings"] if is_replaced else process_settings((), variables)
+def _current_settings(params: t.Mapping[str, t.Any], launch: Launch | None) -> Settings:
+    """Those of the process, or else those with which it would start."""
+    return process_settings(launch.arguments, launch.environment) if launch else _file_settings(params)
+
+
+def _replaced_settings(params: t.Mapping[str, t.Any], launch: Launch | None) -> Settings:
+    """What discovery has found for another tool's unit; empty once the role's unit has started the process."""
+    is_own = launch is not None and "QUORUM_ETCD_UNIT" in launch.environment
+    return {} if is_own else dict(params["replaced_settings"])
+
+
+def _changes(params: t.Mapping[str, t.Any], launch: Launch | None, release: str) -> Result:
+    old = _replaced_settings(params, launch) or _current_settings(params, launch)
     return changed_settings(old, settings_for(params["settings"], release)) if old and params["settings"] else {}
 
 
@@ -334,24 +344,37 @@ def _job(run: Runner, timer: str, directory: str) -> Result | None:
     return find_schedule(run, timer, directory)
 
 
-def _prior_config(params: t.Mapping[str, t.Any], pid: int) -> Result:
+def _prior_config(params: t.Mapping[str, t.Any], launch: Launch | None) -> Result:
     """Evidence that the host was configured as a member before."""
-    paths = (
-        configured_data_paths(read_environment_file(params["settings_file"]))
-        if params["settings_file"]
-        else DataPaths()
-    )
-    process = process_data_paths(pid) if pid else DataPaths()
+    data_dir, wal_dir = _directories(_configured_settings(params, launch))
+    process_data_dir, process_wal_dir = _directories(settings_without_file(launch) if launch else {})
     return {
         "files": [path for path in params["member_files"] if os.path.exists(path)],
-        "data_dir": paths.data_dir or None,
-        "process_data_dir": process.data_dir or None,
-        "holds_data": bool(paths.data_dir) and not inspect_data_dir(paths.data_dir).is_vacant,
-        "wal_dir": paths.wal_dir or None,
-        "process_wal_dir": process.wal_dir or None,
-        "holds_log": bool(paths.wal_dir) and has_wal(paths.wal_dir),
+        "data_dir": data_dir or None,
+        "process_data_dir": process_data_dir or None,
+        "holds_data": bool(data_dir) and not inspect_data_dir(data_dir).is_vacant,
+        "wal_dir": wal_dir or None,
+        "process_wal_dir": process_wal_dir or None,
+        "holds_log": bool(wal_dir) and has_wal(wal_dir),
         "unfinished": bool(params["unfinished_file"]) and os.path.exists(params["unfinished_file"]),
     }
+
+
+def _configured_settings(params: t.Mapping[str, t.Any], launch: Launch | None) -> Settings:
+    """Another tool may have a file at the path of the role's, whose values its unit overrides or ignores."""
+    in_file = _file_settings(params)
+    replaced = _replaced_settings(params, launch)
+    is_same_member = replaced.get("data-dir") == os.path.normpath(params["data_dir"])
+    return replaced if in_file and is_same_member else in_file
+
+
+def _directories(settings: Settings) -> tuple[str, str]:
+    """The data directory and the WAL directory; empty if unknown."""
+    data_dir = settings.get("data-dir", "")
+    wal_dir = settings.get("wal-dir", "")
+    if not (data_dir or wal_dir):
+        return "", ""
+    return data_dir and os.path.normpath(data_dir), wal_directory(data_dir, wal_dir)
 
 
 def _data_dir(path: str, wal_dir: str, is_running: bool) -> Result:

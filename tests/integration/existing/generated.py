@@ -71,12 +71,18 @@ SETTINGS = {
     "pre-vote": False,
     "max-wals": 3,
 }
+# The values that must lose against those of the member.
+RIVALS = {"data-dir": "/srv/store/rival", "max-snapshots": 9}
+WINNERS = {"data-dir": "/srv/store/data", "max-snapshots": 4}
 KEYS = ({"key-of-a-future-etcd": True}, {"socket-options": {"reuse-address": True}}, {"Max-Concurrent-Streams": 99})
 
 
 @dataclass
 class Description:
-    """`tls` is empty, `ca_key` if the host has the key of the CA, or `no_ca_key`. `keys` are for the style `config`."""
+    """`tls` is empty, `ca_key` if the host has the key of the CA, or `no_ca_key`. `keys` are for the style `config`.
+
+    With `has_rivals`, the RIVALS are set too, in each place where the style lets etcd or systemd pass over them.
+    """
 
     style: str = "flags"
     unit: str = "etcd"
@@ -88,6 +94,7 @@ class Description:
     service_lines: tuple = ()
     drop_in: tuple = ()
     dependency: str = ""
+    has_rivals: bool = False
 
 
 def random_description(seed):
@@ -105,6 +112,7 @@ def random_description(seed):
         service_lines=tuple(lines[:6]),
         drop_in=tuple(lines[6:]),
         dependency=draw.choice(("Requires", "BindsTo", "PartOf")),
+        has_rivals=True,
     )
 
 
@@ -112,7 +120,7 @@ class Generated(Layout):
     """With a `dependency`, app.service depends on etcd in that way, and web.service requires app.service."""
 
     program_dir = "/opt/store/bin"
-    data_dir = "/srv/store/data"
+    data_dir = WINNERS["data-dir"]
     configuration_dirs = (HOME, "/opt/store")
 
     def __init__(self, hosts, release, description):
@@ -181,12 +189,18 @@ class Generated(Layout):
             "initial-cluster": self.initial_cluster(),
             **({**tls, **{f"peer-{flag}": value for flag, value in tls.items()}} if self.ca else {}),
             **self.description.settings,
+            **(WINNERS if self.description.has_rivals else {}),
         }
 
     def command(self, host, settings):
         """Queues the files that hold the settings, and returns the lines of the unit that start etcd with them."""
         style, variables = self.description.style, environment_file(settings)
         flags = " ".join(f"--{flag}={value}" for flag, value in settings.items())
+        rivals = RIVALS if self.description.has_rivals else {}
+        rival_flags = "".join(f"-{flag} {value} " for flag, value in rivals.items())
+        rival_variables = environment_file(rivals).splitlines()
+        unset = "".join(f"unset {line.partition('=')[0]}\n" for line in rival_variables)
+        flags = rival_flags + flags
         first, _newline, rest = variables.partition("\n")
         files = {
             "file": {f"{HOME}/settings": variables},
@@ -196,22 +210,26 @@ class Generated(Layout):
                 f"{HOME}/settings": variables,
                 SCRIPT: f'#!/bin/sh\nset -a\n. {HOME}/settings\nexec {BINARY} "$@"\n',
             },
-            "opaque": {SCRIPT: f'#!/bin/bash\nif true; then ARGS=({flags}); fi\n{BINARY} "${{ARGS[@]}}"\n'},
+            "opaque": {SCRIPT: f'#!/bin/bash\n{unset}if true; then ARGS=({flags}); fi\n{BINARY} "${{ARGS[@]}}"\n'},
         }
         for path, text in files.get(style, {}).items():
             host.file(path, text, mode="0755" if path == SCRIPT else "0644")
         notify = "Type=notify"
-        return {
+        lines = {
             "flags": [notify, f"ExecStart={BINARY} {flags}"],
             "variables": [*(f"Environment={line}" for line in variables.splitlines()), f"ExecStart={BINARY}"],
             "file": [notify, f"EnvironmentFile={HOME}/settings", f"ExecStart={BINARY}"],
             "glob": [notify, f"EnvironmentFile={HOME}/*.env", f"ExecStart={BINARY}"],
-            "config": [notify, f"ExecStart={BINARY} --config-file {HOME}/store.yml"],
+            "config": [notify, f"ExecStart={BINARY} {rival_flags}--config-file {HOME}/store.yml"],
             "shell": [f"ExecStart=/bin/sh -c 'GOMEMLIMIT=2GiB {BINARY} {flags}'"],
             "script": [notify, f"ExecStart={SCRIPT}"],
             "opaque": [f"ExecStart={SCRIPT}"],
             "launcher": [notify, f"ExecStart=/usr/bin/nice -n 1 {BINARY} {flags}"],
         }[style]
+        # etcd exits if it gets a flag and its variable.
+        if style in ("flags", "shell", "launcher"):
+            return lines
+        return [*(f"Environment={line}" for line in rival_variables), *lines]
 
     def document(self, settings):
         document = {flag: value for flag, value in settings.items() if not flag.endswith(TLS_FLAGS)}

@@ -12,10 +12,10 @@ import time
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.lookup.backup_program import program
+from ansible_collections.quorum.etcd.plugins.module_utils._core.config.sources import process_settings
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.pki.x509 import read_certificate
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import write_record
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.data_paths import configured_data_paths
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.file_facts import (
     CertificateSpec,
     certificate_due,
@@ -120,4 +120,4 @@ def test_every_environment_variable_is_read(host, name):
 
 
 def test_data_directory_is_found_in_the_settings(host):
-    assert configured_data_paths(read_environment_file(str(host / "etcd.env"))).data_dir == "/var/lib/etcd/data"
+    assert process_settings((), read_environment_file(str(host / "etcd.env")))["data-dir"] == "/var/lib/etcd/data"

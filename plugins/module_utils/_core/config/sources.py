@@ -11,11 +11,18 @@ import re
 import typing as t
 
 from . import flags
-from .environment import text_of
+from .environment import parse_feature_gates, text_of
 
 Settings = t.Dict[str, str]
 
 CONFIG_FILE = "config-file"
+_VARIABLE = re.compile("ETCD_[A-Z][A-Z0-9_]*")
+# Besides `flags.BOOLEAN`, these take no value. etcd ignores all but the first two (server/etcdmain/config.go ignored).
+_OTHER_SWITCHES = (
+    *("debug", "version", "cluster-active-size", "cluster-remove-delay", "cluster-sync-interval", "config", "force"),
+    *("max-result-buffer", "max-retry-attempts", "peer-election-timeout", "peer-heartbeat-interval", "retry-interval"),
+    *("snapshot", "v", "vv"),
+)
 _TLS_KEYS = ("auto-tls", "cert-file", "client-cert-auth", "client-cert-file", "client-key-file", "key-file")
 # The keys of a configuration file that differ from their flags (server/embed/config.go configYAML).
 _FLAG_OF_KEY = {
@@ -38,18 +45,68 @@ _ASSIGNMENT = re.compile(
 
 
 def process_settings(arguments: t.Sequence[str], environment: t.Mapping[str, str]) -> Settings:
-    """The flags of a process. Arguments override variables. If CONFIG_FILE is among them, etcd ignores the rest."""
-    variables = {flags.flag_name(name): value for name, value in environment.items() if re.match("ETCD_[A-Z]", name)}
-    return {name: value for name, value in {**variables, **dict(_flags(arguments))}.items() if value}
+    """Returns the flags that take effect. With a configuration file, that is only CONFIG_FILE."""
+    supplied = supplied_settings(arguments, environment)
+    if CONFIG_FILE in supplied:
+        return {CONFIG_FILE: supplied[CONFIG_FILE]}
+    return supplied
+
+
+def supplied_settings(arguments: t.Sequence[str], environment: t.Mapping[str, str]) -> Settings:
+    """Returns the flags in the arguments and variables, even if etcd ignores them. An empty value is unset.
+
+    An argument comes before its variable, although etcd starts with both only for CONFIG_FILE.
+    """
+    variables = {flag_of_variable(name): value for name, value in environment.items() if flag_of_variable(name)}
+    given = _argument_settings(arguments)
+    if not given.get(CONFIG_FILE):
+        given.pop(CONFIG_FILE, None)
+    return {name: value for name, value in {**variables, **given}.items() if value}
+
+
+def conflicting_variables(arguments: t.Sequence[str], environment: t.Mapping[str, str]) -> list[str]:
+    """Returns the variables, even empty ones, that repeat an argument. etcd then exits (pkg/flags verifyEnv)."""
+    if CONFIG_FILE in supplied_settings(arguments, environment):
+        return []
+    given = _argument_settings(arguments)
+    return sorted(name for name in environment if flag_of_variable(name) in given)
+
+
+def flag_of_variable(name: str) -> str:
+    """Returns the flag that a variable would set; empty unless it is spelled as etcd requires."""
+    return flags.flag_name(name) if _VARIABLE.fullmatch(name) else ""
+
+
+def _argument_settings(arguments: t.Sequence[str]) -> Settings:
+    """Returns the value of each flag. The last one counts, but feature gates add up."""
+    found: Settings = {}
+    for name, value in _flags(arguments):
+        if name == flags.FEATURE_GATES and name in found:
+            gates = dict(parse_feature_gates(f"{found[name]},{value}"))
+            found[name] = ",".join(f"{feature}={switch}" for feature, switch in gates.items())
+        else:
+            found[name] = value
+    return found
 
 
 def _flags(arguments: t.Sequence[str]) -> t.Iterator[tuple[str, str]]:
-    """Go accepts one or two dashes, and takes a value from the next argument unless the flag is a boolean."""
+    """Yields each flag and its value. Go accepts one or two dashes, and stops at the first other word."""
     words = list(arguments)
     while words and re.match("--?[^-]", words[0]):
         name, equals, value = words.pop(0).lstrip("-").partition("=")
-        is_switch = name in flags.BOOLEAN or not words or words[0].startswith("--")
-        yield name, value if equals else "true" if is_switch else words.pop(0)
+        if equals:
+            yield name, value
+        elif words and _takes_value(name, words[0]):
+            yield name, words.pop(0)
+        else:
+            yield name, "true"
+
+
+def _takes_value(name: str, next_word: str) -> bool:
+    """Returns whether the next word is the flag's value. That is a guess for a flag of a newer etcd."""
+    if name in flags.BOOLEAN or name in _OTHER_SWITCHES:
+        return False
+    return name in flags.FLAGS or not next_word.startswith("--")
 
 
 def file_settings(document: t.Mapping[t.Any, t.Any]) -> Settings:

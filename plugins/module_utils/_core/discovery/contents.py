@@ -16,7 +16,7 @@ import typing as t
 from ..config import flags
 from ..config.architecture import UNSUPPORTED_ARCH
 from ..config.environment import is_one_line
-from ..config.sources import CONFIG_FILE, process_settings
+from ..config.sources import CONFIG_FILE, flag_of_variable, process_settings, supplied_settings
 from .files import Files
 from .instance import Instance
 from .launch import given_settings
@@ -111,7 +111,7 @@ def _other_variables(instance: Instance) -> dict[str, str]:
     return {
         name: value
         for name, value in launch.environment.items()
-        if not (name.startswith("ETCD_") and flags.flag_name(name) in flags.FLAGS)
+        if flag_of_variable(name) not in flags.FLAGS
         if name and (instance.start or not _AMBIENT.fullmatch(name))
     }
 
@@ -157,7 +157,6 @@ def _unused_settings(instance: Instance, files: Files, known: t.Container[str] |
     given = given_settings(instance.launch, files.load)
     ignored = {name for name in given if name in flags.FLAGS and known is not None and name not in known}
     if CONFIG_FILE in given:
-        ignored |= set(process_settings(instance.launch.arguments, instance.launch.environment)) & set(
-            flags.FLAGS
-        ) - set(given)
+        supplied = supplied_settings(instance.launch.arguments, instance.launch.environment)
+        ignored.update(name for name in supplied if name in flags.FLAGS and name not in given)
     return (f"the setting {name}, which etcd ignores now" for name in sorted(ignored))

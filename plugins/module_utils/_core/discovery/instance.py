@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..config.sources import Settings, process_settings
+from ..config.sources import Settings, conflicting_variables, supplied_settings
 from ..state.peer_urls import WILDCARD_ADDRESSES
 from .evidence import Neighbor, Process, companions, may_start_member, runs
 from .files import Files, NotUnderstood, WouldNotStart
@@ -110,7 +110,9 @@ def _with_settings(instance: Instance, files: Files) -> Instance:
         settings = effective_settings(instance.launch, files.load)
     except NotUnderstood as error:
         return instance._replace(problem=str(error), start_problem=str(error))
-    return instance._replace(settings=settings, next_settings=settings)
+    conflicts = conflicting_variables(instance.launch.arguments, instance.launch.environment)
+    start_problem = f"etcd exits if a flag is also set as a variable: {', '.join(conflicts)}" if conflicts else ""
+    return instance._replace(settings=settings, next_settings=settings, start_problem=start_problem)
 
 
 def _of_unit(unit: Unit, files: Files) -> Instance:
@@ -214,7 +216,7 @@ def _joined(configured: Instance, running: Instance, process: Process, host: Hos
 
 def _forced(unit: Unit, settings: Settings, files: Files) -> Settings:
     """The next settings of a script are unknown, but it would pass on force-new-cluster from its environment."""
-    value = process_settings((), readable_variables(unit, files)).get("force-new-cluster")
+    value = supplied_settings((), readable_variables(unit, files)).get("force-new-cluster")
     return {**settings, "force-new-cluster": value} if value else {}
 
 

@@ -61,6 +61,14 @@ def effective_settings(launch: Launch, load: Loader) -> Settings:
     }
 
 
+def settings_without_file(launch: Launch) -> Settings:
+    """Returns `effective_settings` for a caller that cannot parse a configuration file; empty if there is one."""
+    try:
+        return effective_settings(launch, lambda _path: None)
+    except NotUnderstood:
+        return {}
+
+
 def given_settings(launch: Launch, load: Loader) -> Settings:
     """Everything that etcd is given, including names that are not flags. Raises NotUnderstood."""
     found = process_settings(launch.arguments, launch.environment)

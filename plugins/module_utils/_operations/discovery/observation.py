@@ -16,10 +16,11 @@ from ..._core.discovery.instance import Host
 from ..._core.discovery.origins import DISTRIBUTIONS
 from ..._core.discovery.pods import may_run_etcd
 from ..data.data_dir import is_in_use
+from ..host.proc import control_group
 from ..host.programs import Runner
 from .configuration import etcd_units, manifests
 from .host_files import read_text
-from .processes import all_processes, control_group, etcd_processes, has_exited, with_container
+from .processes import all_processes, etcd_processes, has_exited, with_container
 
 
 def observe_host(run: Runner, files: Files, service: str) -> Host:

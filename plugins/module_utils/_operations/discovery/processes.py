@@ -12,26 +12,16 @@ import os
 import re
 import typing as t
 
-from ..._core.config.sources import process_settings
+from ..._core.config.sources import CONFIG_FILE, process_settings
 from ..._core.discovery.containers import ENGINES, Container, is_engine
-from ..._core.discovery.evidence import Neighbor, Process, service_of
-from ..._core.discovery.launch import Launch, is_server
-from ..._core.discovery.mounts import host_directories
-from ..host.proc import command_line, environment, proc_text, read_proc
+from ..._core.discovery.evidence import Neighbor, Process
+from ..._core.discovery.launch import is_server
+from ..host.etcd_process import launch_of, open_data_dir
+from ..host.proc import command_line, control_group, former_path, link_target, pids_of, proc_text, read_proc
 from ..host.programs import Runner
 from ..host.throwaway import UNREACHABLE_URL
 
 _ENGINE_SECONDS = "10"
-
-
-def pids_of(accepts: t.Callable[[t.Sequence[str]], bool]) -> list[int]:
-    """The processes whose command line is accepted."""
-    found = []
-    for pid in map(int, filter(str.isdecimal, os.listdir("/proc"))):
-        with contextlib.suppress(OSError):
-            command = command_line(pid)
-            found += [pid] if command and accepts(command) else []
-    return found
 
 
 def all_processes() -> list[Neighbor]:
@@ -42,12 +32,6 @@ def all_processes() -> list[Neighbor]:
             command = tuple(command_line(pid))
             found += [Neighbor(pid, control_group(pid), command)] if command else []
     return found
-
-
-def control_group(pid: int) -> str:
-    """The path in the hierarchy that systemd uses. Raises OSError."""
-    groups = dict(re.findall(r"(?m)^\d+:([^:]*):(.*)$", proc_text(pid, "cgroup")))
-    return str(groups.get("name=systemd", groups.get("", "")))
 
 
 def etcd_processes(processes: t.Iterable[Neighbor]) -> list[Process]:
@@ -83,16 +67,6 @@ def with_container(process: Process, programs: t.Iterable[str], run: Runner) -> 
     return process
 
 
-def with_servers(main: int) -> list[int]:
-    """A service's main process, which may be a script, and the etcd processes of that service."""
-    found = [main]
-    for pid in pids_of(is_server):
-        with contextlib.suppress(OSError):
-            group = control_group(main)
-            found += [pid] if service_of(group) and control_group(pid) == group else []
-    return found
-
-
 def database_holder(data_dir: str) -> int:
     """The etcd process that has the database open, or 0."""
     for pid in pids_of(is_server):
@@ -115,34 +89,15 @@ def _has_open(pid: int, file: os.stat_result) -> bool:
 
 def _process(found: Neighbor) -> Process:
     pid = found.pid
-    mounts = host_directories(proc_text(pid, "mountinfo"), proc_text(os.getpid(), "mountinfo"))
-    launch = Launch(found.command[1:], environment(pid), _former_path(pid, "cwd"), mounts)
-    database = _open_data_dir(pid) if "config-file" in process_settings(launch.arguments, launch.environment) else ""
+    launch = launch_of(pid)
+    has_file = CONFIG_FILE in process_settings(launch.arguments, launch.environment)
+    database = open_data_dir(pid) if has_file else ""
     return Process(
         pid,
         uid=int(re.findall(r"(?m)^Uid:\s*(\d+)", proc_text(pid, "status"))[0]),
         group=found.group,
-        binary=launch.host_path(_former_path(pid, "exe")),
+        binary=launch.host_path(former_path(pid, "exe")),
         launch=launch,
         data_dir=database and launch.host_path(database),
-        shares_network=_link(pid, "ns/net") == os.readlink("/proc/self/ns/net"),
+        shares_network=link_target(pid, "ns/net") == os.readlink("/proc/self/ns/net"),
     )
-
-
-def _open_data_dir(pid: int) -> str:
-    """The data directory whose database the process has open; empty if there is none yet."""
-    for descriptor in read_proc(pid, lambda: os.listdir(f"/proc/{pid}/fd")):
-        with contextlib.suppress(FileNotFoundError):
-            found = re.fullmatch(r"(.*)/member/snap/db( [(]deleted[)])?", _link(pid, f"fd/{descriptor}"))
-            if found:
-                return found[1]
-    return ""
-
-
-def _former_path(pid: int, name: str) -> str:
-    """The target of a link, even if that was deleted."""
-    return re.sub(r" \(deleted\)$", "", _link(pid, name))
-
-
-def _link(pid: int, name: str) -> str:
-    return read_proc(pid, lambda: os.readlink(f"/proc/{pid}/{name}"))

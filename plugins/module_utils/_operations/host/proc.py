@@ -10,6 +10,7 @@ from __future__ import annotations
 import contextlib
 import functools
 import os
+import re
 import time
 import typing as t
 
@@ -54,13 +55,39 @@ def command_line(pid: int) -> list[str]:
 
 
 def environment(pid: int) -> dict[str, str]:
+    """If a variable occurs twice, the first counts, as in Go."""
     entries = read_proc(pid, lambda: _content(f"/proc/{pid}/environ")).decode("utf-8", "replace").split("\0")
-    return {name: value for name, _equals, value in (entry.partition("=") for entry in entries)}
+    return {name: value for name, _equals, value in (entry.partition("=") for entry in reversed(entries))}
 
 
 def proc_text(pid: int, name: str) -> str:
     with open(f"/proc/{pid}/{name}", encoding="utf-8", errors="replace") as file:
         return file.read()
+
+
+def pids_of(accepts: t.Callable[[t.Sequence[str]], bool]) -> list[int]:
+    """The processes whose command line is accepted."""
+    found = []
+    for pid in map(int, filter(str.isdecimal, os.listdir("/proc"))):
+        with contextlib.suppress(OSError):
+            command = command_line(pid)
+            found += [pid] if command and accepts(command) else []
+    return found
+
+
+def control_group(pid: int) -> str:
+    """The path in the hierarchy that systemd uses. Raises OSError."""
+    groups = dict(re.findall(r"(?m)^\d+:([^:]*):(.*)$", proc_text(pid, "cgroup")))
+    return str(groups.get("name=systemd", groups.get("", "")))
+
+
+def link_target(pid: int, name: str) -> str:
+    return read_proc(pid, lambda: os.readlink(f"/proc/{pid}/{name}"))
+
+
+def former_path(pid: int, name: str) -> str:
+    """The target of a link, even if that was deleted."""
+    return re.sub(r" \(deleted\)$", "", link_target(pid, name))
 
 
 def open_files(pid: int) -> set[str]:

@@ -25,7 +25,7 @@ from ..cluster.observe import observe
 from ..cluster.startup import wait_for_response
 from ..cluster.waiting import Clock
 from ..data.data_dir import inspect_data_dir
-from ..host.data_paths import process_data_paths
+from ..host.etcd_process import running_settings
 from ..host.programs import Runner
 from ..host.service import find_service
 from .apply import Outcome, apply
@@ -164,9 +164,9 @@ def roll_back(
 def running_member(run: Runner, unit: str) -> int:
     """Returns the ID of the member that a unit runs; 0 if it runs none or permission is denied."""
     try:
-        paths = process_data_paths(find_service(run, unit).pid)
+        settings = running_settings(find_service(run, unit).pid)
     except OSError:
         return 0
-    if not paths.data_dir:
+    if not settings:
         return 0
-    return inspect_data_dir(paths.data_dir, paths.wal_dir).member_id
+    return inspect_data_dir(settings["data-dir"], settings.get("wal-dir", "")).member_id

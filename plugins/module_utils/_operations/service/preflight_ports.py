@@ -17,7 +17,7 @@ import typing as t
 
 from ..._core.service.listen_addresses import ListenAddress, bind_ip, listen_addresses
 from ..._core.service.preflight import PreflightFailed, correction
-from ..discovery.processes import with_servers
+from ..host.etcd_process import with_servers
 from ..host.proc import open_files
 
 _TCP_LISTEN = "0A"

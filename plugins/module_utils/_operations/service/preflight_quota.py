@@ -10,18 +10,20 @@ from __future__ import annotations
 import os
 import typing as t
 
+from ..._core.config.environment import environment_of
 from ..._core.service.preflight import QUOTA, check_quota
 from ..._formats.bbolt.database import InvalidDatabase, newest_meta
-from ..host.service_environment import outdated, read_environment_file
+from ..host.etcd_process import running_settings
+from ..host.service_environment import read_environment_file
 
 
 def check_changed_quota(settings: t.Mapping[str, str], pid: int, live_files: t.Sequence[str]) -> None:
     """Raises PreflightFailed. The current quota is that of the process `pid`, or else that in `live_files`."""
     if pid:
-        is_changed = QUOTA in outdated(pid, settings)
+        live = environment_of(running_settings(pid))
     else:
         live = {name: value for path in live_files for name, value in read_environment_file(path).items()}
-        is_changed = live.get(QUOTA) != settings.get(QUOTA)
+    is_changed = live.get(QUOTA) != settings.get(QUOTA)
     if is_changed and settings.get("ETCD_DATA_DIR"):
         check_quota(settings, _database_size(settings["ETCD_DATA_DIR"]))
 

@@ -16,9 +16,10 @@ import typing as t
 
 from ..._client.errors import RESTART_FAILED, EtcdError
 from ..._core.discovery.pods import parked_path
-from ..discovery.processes import database_holder, pids_of
+from ..discovery.processes import database_holder
 from ..host.atomic import rename
 from ..host.host_files import Access, File, ensure_files
+from ..host.proc import pids_of
 from ..host.service import Service
 
 _POLL_SECONDS = 0.1

@@ -14,7 +14,7 @@ import pytest
 from tests.integration.existing import day_two
 from tests.integration.existing.cluster import origin
 from tests.integration.existing.effective import effective, files_and_process, lost
-from tests.integration.existing.generated import STYLES, random_description
+from tests.integration.existing.generated import RIVALS, STYLES, WINNERS, random_description
 from tests.support.site import codes
 from tests.support.variants import sample
 
@@ -54,11 +54,19 @@ def attempt(cluster, state, playbook, **variables):
     return codes(failures)
 
 
+def assert_winners(cluster):
+    """etcd runs with the values that win against the rivals, and no playbook has used the rival directory."""
+    used = effective(cluster)
+    assert {name: used[name] for name in WINNERS} == {name: {str(value)} for name, value in WINNERS.items()}
+    cluster.shell("node1", f"test ! -e {RIVALS['data-dir']}")
+
+
 @pytest.mark.parametrize(("seed", "state"), CASES)
 def test_a_run_keeps_lists_or_refuses(seed, state, tmp_path):
     described = random_description(seed)
     with origin("generated", tmp_path, size=1, description=described) as cluster:
         cluster.put("kept", "yes")
+        assert_winners(cluster)
         snapshot, files = day_two.back_up(cluster), cluster.configuration()
         refused = attempt(cluster, state, "restore", restore_from=snapshot, forget="etcd")
         assert refused == ({"not_understood"} if (described.style, state) == ("opaque", "stopped") else set())
@@ -70,3 +78,4 @@ def test_a_run_keeps_lists_or_refuses(seed, state, tmp_path):
         if not refused:
             assert day_two.changes(day_two.succeeds(cluster, "deploy")) == []
         assert cluster.get("kept") == "yes"
+        assert_winners(cluster)

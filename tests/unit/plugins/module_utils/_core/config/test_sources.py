@@ -9,6 +9,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.flags import FLAGS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.sources import (
     changed_settings,
+    conflicting_variables,
     file_settings,
     parse_environment_file,
     process_settings,
@@ -25,6 +26,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.config.sources i
         (["--quota-backend-bytes", "-1"], {"quota-backend-bytes": "-1"}),
         (["--client-cert-auth", "-name", "a"], {"client-cert-auth": "true", "name": "a"}),
         (["--debug", "--name", "a", "--other"], {"debug": "true", "name": "a", "other": "true"}),
+        (["-debug", "-force", "-name", "a"], {"debug": "true", "force": "true", "name": "a"}),
+        (["--name", "--data-dir=/d"], {"name": "--data-dir=/d"}),
+        (["--flag-of-a-newer-etcd", "a"], {"flag-of-a-newer-etcd": "a"}),
+        (["--feature-gates=A=true,B=true", "--feature-gates=A=false"], {"feature-gates": "A=false,B=true"}),
         # Go stops at the first word that is not a flag.
         (["--pre-vote", "false", "--name=a"], {"pre-vote": "true"}),
         (["--", "--name=a"], {}),
@@ -37,6 +42,29 @@ def test_arguments_are_read_as_go_reads_them(arguments, expected):
 def test_arguments_override_variables_and_empty_ones_are_unset():
     environment = {"ETCD_NAME": "a", "ETCD_DATA_DIR": "/d", "ETCD_CORS": "", "ETCDCTL_CERT": "/c", "NAME": "x"}
     assert process_settings(["--name=b"], environment) == {"name": "b", "data-dir": "/d"}
+
+
+def test_a_variable_counts_only_in_the_spelling_of_etcd():
+    assert process_settings([], {"ETCD_Name": "a", "ETCD_DATA-DIR": "/d", "etcd_cors": "*"}) == {}
+
+
+@pytest.mark.parametrize(
+    ("arguments", "variable", "expected"),
+    [
+        ([], "/v", "/v"),
+        (["--config-file=/a"], "/v", "/a"),
+        (["--config-file=/a"], "", "/a"),
+        (["-config-file="], "/v", "/v"),
+    ],
+)
+def test_a_configuration_file_leaves_no_other_setting_and_no_conflict(arguments, variable, expected):
+    given = (["--name=a", *arguments], {"ETCD_NAME": "b", "ETCD_CONFIG_FILE": variable})
+    assert (process_settings(*given), conflicting_variables(*given)) == ({"config-file": expected}, [])
+
+
+def test_a_variable_conflicts_with_its_flag_even_if_one_is_empty():
+    environment = {"ETCD_NAME": "", "ETCD_WAL_DIR": "/w", "ETCD_DATA_DIR": "/d", "NAME": "a"}
+    assert conflicting_variables(["-name", "a", "--wal-dir="], environment) == ["ETCD_NAME", "ETCD_WAL_DIR"]
 
 
 def test_a_configuration_file_is_converted_to_flags():

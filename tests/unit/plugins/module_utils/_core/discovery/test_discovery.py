@@ -20,6 +20,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.launch
     effective_settings,
     is_server,
     server_command,
+    settings_without_file,
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.mounts import host_directories
 from ansible_collections.quorum.etcd.plugins.module_utils._core.discovery.origins import DISTRIBUTIONS, key_paths
@@ -109,6 +110,17 @@ def test_a_configuration_file_replaces_all_other_settings():
         "config-file": "/host/c.yml",
         "data-dir": "/host/file.etcd",
     }
+
+
+def test_without_a_parser_only_the_settings_of_a_configuration_file_are_unknown():
+    assert settings_without_file(Launch(("--name=a",))) == {"name": "a", "data-dir": "/a.etcd"}
+    assert settings_without_file(Launch(("--name=a", "--config-file=/c"))) == {}
+
+
+@pytest.mark.parametrize(("variable", "would_start"), [("ETCD_DATA_DIR", False), ("ETCD_WAL_DIR", True)])
+def test_a_unit_that_sets_a_flag_and_its_variable_would_not_start(variable, would_start):
+    (found,) = instances(units=[unit(environment={variable: "/other"})])
+    assert (found.data_dir, not found.start_problem) == ("/next", would_start)
 
 
 def test_container_paths_are_resolved_through_the_mount_tables():

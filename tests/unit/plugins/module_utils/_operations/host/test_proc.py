@@ -11,10 +11,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.data_paths import (
-    DataPaths,
-    process_data_paths,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.etcd_process import running_settings
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.proc import read_proc
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service_environment import (
     marker_variables,
@@ -32,7 +29,7 @@ def test_exiting_process_counts_as_exited_whatever_the_kernel_reports(process, e
     os.waitid(os.P_PID, process.pid, os.WEXITED | os.WNOWAIT)
     with pytest.raises(FileNotFoundError):
         read_proc(process.pid, read)
-    assert (marker_variables(process.pid), process_data_paths(process.pid)) == ({}, DataPaths())
+    assert (marker_variables(process.pid), running_settings(process.pid)) == ({}, {})
 
 
 @pytest.mark.parametrize(("then", "is_readable"), [("sleep 0.1; exec sleep 60", True), ("read line", False)])

@@ -11,10 +11,7 @@ import subprocess
 import sys
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.data_paths import (
-    DataPaths,
-    process_data_paths,
-)
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.etcd_process import running_settings
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.service_environment import (
     marker_variables,
     outdated,
@@ -57,7 +54,7 @@ def test_exited_process_is_not_outdated():
         ended.wait()
     assert outdated(ended.pid, {"ETCD_NAME": "n1"}) == []
     assert marker_variables(ended.pid) == {}
-    assert process_data_paths(ended.pid) == DataPaths()
+    assert running_settings(ended.pid) == {}
 
 
 def test_environment_file_is_parsed_like_systemd(tmp_path):

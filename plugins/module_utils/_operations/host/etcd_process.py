@@ -1,0 +1,76 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Reads how a running etcd was started. The rules in `_core/discovery/launch.py` derive its settings from that."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import re
+
+from ..._core.config.sources import Settings
+from ..._core.discovery.evidence import service_of
+from ..._core.discovery.launch import Launch, is_server, settings_without_file
+from ..._core.discovery.mounts import host_directories
+from .proc import command_line, control_group, environment, former_path, open_files, pids_of, proc_text
+
+_DATABASE = re.compile(r"(.*)/member/snap/db( [(]deleted[)])?")
+
+
+def launch_of(pid: int) -> Launch:
+    """Returns how a process was started. Raises FileNotFoundError if it has exited, or another OSError."""
+    variables = environment(pid)
+    arguments = tuple(command_line(pid)[1:])
+    directory = former_path(pid, "cwd")
+    try:
+        mounts = host_directories(proc_text(pid, "mountinfo"), proc_text(os.getpid(), "mountinfo"))
+    except OSError:
+        # The kernel reports an exit with various errors here. This raises the usual one.
+        former_path(pid, "cwd")
+        raise
+    return Launch(arguments, variables, directory, mounts)
+
+
+def running_launch(main: int) -> Launch | None:
+    """Returns how the etcd of the service with this main process was started; None if none runs. Raises OSError."""
+    try:
+        pid = _server_of(main)
+        return launch_of(pid) if pid else None
+    except FileNotFoundError:
+        return None
+
+
+def running_settings(main: int) -> Settings:
+    """Returns the effective settings of the etcd in the service with this main process. Raises OSError.
+
+    They are empty if no etcd runs, or if they are in a configuration file, which only discovery can parse.
+    """
+    launch = running_launch(main)
+    return settings_without_file(launch) if launch else {}
+
+
+def _server_of(main: int) -> int:
+    """Returns the etcd process of a service, or 0. A script's own arguments and variables may not be those of etcd."""
+    if is_server(command_line(main)) or open_data_dir(main):
+        return main
+    servers = with_servers(main)[1:]
+    return servers[0] if len(servers) == 1 else 0
+
+
+def with_servers(main: int) -> list[int]:
+    """A service's main process, which may be a script, and the etcd processes of that service."""
+    found = [main]
+    for pid in pids_of(is_server):
+        with contextlib.suppress(OSError):
+            group = control_group(main)
+            found += [pid] if service_of(group) and control_group(pid) == group else []
+    return found
+
+
+def open_data_dir(pid: int) -> str:
+    """Returns the data directory whose database the process has open; empty if there is none yet."""
+    matches = map(_DATABASE.fullmatch, sorted(open_files(pid)))
+    return next((match[1] for match in matches if match), "")
