@@ -782,7 +782,8 @@ history:
   description: What the host remembers about its cluster. V(null) without O(history_file).
   type: dict
   returned: success
-  sample: {record: null, error: null, unit_name: orders, set_aside_ids: [], revision: 42, lost_votes: []}
+  sample:
+    {record: null, error: null, unit_name: orders, set_aside_ids: [], revision: 42, lost_votes: [], snapshot_voters: []}
   version_added: 0.3.0
   contains:
     record:
@@ -856,12 +857,21 @@ history:
       sample: 42
     lost_votes:
       description: The IDs of the members that the database lists as voting members, but as learners in Raft's
-        configuration. etcd 3.7 does not keep that configuration up to date.
+        configuration, unless the Raft snapshot or the WAL shows their promotion. etcd 3.7 does not keep that
+        configuration up to date.
       type: list
       elements: str
       returned: success
       sample: []
       version_added: 0.5.0
+    snapshot_voters:
+      description: The IDs of the voters in the newest Raft snapshot; empty if there is none. V(null) if it is
+        unreadable, or if the WAL is needed to check RV(history.lost_votes) and is unreadable.
+      type: list
+      elements: str
+      returned: success
+      sample: []
+      version_added: 0.6.0
 set_aside:
   description: The directories in which restores have kept the previous data.
   type: list

@@ -25,6 +25,7 @@ from .._formats.pki.pem import certificates_only
 from .._operations.cluster.exceptions import Refused
 from .._operations.data.data_dir import has_wal, inspect_data_dir, is_in_use, set_aside, wal_directory
 from .._operations.data.database_file import read_database
+from .._operations.data.raft_votes import read_votes
 from .._operations.discovery.host_files import read_text
 from .._operations.discovery.schedule import backup_settings
 from .._operations.host.disks import find_disks
@@ -225,10 +226,12 @@ def _hardening(params: t.Mapping[str, t.Any]) -> Result:
 def _history(params: t.Mapping[str, t.Any]) -> Result:
     found = read_history(params["history_file"], _unit_file(params), params["data_dir"], params["wal_dir"] or "")
     database = read_database(params["data_dir"])
+    votes = read_votes(params["data_dir"], params["wal_dir"] or "", database.lost_votes if database else ())
     return {
         **found,
         "revision": database.revision if database else None,
-        "lost_votes": [hex_id(member_id) for member_id in database.lost_votes] if database else [],
+        "lost_votes": list(map(hex_id, votes.lost)),
+        "snapshot_voters": None if votes.snapshot_voters is None else list(map(hex_id, votes.snapshot_voters)),
     }
 
 

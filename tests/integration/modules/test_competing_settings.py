@@ -35,7 +35,7 @@ class Case(t.NamedTuple):
     """`document` is the content of used.yml. Paths are relative to the working directory."""
 
     arguments: str = ""
-    variables: dict = {}
+    variables: t.Mapping[str, str] = {}
     document: dict | None = None
     data_dir: str = "winner"
     wal_dir: str = ""

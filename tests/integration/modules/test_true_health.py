@@ -8,11 +8,13 @@ from __future__ import annotations
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.cluster.endpoint_pool import EndpointPool
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.database_file import read_database
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.raft_votes import read_votes
 
 from etcd_testbed import Cluster, Member, waiting
 from etcd_testbed.gateway import GatewayError
 from tests.support.differences import on_releases, one_of_each_minor
 from tests.support.next_steps import options_in, step_of
+from tests.support.raft_log import CATCH_UP_BY_SNAPSHOT, fill_log
 from tests.support.tested_releases import ETCD_3_6
 
 from .driver import ensure, join, run_main, untouched, writable
@@ -57,6 +59,36 @@ def rebuild(cluster: Cluster, member: Member) -> None:
     join(cluster, member)
 
 
+def stored_votes(member: Member) -> tuple[int, ...]:
+    return read_votes(str(member.data_dir), "", read_database(str(member.data_dir)).lost_votes).lost
+
+
+@pytest.mark.expensive
+@pytest.mark.parametrize("version", one_of_each_minor("3.5"))
+def test_the_outdated_database_of_a_voter_that_returns_by_snapshot_costs_no_vote(version):
+    catch_up = {"snapshot_count": 100, "experimental_snapshot_catchup_entries": 5}
+    with Cluster(
+        3, version=version, strict=False, flags=catch_up if version < "3.6" else CATCH_UP_BY_SNAPSHOT
+    ) as cluster:
+        returning, other = cluster.followers
+        promoted = cluster.spare()
+        promoted.join(learner=True)
+        waiting.until("the learner", lambda: None if len(returning.own_list()) == 4 else "it is not listed")
+        returning.stop()
+        waiting.for_answer("the promotion", lambda: cluster.leader.gateway.member_promote(promoted.member_id))
+        fill_log(cluster)
+        for _start in range(2):
+            returning.restart()
+            returning.stop()
+            assert read_database(str(returning.data_dir)).lost_votes == (promoted.member_id,)
+            assert stored_votes(returning) == ()
+
+        returning.restart()
+        cluster.leader.gateway.move_leader(returning.member_id)
+        other.stop()
+        returning.gateway.put("key", "value")
+
+
 @pytest.mark.follows("not_a_voter")
 @pytest.mark.parametrize("version", on_releases([ETCD_3_6]))
 @pytest.mark.etcd(size=2, strict=False)
@@ -76,7 +108,7 @@ def test_a_member_that_has_lost_its_vote_does_not_count_until_it_is_rebuilt(clus
     assert [concern["code"] for concern in state["concerns"]] == ["no_fault_tolerance", "vote_lost"]
     assert (promotion.refusal, transfer.refusal, stop.refusal) == ("not_a_voter", "not_a_voter", "would_lose_quorum")
     assert {step_of(run.json) for run in (promotion, transfer, stop)} == {findings(state)["vote_lost"]["next_step"]}
-    assert {read_database(str(each.data_dir)).lost_votes for each in cluster.live} == {(member.member_id,)}
+    assert set(map(stored_votes, cluster.live)) == {(member.member_id,)}
 
     rebuild(cluster, member)
     restart_all(cluster)

@@ -257,11 +257,28 @@ def check_removed_marks(request: UpgradeRequest, members: t.Sequence[Member]) ->
     if not marked:
         return None
     names = ", ".join(sorted(member.label for member in marked))
+    replaced = sorted(_replacements_for(request, marked), key=lambda member: member.label)
     return request.refused(
         codes.MEMBER_MARKED_REMOVED,
         f"it would reject {names}, which a database marks as removed",
-        advise("Replace {} first, one at a time ({}), to assign new member IDs.", names, terms.rebuild(marked[0].name)),
+        advise(
+            "Replace {} first, one at a time ({}), so that no database marks a current member.",
+            ", ".join(member.label for member in replaced),
+            terms.rebuild(replaced[0].name),
+        ),
     )
+
+
+def _replacements_for(request: UpgradeRequest, marked: t.Sequence[Member]) -> t.Sequence[Member]:
+    """Returns the only member whose database has marks, or else the marked members, which then get new IDs.
+
+    Of several members with marks, one that is replaced could copy them from another.
+    """
+    current_ids = {member.member_id for member in request.cluster.members}
+    marking = [
+        member for member in request.cluster.members if current_ids.intersection(request.raft_files_of(member).removed)
+    ]
+    return marking if len(marking) == 1 else marked
 
 
 def check_wal_replay(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:

@@ -18,6 +18,7 @@ from ..state.finding import FAILURE, Finding
 from ..state.model import STALLING_DISKS
 from . import clocks, membership, network, repairs, symptoms
 from .certificates import expiring_certificates, has_disputed_dates, unusable_certificates
+from .disputed_votes import disputed_votes
 from .known_faults import known_faults
 from .members import member_findings
 from .observation import Observation
@@ -44,6 +45,7 @@ def diagnose(seen: Observation) -> Diagnosis:
     # Any other failure already explains the difference.
     if all(finding.severity != FAILURE for finding in found):
         found += membership.blocked_membership(roster)
+    found += disputed_votes(roster)
     found += _other_findings(seen, found, causes)
     ordered = _ordered(seen, symptoms.after_split(list(dict.fromkeys(found)), seen.context))
     keys = {(cause.code, cause.member) for cause in causes}

@@ -106,7 +106,7 @@ def _can_join(host: MemberHost) -> bool:
 
 
 def restore_vote(roster: Roster, host: MemberHost) -> Text:
-    """Returns the step for a running member that has lost its vote, and so is not needed for the quorum."""
+    """Returns the step for a running member that has lost its vote, or alone ignores the vote of another."""
     if roster.is_incomplete:
         return _INSPECT
     if roster.lost or roster.removed:

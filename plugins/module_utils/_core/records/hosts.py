@@ -156,6 +156,7 @@ class HostHistory(t.TypedDict):
     set_aside_ids: list[str]
     revision: int | None
     lost_votes: list[str]
+    snapshot_voters: list[str] | None
 
 
 class Observed(t.TypedDict):

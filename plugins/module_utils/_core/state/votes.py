@@ -21,7 +21,7 @@ LOST_VOTES_VARIABLE = "QUORUM_ETCD_LOST_VOTES"
 # Before 3.6, `etcd_server_is_learner` ignores a promotion that arrives in a snapshot (etcd issue 17175).
 _METRIC_VERSIONS = ("3.6.",)
 # 3.7 takes the voters from the member list when it starts, and leaves `confState` in the database outdated.
-_DATABASE_VERSIONS = ("3.5.", "3.6.")
+DATABASE_VERSIONS = ("3.5.", "3.6.")
 
 
 def metric_shows_votes(cluster: Cluster) -> bool:
@@ -33,10 +33,10 @@ def lost_votes(cluster: Cluster, metrics: t.Mapping[int, RaftMetrics], stored_id
     """Returns the IDs of the members that have lost their vote.
 
     `metrics` must have been read after the statuses. A member that has not applied its promotion yet is then a learner
-    in both. `stored_ids` are the members that have lost their vote according to a database.
+    in both. `stored_ids` are the members that have lost their vote according to `stored_votes`.
     """
     suspects: set[int] = set()
-    if any(version.startswith(_DATABASE_VERSIONS) for version in cluster.versions):
+    if any(version.startswith(DATABASE_VERSIONS) for version in cluster.versions):
         suspects.update(stored_ids)
     for status in cluster.statuses:
         is_reported = metrics.get(status.member_id, RaftMetrics()).is_learner

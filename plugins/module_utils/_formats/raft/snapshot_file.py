@@ -18,11 +18,12 @@ _NAME = re.compile(r"([0-9a-f]{16})-([0-9a-f]{16})\.snap")
 
 @dataclass(frozen=True)
 class SnapshotFile:
-    """A raft snapshot: the term and index of its last entry, and the v2 store as JSON."""
+    """A raft snapshot: the term and index of its last entry, the v2 store as JSON, and Raft's voters."""
 
     term: int
     index: int
     v2_store: bytes
+    voters: tuple[int, ...] = ()
 
 
 def named(name: str) -> tuple[int, int] | None:
@@ -39,4 +40,5 @@ def read_snapshot(content: bytes) -> SnapshotFile:
         raise Malformed("it has a checksum mismatch")
     snapshot = decode("Snapshot", data)
     metadata = snapshot.get("metadata", {})
-    return SnapshotFile(metadata.get("term", 0), metadata.get("index", 0), snapshot.get("data", b""))
+    voters = tuple(metadata.get("conf_state", {}).get("voters", ()))
+    return SnapshotFile(metadata.get("term", 0), metadata.get("index", 0), snapshot.get("data", b""), voters)

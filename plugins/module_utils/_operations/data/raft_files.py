@@ -80,6 +80,11 @@ def read_raft(data_dir: str, wal_dir: str = "") -> Raft:
     return _read_with_retries(data_dir, wal_dir, _read_all)
 
 
+def read_recent_raft(data_dir: str, wal_dir: str = "") -> Raft:
+    """Reads only the segments after the newest snapshot. Raises Unreadable."""
+    return _read_with_retries(data_dir, wal_dir, _read_recent)
+
+
 def examine_raft_files(data_dir: str, wal_dir: str = "") -> RaftFiles:
     """Summarizes the snapshots and the WAL. `wal_dir` is the separate WAL directory, if any."""
     try:
@@ -91,7 +96,7 @@ def examine_raft_files(data_dir: str, wal_dir: str = "") -> RaftFiles:
 def read_v2_keys(data_dir: str, wal_dir: str = "") -> tuple[str, ...] | None:
     """Like `Raft.v2_keys`, but reads only the segments after the newest snapshot."""
     try:
-        return _read_with_retries(data_dir, wal_dir, _read_recent).v2_keys
+        return read_recent_raft(data_dir, wal_dir).v2_keys
     except Unreadable:
         return None
 

@@ -1,12 +1,12 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A member of an etcd 3.6 cluster has lost its vote, and only the databases show it."""
+"""The databases of an etcd 3.6 cluster say that a member has lost its vote, rightly or not."""
 
 import pytest
 
 from tests.integration.playbooks.deployment import NAMES, prepared
-from tests.integration.playbooks.incidents import START, STOP, until
+from tests.integration.playbooks.incidents import MEMBER, START, STOP, until
 from tests.support.findings import cause_in, failures_in, follow
 from tests.support.site import codes
 from tests.support.tested_releases import ETCD_3_6
@@ -58,3 +58,41 @@ def test_status_finds_the_lost_vote_restart_is_refused_and_replace_repairs_it(tm
         assert failures_in(site.run("check")) == []
         site.shell("n1", STOP)
         site.shell("n3", until("etcdctl put key value"))
+
+
+def test_the_outdated_database_of_a_voter_that_returns_by_snapshot_is_no_finding(tmp_path):
+    names = (*NAMES, "n4")
+    with prepared(tmp_path, tls=False, names=names, settings={"snapshot-catchup-entries": 5}) as site:
+        for name in names:
+            site.copy_release(ETCD_3_6, name, "/opt/etcd/bin")
+        site.group = NAMES
+        site.play("deploy")
+        site.group = names
+        site.kill_after("Start etcd", "deploy")
+        site.shell("n2", until(LEARNER))
+        site.shell("n2", STOP)
+        member_id = site.shell("n1", LEARNER).partition(",")[0]
+        site.shell("n1", until(f"etcdctl member promote {member_id}"))
+        site.shell("n1", "for number in $(seq 150); do etcdctl put key value; done")
+        site.play("deploy")
+        site.shell("n2", until(f"""grep -aq '"learners":.{int(member_id, 16)}' {MEMBER}/snap/db"""))
+        site.shell("n2", f"ls {MEMBER}/snap/*.snap")
+
+        assert failures_in(site.run("status")) == []
+        assert failures_in(site.run("check")) == []
+
+
+def test_the_only_member_that_does_not_count_a_vote_is_the_one_to_rebuild(tmp_path):
+    with prepared(tmp_path, tls=False, settings={"snapshot-count": 100}) as site:
+        for name in NAMES:
+            site.copy_release(ETCD_3_6, name, "/opt/etcd/bin")
+        site.group = NAMES[:2]
+        site.play("deploy")
+        join_with_an_update(site)
+        # Only n1 replays the update before a Raft snapshot covers it.
+        site.shell("n1", "systemctl restart etcd")
+        site.shell("n1", "for number in $(seq 150); do etcdctl put key value; done")
+
+        cause = cause_in(site.run("status"), "votes_differ", "n1")
+        assert follow(cause, site.shell, site.failures) == ["replace"]
+        assert failures_in(site.run("check")) == []

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from ...records.discovery import Data
 from ...records.hosts import HostData
+from ...state.stored_votes import vote_evidence
 from ...state.versions import minor_of
 from .state import Run, unique
 
@@ -83,15 +84,11 @@ def connection(run: Run, host: str) -> Data:
 
 
 def lost_vote_ids(run: Run) -> list[str]:
-    """The members that have lost their vote according to the database of a running member.
-
-    The database of a stopped one may date from the middle of a replay, before a promotion.
-    """
+    """The members that have lost their vote according to the files of the running members."""
     # The task's own host is unreachable, so the run ends before any inspection.
     if not run.maybe_options:
         return []
-    histories = [observed["history"] for observed in run.reachable.values() if observed["host"]["running"]]
-    return sorted({member_id for history in histories for member_id in history["lost_votes"]})
+    return [evidence.member_id for evidence in vote_evidence(run.reachable.values()) if evidence.is_lost]
 
 
 def stored_connection(run: Run, host: str) -> Data:

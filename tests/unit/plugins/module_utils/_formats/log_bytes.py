@@ -67,8 +67,9 @@ class LogBytes:
         self.segments[-1] += struct.pack("<Q", length) + record + bytes(padding)
 
 
-def snapshot_file(index: int, term: int = 1, store: bytes = b"") -> bytes:
-    data = encode("Snapshot", {"data": store, "metadata": {"index": index, "term": term}})
+def snapshot_file(index: int, term: int = 1, store: bytes = b"", voters: Iterable[int] = ()) -> bytes:
+    conf_state = {"conf_state": {"voters": list(voters)}} if voters else {}
+    data = encode("Snapshot", {"data": store, "metadata": {**conf_state, "index": index, "term": term}})
     return encode("SnapshotFile", {"crc": crc32c(data), "data": data})
 
 

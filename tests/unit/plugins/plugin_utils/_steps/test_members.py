@@ -175,6 +175,14 @@ def test_a_gate_gets_the_lost_votes_in_the_databases_of_running_members(is_runni
     assert [call.environment.get("QUORUM_ETCD_LOST_VOTES") for call in (gate, stop)] == [expected, None]
 
 
+def test_a_gate_gets_no_lost_vote_that_another_member_contradicts():
+    run = Run()
+    run.observed("h2")["history"]["lost_votes"] = ["a3"]
+    run.observed("h1")["history"]["snapshot_voters"] = ["a1", "a2", "a3"]
+    gate, _stop = play("members.stop", run.context("h3", move={"host": "h3"})).calls
+    assert "QUORUM_ETCD_LOST_VOTES" not in gate.environment
+
+
 @pytest.mark.parametrize(("entry_point", "stop"), [("main", STOP), ("remove", "member_service disabled")])
 def test_a_member_is_stopped_only_after_the_gate(entry_point, stop):
     step = play("members.stop", Run(entry_point).context("h3", move={"host": "h3"}))

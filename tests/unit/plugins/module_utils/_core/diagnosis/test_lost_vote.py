@@ -8,6 +8,7 @@ from __future__ import annotations
 import pytest
 
 from .incidents import CRC, Incident
+from .test_offers import actions, findings
 
 
 def reporting(incident, code, member=None):
@@ -27,6 +28,46 @@ def test_no_data_is_discarded_while_another_member_is_damaged():
     findings = reporting(Incident().down("h2", CRC, damage=[CRC]), "vote_lost", "n3").findings()
     (finding,) = (found for found in findings if found["code"] == "vote_lost")
     assert "etcd_cluster_member" not in finding["next_step"]
+
+
+def disputed(*keeping, version="3.6.18", snapshot_voters=()):
+    """The files of n1 say that n3 is a learner, and the snapshots of these hosts that it is a voter."""
+    incident = Incident()
+    incident.observed("h1")["history"].update(lost_votes=["a3"], snapshot_voters=snapshot_voters)
+    for host in keeping:
+        incident.observed(host)["history"]["snapshot_voters"] = ["a1", "a2", "a3"]
+    incident.members["h1"]["version"] = version
+    return incident
+
+
+def vote_findings(incident):
+    """Returns the code and member of each finding, and the playbooks that it offers."""
+    found = [finding for finding in findings(incident) if finding.code != "version_bug"]
+    return [(finding.code, finding.member, actions(finding.next_step)) for finding in found]
+
+
+def test_the_member_that_a_majority_contradicts_is_the_one_to_rebuild():
+    incident = disputed("h2", "h3")
+    assert vote_findings(incident) == [("votes_differ", "n1", ["replace"])]
+    assert "etcd_cluster_member=n1" in incident.findings()[0]["next_step"]
+
+
+@pytest.mark.parametrize("keeping", ["h2", "h3"])
+def test_no_member_is_rebuilt_on_a_tie(keeping):
+    assert vote_findings(disputed(keeping)) == [("votes_differ", "n1", [])]
+
+
+@pytest.mark.parametrize("keeping", [(), ("h2", "h3")])
+def test_a_database_that_cannot_be_verified_is_only_a_warning(keeping):
+    assert vote_findings(disputed(*keeping, snapshot_voters=None)) == [("data_not_compared", "n1", [])]
+
+
+def test_no_vote_is_disputed_on_3_7():
+    assert vote_findings(disputed("h2", "h3", version="3.7.5")) == []
+
+
+def test_a_member_that_reports_its_lost_vote_is_the_only_one_to_rebuild():
+    assert vote_findings(reporting(disputed("h2", "h3"), "vote_lost", "n3")) == [("vote_lost", "n3", ["replace"])]
 
 
 def test_links_are_unverified_only_if_some_host_has_not_tested_them():

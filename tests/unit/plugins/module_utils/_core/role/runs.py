@@ -237,6 +237,7 @@ def _host(number, entry_point, check_mode, overrides):
             "set_aside_ids": [],
             "revision": 9,
             "lost_votes": [],
+            "snapshot_voters": [],
         },
         "contents": {},
         "disks": [],

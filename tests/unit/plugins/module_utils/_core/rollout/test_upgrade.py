@@ -388,11 +388,12 @@ def test_write_prevents_membership_replay(written):
     assert isinstance(upgrade(of("3.4.23", "3.4.23", "3.4.23"), files(*[written] * 3), "3.5.34"), Deployment)
 
 
-def test_member_marked_as_removed_blocks_3_6():
+@pytest.mark.parametrize(("copies", "replaced"), [(1, "m1"), (2, "m2"), (3, "m2")])
+def test_member_marked_as_removed_blocks_3_6(copies, replaced):
     marking = RaftFiles(removed=(id_of("m2"), id_of("m9")))
-    refused = refusal(FIVE, "3.6.16", files(marking, RaftFiles(), RaftFiles()))
+    refused = refusal(FIVE, "3.6.16", files(*[marking] * copies, *[RaftFiles()] * (3 - copies)))
     assert refused.code == "member_marked_removed"
-    assert "Replace m2 first" in playbook_step(refused)
+    assert f"etcd_cluster_member={replaced}" in playbook_step(refused)
     only_former = RaftFiles(removed=(id_of("m9"),))
     assert isinstance(upgrade(FIVE, files(*[only_former] * 3), "3.6.16"), Deployment)
 

@@ -38,10 +38,10 @@ def test_the_data_directory_is_that_of_etcd_or_unknown(tmp_path, variables, data
 
 @pytest.mark.parametrize(("servers", "expected"), [(0, None), (1, "/own"), (2, None)])
 def test_the_variables_of_a_script_are_not_those_of_its_etcd(tmp_path, monkeypatch, servers, expected):
-    with running("start.sh", tmp_path, ETCD_DATA_DIR="/other") as script:
-        with running("etcd", tmp_path, ETCD_DATA_DIR="/own") as server:
-            monkeypatch.setattr(etcd_process, "with_servers", lambda main: [main, *[server] * servers])
-            assert running_settings(script).get("data-dir") == expected
+    wrapper = running("start.sh", tmp_path, ETCD_DATA_DIR="/other")
+    with wrapper as script, running("etcd", tmp_path, ETCD_DATA_DIR="/own") as server:
+        monkeypatch.setattr(etcd_process, "with_servers", lambda main: [main, *[server] * servers])
+        assert running_settings(script).get("data-dir") == expected
 
 
 def test_an_etcd_with_another_name_is_recognized_by_its_database(tmp_path):

@@ -1,0 +1,53 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Checks the lost votes in a member's database against the snapshot and the WAL, from which Raft takes its voters.
+
+Before 3.7, etcd only writes `confState` to the database, and never reads it. After a snapshot from the leader, it can
+write an older value into the new database (etcd 3.6.14 server/storage/hooks.go, which applySnapshot does not reset).
+"""
+
+from __future__ import annotations
+
+import os
+import typing as t
+
+from ..._formats.raft.snapshot_file import named, read_snapshot
+from ..._formats.wire_format import Malformed
+
+
+class RaftVotes(t.NamedTuple):
+    """`snapshot_voters` is None if a file is unreadable. `lost` then has only the database as its evidence."""
+
+    lost: tuple[int, ...]
+    snapshot_voters: tuple[int, ...] | None
+
+
+def read_votes(data_dir: str, wal_dir: str, suspects: t.Sequence[int]) -> RaftVotes:
+    """Returns the `suspects` that Raft's files do not clear. Read the database, which names them, first."""
+    voters = _snapshot_voters(os.path.join(data_dir, "member", "snap"))
+    # A voter never becomes a learner again.
+    remaining = tuple(member_id for member_id in suspects if member_id not in (voters or ()))
+    if not remaining or voters is None:
+        return RaftVotes(remaining, voters)
+    # Only a member with a suspect needs it.
+    from .promotions import promoted_in_wal  # pylint: disable=import-outside-toplevel
+
+    promoted = promoted_in_wal(data_dir, wal_dir)
+    if promoted is None:
+        return RaftVotes(remaining, None)
+    return RaftVotes(tuple(member_id for member_id in remaining if member_id not in promoted), voters)
+
+
+def _snapshot_voters(directory: str) -> tuple[int, ...] | None:
+    """Returns the voters in the newest snapshot; empty if there is none, and None if it is unreadable."""
+    try:
+        names = list(filter(named, os.listdir(directory)))
+        if not names:
+            return ()
+        with open(os.path.join(directory, max(names)), "rb") as file:
+            return read_snapshot(file.read()).voters
+    except (OSError, Malformed):
+        return None
