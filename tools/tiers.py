@@ -37,7 +37,7 @@ TOOLING_AND_DOCS = (
 """The paths in tests/unit that only `make test-all` runs."""
 
 INTEGRATION = {
-    "modules": ("client", "inventory_plugin", "modules", "playbooks/local"),
+    "modules": ("client", "inventory_plugin", "modules", "playbooks/local", "power_loss"),
     "testbed": ("testbed", "test_differences.py"),
     "docker": ("testbed_docker", "playbooks/installation"),
     "changes": ("playbooks/changes",),

@@ -16,7 +16,7 @@ from ansible.plugins.action import ActionBase
 from ..module_utils._core.output.report import refusal_result
 from ..module_utils._core.refusals.refusal import PATH_UNUSABLE, Refusal
 from ..module_utils._operations.cluster.exceptions import Refused
-from ..module_utils._operations.host.atomic import replace_file
+from ..module_utils._operations.host.atomic import flush, replace_file
 
 ARGUMENTS = {
     "directory": {"type": "str", "default": ""},
@@ -36,16 +36,18 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         directory = arguments["directory"]
         try:
             # Hosts first: after an interruption, the group's values must not apply to a host that differs.
-            additions = {
-                path: text
+            texts = {
+                path: _addition(path, variables)
                 for kind in ("host", "group")
                 for name, variables in arguments[f"{kind}s"].items()
                 for path in [_file_for(Path(directory or os.devnull, f"{kind}_vars"), name)]
-                for text in [_addition(path, variables)]
-                if text
             }
+            additions = {path: text for path, text in texts.items() if text}
             if additions and not self._task.check_mode:
                 _append(additions, directory)
+            if directory and not self._task.check_mode:
+                # Also those that a killed run has written.
+                flush(*map(str, texts))
         except (OSError, UnicodeError) as error:
             refusal = Refusal(PATH_UNUSABLE, f"cannot save the variables in {directory}: {error}", "Correct that.")
             return {**result, "failed": True, **refusal_result(refusal)}

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: ca_files
-short_description: "Internal: Create private CAs, or encrypt their keys"
+short_description: "Internal: Write the files of private CAs"
 version_added: 0.3.0
 description:
   - This module is private to the role P(quorum.etcd.etcd_cluster#role), and can change in any release.
@@ -43,6 +43,27 @@ options:
     type: list
     elements: path
     default: []
+  restrict:
+    description: The paths from which to remove all access of the group and of others.
+    type: list
+    elements: path
+    default: []
+  keys:
+    description: The keys to write with O(mode) and O(group), by path.
+    type: dict
+    default: {}
+  certificates:
+    description: The certificates to write after O(keys), by path.
+    type: dict
+    default: {}
+  copies:
+    description: The destinations of files to copy with their modes, by source. Keys are copied first.
+    type: dict
+    default: {}
+  renames:
+    description: The new paths of directories, by their old paths. Nothing is renamed to a path that exists.
+    type: dict
+    default: {}
   organization:
     description: The organization in the subject of a new CA.
     type: str

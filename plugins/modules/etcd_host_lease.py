@@ -132,6 +132,24 @@ options:
       - The ID of a terminated run whose lease is taken over. Set by the action plugin; do not specify it.
     type: str
     default: ''
+  flush:
+    description:
+      - What to write to disk first, so that it survives a power loss. If that fails, the module warns.
+    type: dict
+    version_added: 0.7.0
+    suboptions:
+      paths:
+        description:
+          - Files and directories. For a missing one, its absence is written.
+        type: list
+        elements: path
+        default: []
+      trees:
+        description:
+          - Directories, each with everything in it.
+        type: list
+        elements: path
+        default: []
 seealso:
   - module: quorum.etcd.etcd_gate
 """

@@ -25,7 +25,7 @@ options:
   paths:
     description: The files and directories to delete, in this order.
     type: list
-    elements: str
+    elements: path
     default: []
   if_empty:
     description: The directories to delete if nothing remains in them.

@@ -39,6 +39,8 @@ class Held(t.NamedTuple):
     staging_dir: str = ""
     # A step on this host has failed the run.
     has_failed: bool = False
+    # The option `flush` of the release.
+    flush: dict[str, list[str]] | None = None
 
 
 def this_run(task: t.Any) -> Holder:

@@ -26,6 +26,7 @@ from ansible.errors import AnsibleError
 
 from ..module_utils._core.backup.snapshots import SECONDS_PER_DAY
 from ..module_utils._operations.backup.encrypted import Identity
+from ..module_utils._operations.host.atomic import flush
 from ..module_utils._operations.lease.controller import Processes
 from ._compat import file_content
 
@@ -53,7 +54,7 @@ def temporary_directory() -> t.Iterator[str]:
     try:
         yield directory
     finally:
-        shutil.rmtree(directory, ignore_errors=True)
+        _delete(directory)
 
 
 def note_host_file(host: str, path: str) -> None:
@@ -67,7 +68,14 @@ def host_files() -> list[list[str]]:
 
 
 def remove() -> None:
-    shutil.rmtree(_own(), ignore_errors=True)
+    _delete(str(_own()))
+
+
+def _delete(directory: str) -> None:
+    if os.path.isdir(directory):
+        shutil.rmtree(directory, ignore_errors=True)
+        with contextlib.suppress(OSError):
+            flush(directory)
 
 
 def remove_leftovers() -> None:

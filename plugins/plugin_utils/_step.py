@@ -155,8 +155,7 @@ class Step:
 
     def remove(self, *paths: str) -> list[str]:
         """Returns those that existed."""
-        results = self.calls(*(Call("ansible.legacy.file", {"path": path, "state": "absent"}) for path in paths))
-        return [path for path, result in zip(paths, results) if result["changed"]]
+        return list(self.call(Call("host_cleanup", {"paths": list(paths)}))["deleted"])
 
     def free_bytes(self, path: str) -> int:
         return int(self.query("df", "--block-size=1", "--output=avail", path)["stdout_lines"][-1])

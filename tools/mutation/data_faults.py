@@ -67,7 +67,7 @@ DATA_FAULTS = (
     ),
     _in_operation("host/cleanup", "a cleanup deletes in check mode", "    if not check:\n", "    if True:\n"),
     _in_operation(
-        "host/cleanup", "a cleanup deletes a directory with a new file", "os.rmdir(path)", "remove_path(path)"
+        "host/cleanup", "a cleanup deletes a directory with a new file", "os.rmdir(path)", "remove_tree(path)"
     ),
     _in_operation("data/member_data", "a separate WAL is not set aside", "else [member, wal]", "else [member]"),
     _in_operation(

@@ -8,20 +8,27 @@
 from __future__ import annotations
 
 import os
+import stat
 
 from ansible.module_utils.basic import AnsibleModule
 
-from .._operations.host.atomic import replacing
+from .._operations.host.atomic import flush, rename, replacing
 from .._operations.tls.ca_key import UnusableKey
 from .._operations.tls.issuing import Signer, ca_certificate, encrypted_key, new_ca_key
 
 _PATHS = {"type": "list", "elements": "path", "default": []}
+_BY_PATH = {"type": "dict", "default": {}}
 _OPTIONS = {
     "directory": {"type": "path"},
     "directory_mode": {"type": "str", "default": "0700"},
     "gitignore": {"type": "path"},
     "create": _PATHS,
     "encrypt": _PATHS,
+    "restrict": _PATHS,
+    "keys": {**_BY_PATH, "no_log": True},
+    "certificates": _BY_PATH,
+    "copies": _BY_PATH,
+    "renames": _BY_PATH,
     "organization": {"type": "str"},
     "days": {"type": "int"},
     "passphrase": {"type": "str", "default": "", "no_log": True},
@@ -35,6 +42,7 @@ def main() -> None:
     params, passphrase = module.params, module.params["passphrase"]
     missing = [ca for ca in params["create"] if not os.path.lexists(f"{ca}.crt")]
     is_new = bool(params["directory"]) and not os.path.isdir(params["directory"])
+    renames = {source: path for source, path in params["renames"].items() if not os.path.exists(path)}
     try:
         # An existing file is never replaced, so the CA that an interrupted run has completed must be usable.
         for ca in sorted({*params["create"]} - {*missing}):
@@ -44,14 +52,23 @@ def main() -> None:
                 _make_directory(module, params["directory"])
             if params["gitignore"]:
                 _write(module, params["gitignore"], "*\n", "0644", None)
+            for path in params["restrict"]:
+                os.chmod(path, stat.S_IMODE(os.stat(path).st_mode) & ~(stat.S_IRWXG | stat.S_IRWXO))
             for ca in params["encrypt"]:
                 _write(module, f"{ca}.key", encrypted_key(f"{ca}.key", passphrase), params["mode"], params["group"])
             _create(module, missing)
+            _store(module)
+            for source, path in renames.items():
+                rename(source, path)
+            # Also what a killed run has completed.
+            certificates = (f"{ca}.crt" for ca in params["create"])
+            flush(*filter(None, [params["directory"]]), *params["restrict"], *params["renames"].values(), *certificates)
     except UnusableKey as problem:
         module.fail_json(msg=str(problem))
     except (OSError, ValueError) as error:
         module.fail_json(msg=f"Cannot write the CAs: {error}. Correct that, or change etcd_cluster_ca_dir.")
-    module.exit_json(changed=bool(is_new or missing or params["encrypt"]))
+    writes = any(params[name] for name in ("encrypt", "restrict", "keys", "certificates", "copies"))
+    module.exit_json(changed=bool(is_new or missing or renames or writes))
 
 
 def _make_directory(module: AnsibleModule, path: str) -> None:
@@ -72,6 +89,27 @@ def _create(module: AnsibleModule, cas: list[str]) -> None:
     for ca in cas:
         text = ca_certificate(f"{ca}.key", passphrase, name, f"{name} {os.path.basename(ca)}", params["days"])
         _write(module, f"{ca}.crt", text, "0644", None)
+
+
+def _store(module: AnsibleModule) -> None:
+    """Writes the given and the copied files. Keys come first, because a certificate marks its CA as complete."""
+    params = module.params
+    for path, text in params["keys"].items():
+        _replace(module, path, text.encode(), params["mode"], params["group"])
+    for path, text in params["certificates"].items():
+        _replace(module, path, text.encode(), "0644", None)
+    for source in sorted(params["copies"], key=lambda path: not path.endswith(".key")):
+        with open(source, "rb") as file:
+            mode = f"{stat.S_IMODE(os.fstat(file.fileno()).st_mode):04o}"
+            _replace(module, params["copies"][source], file.read(), mode, params["group"])
+
+
+def _replace(module: AnsibleModule, path: str, content: bytes, mode: str, group: str | None) -> None:
+    """Replaces a link instead of its target, which may be the CA of another cluster too."""
+    with replacing(path, 0o600, keep_access=True) as file:
+        module.set_group_if_different(file.name, group, False)
+        module.set_mode_if_different(file.name, mode, False)
+        file.write(content)
 
 
 def _write(module: AnsibleModule, path: str, text: str, mode: str, group: str | None) -> None:

@@ -13,6 +13,7 @@ import typing as t
 from .._core.deploy import run_lease
 from .._core.deploy.run_lease import Holder, Instant, Lease, holder_from_dict, holder_to_dict
 from .._core.refusals.refusal import Refusal
+from .._operations.host.atomic import flush, flush_tree
 from .._operations.host.stored_format import warning_text
 from .._operations.lease.lease_file import DIRECTORY, Decision, LeaseProblem, change
 from .advice_context import in_context
@@ -22,6 +23,7 @@ if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
 
 _TEXT = {"type": "str", "required": True}
+_PATHS = {"type": "list", "elements": "path", "default": []}
 OPTIONS: dict[str, t.Any] = {
     "name": _TEXT,
     "state": {"type": "str", "choices": ["present", "renewed", "absent"], "default": "present"},
@@ -30,6 +32,7 @@ OPTIONS: dict[str, t.Any] = {
     "directory": {"type": "path", "default": DIRECTORY},
     "last": {"type": "dict", "default": {}},
     "dead_run": {"type": "str", "default": ""},
+    "flush": {"type": "dict", "options": {"paths": _PATHS, "trees": _PATHS}},
     "holder": {
         "type": "dict",
         "context": {"form": "verbatim"},
@@ -66,6 +69,8 @@ def ensure_lease(module: AnsibleModule) -> None:
 
     try:
         _check(params)
+        if params["flush"] and not module.check_mode:
+            _flush(module)
         decision = change(params["directory"], params["name"], decide, module.check_mode)
     except LeaseProblem as problem:
         module.fail_json(msg=f"{problem}.")
@@ -87,6 +92,19 @@ def ensure_lease(module: AnsibleModule) -> None:
             holder=holder_to_dict(decision.holder),
             directory=params["directory"],
             previous_run=holders[0].run_id if holders else "",
+        )
+
+
+def _flush(module: AnsibleModule) -> None:
+    """Only warns, so that a failed disk cannot keep the lease held, or fail the run that removes its member."""
+    try:
+        flush(*module.params["flush"]["paths"])
+        for directory in module.params["flush"]["trees"]:
+            flush_tree(directory)
+    except OSError as error:
+        module.warn(
+            f"Cannot write {error.filename} to disk: {error.strerror}. The changes on this host may not survive a "
+            "power loss. Check the kernel log and the disk."
         )
 
 

@@ -17,8 +17,9 @@ from .._operations.backup.backups import remove_outdated, replacement
 from .._operations.backup.snapshot import SnapshotResult, take_snapshot
 from .._operations.backup.snapshot_input import open_snapshot
 from .._operations.backup.snapshot_records import record_warnings, snapshot_data, write_record
-from .._operations.backup.verification import read_snapshot
+from .._operations.backup.verification import path_error, read_snapshot
 from .._operations.cluster.endpoint_pool import EndpointPool
+from .._operations.host.atomic import flush
 from .._operations.restore.rehearsal import rehearse
 from .arguments import connection_of
 from .results import Result
@@ -42,6 +43,8 @@ def provide_snapshot(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
         if rehearsed and snapshot and not taken:
             rehearse(snapshot, params["rehearse_with"])
         warnings = record_warnings(snapshot or path)
+    if not check_mode and not taken:
+        _flush_existing(path)
     retention = Retention(params["keep"], params["keep_days"])
     removed, skipped = remove_outdated(path, *_history(snapshot, taken), retention, check_mode)
     return {
@@ -54,6 +57,14 @@ def provide_snapshot(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
         "diff": {"before": _lines([path] * exists + removed), "after": _lines([path])},
         "warnings": [*(taken.warnings if taken else ()), *warnings, *skipped],
     }
+
+
+def _flush_existing(path: str) -> None:
+    """Flushes a snapshot that a killed run or another program has written, before it replaces older ones."""
+    try:
+        flush(path)
+    except OSError as error:
+        raise path_error(path, error) from error
 
 
 def _take(params: t.Mapping[str, t.Any], path: str, check_mode: bool) -> SnapshotResult:

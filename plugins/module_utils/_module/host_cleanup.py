@@ -16,9 +16,8 @@ from .commands import runner_of
 
 def main() -> None:
     names = {"type": "list", "elements": "str", "default": []}
-    module = AnsibleModule(
-        argument_spec=dict.fromkeys(("units", "paths", "if_empty", "kept"), names), supports_check_mode=True
-    )
+    options = {**dict.fromkeys(("units", "if_empty", "kept"), names), "paths": {**names, "elements": "path"}}
+    module = AnsibleModule(argument_spec=options, supports_check_mode=True)
     try:
         deleted, remaining = clean_up(runner_of(module), **module.params, check=module.check_mode)
     except EtcdError as error:

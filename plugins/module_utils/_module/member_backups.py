@@ -23,6 +23,7 @@ from .._operations.backup.snapshot_input import is_plain
 from .._operations.backup.snapshot_records import SUFFIX, parse_members, record_warnings, snapshot_data
 from .._operations.backup.staging import copy_privately, discard, give_to_owner, remove_abandoned
 from .._operations.backup.verification import path_error, read_snapshot, require_unchanged
+from .._operations.host.atomic import flush
 from .._operations.restore.contents import read_contents
 from .._operations.restore.restore_records import read_records
 from .results import Result, run_module
@@ -129,6 +130,7 @@ def _store(params: Params, check_mode: bool) -> Result:
             stored = store_snapshot(Snapshot(path, **record), directory, extension, replay=replay)
         for one in (directory, stored.path, stored.path + SUFFIX):
             give_to_owner(one, model)
+        flush(stored.path, stored.path + SUFFIX)
     return {"changed": True, "diff": {"before": "", "after": f"the replayed snapshot in {directory}\n"}}
 
 

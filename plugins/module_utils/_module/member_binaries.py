@@ -14,6 +14,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from .._core.state.versions import same_release
+from .._operations.host.atomic import remove_tree
 from .._operations.host.host_files import Access, Directory, HostFileProblem, Rename, ensure_files
 from .._operations.host.programs import Runner, binary_version
 from .._operations.host.release_archive import checksum_of, unpack
@@ -61,7 +62,7 @@ def _provide(params: t.Mapping[str, t.Any], run: Runner) -> Result:
         result = _stage(params, run)
         if params["dest"]:
             _install(result["binaries"], f"{staging}/unpacked", params["dest"])
-            shutil.rmtree(staging)
+            remove_tree(staging)
     except (HostFileProblem, OSError):
         shutil.rmtree(staging, ignore_errors=True)
         raise

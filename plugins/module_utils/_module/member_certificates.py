@@ -10,6 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from .._core.tls.key_types import ECDSA, KEY_TYPES
+from .._operations.host.atomic import flush
 from .._operations.tls.ca_key import UnusableKey
 from .._operations.tls.issuing import Request, Signer
 
@@ -50,6 +51,8 @@ def issue_certificates(module: AnsibleModule) -> None:
 
 
 def _issue(params: t.Mapping[str, t.Any], one: t.Mapping[str, t.Any]) -> tuple[str, str]:
+    # A killed run may not have flushed the CA, and hosts must not depend on one that can still be lost.
+    flush(one["ca_cert"], one["ca_key"])
     signer = Signer(one["ca_cert"], one["ca_key"], params["ca_keys"].get(one["ca_key"]), params["passphrase"] or "")
     request = Request(
         params["organization"], one["unit"], one["common_name"], one["names"], one["usages"], one["key_type"]

@@ -13,6 +13,7 @@ import typing as t
 from .._client.errors import EtcdError
 from .._operations.cluster.exceptions import Refused
 from .._operations.discovery.schedule import is_role_file
+from .._operations.host.atomic import flush
 from .._operations.host.history import completed
 from .._operations.host.host_files import HostFileProblem
 from .._operations.host.proc import replaced_binary
@@ -167,6 +168,7 @@ def _remove_obsolete(paths: t.Sequence[str], check: bool) -> bool:
         changed = True
         if not check:
             (os.rmdir if is_directory else os.unlink)(path)
+            flush(path)
     return changed
 
 

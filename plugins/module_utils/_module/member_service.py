@@ -7,21 +7,20 @@
 
 from __future__ import annotations
 
-import os
 import typing as t
 
 from .._client.errors import RESTART_FAILED, EtcdError
 from .._core.refusals.refusal import PATH_UNUSABLE, Refusal
 from .._operations.cluster.exceptions import Refused
 from .._operations.data.rejoin import Rejoin
-from .._operations.host.atomic import replace_file, sync_directory
+from .._operations.host.atomic import flush, replace_file
 from .._operations.host.programs import Runner
 from .._operations.host.service import find_service
 from .._operations.restore.paths import resolve_layout
 from .._operations.restore.swap import require_stopped, staged_database, swap
 from .._operations.service.dependents import record_dependents, start_dependents, stopped_dependents
 from .._operations.service.supervisor import supervisor_of
-from .._operations.service.unit_control import systemctl
+from .._operations.service.unit_control import change_links, systemctl
 from .commands import runner_of
 from .etcd_module import EtcdModule
 from .results import Result, run_module
@@ -96,7 +95,7 @@ def _enable(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Res
     if reloads and not check_mode:
         systemctl(run, "daemon-reload")
     if not found.is_enabled and not check_mode:
-        systemctl(run, "enable", name)
+        change_links(run, "enable", name)
     before = (_ENABLED if found.is_enabled else "disabled") + (", needs daemon-reload" if reloads else "")
     diff = {"before": f"{name}: {before}\n", "after": f"{name}: {_ENABLED}\n"}
     return {"changed": reloads or not found.is_enabled, "diff": diff}
@@ -112,6 +111,9 @@ def _rejoin(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Res
             data.join(*identity)
         elif changed and not check_mode:
             data.fence()
+        elif not check_mode:
+            # A run may have been killed right after its last rename.
+            flush(data.wal)
     except OSError as error:
         raise _unusable(error, data.data_dir) from error
     started = control_service({**params, "state": "started"}, run, check_mode) if identity else {"changed": False}
@@ -122,17 +124,19 @@ def _rejoin(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Res
 def _activate(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     layout, marker = resolve_layout(params["data_dir"], params["wal_dir"] or ""), params["marker"]
     identity = int(params["member_id"], 16), int(params["cluster_id"], 16)
-    if Rejoin(layout.data_dir, layout.wal_dir).belongs_to(*identity):
-        return {"changed": False, "kept": []}
-    if not staged_database(layout, identity):
-        message = f"the staged data of cluster {params['cluster_id']} is missing in {layout.data_dir}"
-        raise Refused(Refusal(PATH_UNUSABLE, message, "Run this again to stage it."))
     try:
+        if Rejoin(layout.data_dir, layout.wal_dir).belongs_to(*identity):
+            if not check_mode:
+                # A run may have been killed right after its last rename.
+                flush(*layout.replaced)
+            return {"changed": False, "kept": []}
+        if not staged_database(layout, identity):
+            message = f"the staged data of cluster {params['cluster_id']} is missing in {layout.data_dir}"
+            raise Refused(Refusal(PATH_UNUSABLE, message, "Run this again to stage it."))
         if not check_mode:
             require_stopped(layout)
         if marker and not check_mode:
             replace_file(marker["path"], marker["content"], 0o644)
-            sync_directory(os.path.dirname(marker["path"]))
         kept = swap(layout, check_mode)
     except OSError as error:
         raise _unusable(error, layout.data_dir) from error

@@ -18,6 +18,7 @@ import urllib.parse
 
 from ansible.module_utils import urls
 
+from .._operations.host.atomic import rename
 from .._operations.host.release_archive import checksum_of
 from .etcd_module import UnloggedModule
 
@@ -106,7 +107,7 @@ class Release:
             with os.fdopen(descriptor, "wb") as file:
                 file.writelines(_chunks(source))
             _verify(partial, source, checksum)
-            os.rename(partial, path)
+            rename(partial, path)
         finally:
             with contextlib.suppress(FileNotFoundError):
                 os.unlink(partial)

@@ -58,11 +58,6 @@ def _key_access(step: Step) -> Result:
     return {"mode": step.run.ca["access"]["key"], "group": step.run.ca["access"]["group"] or None}
 
 
-def _write(step: Step, name: str, content: str, **access: t.Any) -> None:
-    args = {"dest": f"{step.run.options['ca_dir']}/{name}", "content": content, "mode": "0644", **access}
-    step.call(Call("ansible.legacy.copy", args))
-
-
 def _directory(run: Run, path: str) -> Result:
     """The options with which ca_files creates it."""
     # Only once, so that the user can delete the file to keep the CAs in Git.
@@ -75,10 +70,8 @@ def protect(step: Step) -> Result:
     """Group access is removed too: CAs that are shared with a group on purpose would not be open to all users."""
     run = step.run
     step.when(pending.installation(run).protect_ca, "a CA key is exposed or not encrypted yet", keep=run.ca)
-    step.calls(*(Call("ansible.legacy.file", {"path": path, "mode": "go="}) for path in run.ca["exposed"]))
     plain = [f"{run.options['ca_dir']}/{name}" for name in certificates.keys_to_encrypt(run)]
-    if plain:
-        _write_cas(step, encrypt=plain)
+    _write_cas(step, restrict=run.ca["exposed"], encrypt=plain)
     return read(step)
 
 
@@ -165,18 +158,18 @@ def read_key(step: Step) -> Result:
 def store(step: Step) -> Result:
     """Makes the CAs of an adopted cluster the role's private CAs."""
     run = step.run
-    _write_cas(step, **_directory(run, run.options["ca_dir"]))
-    for key in (one for one in (run.imported_keys["results"] if run.imported_keys else ()) if "content" in one):
-        with step.secret():
-            _write(step, f"{key['name']}.key", base64.b64decode(key["content"]).decode(), **_key_access(step))
-    # Last, because they mark the import as complete.
-    for one in ca_imports(run):
-        _write(step, f"{one['name']}.crt", one["text"])
+    directory = run.options["ca_dir"]
+    imported = (result for result in (run.imported_keys["results"] if run.imported_keys else ()) if "content" in result)
+    keys = {f"{directory}/{key['name']}.key": base64.b64decode(key["content"]).decode() for key in imported}
+    texts = {f"{directory}/{ca['name']}.crt": ca["text"] for ca in ca_imports(run)}
+    with step.secret():
+        _write_cas(step, **_directory(run, directory), keys=keys, certificates=texts)
     return read(step)
 
 
 def _rename(step: Step, old: str, new: str) -> None:
-    step.command("mv", old, new, chdir=step.run.options["ca_dir"], creates=new)
+    directory = step.run.options["ca_dir"]
+    _write_cas(step, renames={f"{directory}/{old}": f"{directory}/{new}"})
 
 
 @writes(CA_HOST)
@@ -184,9 +177,8 @@ def prepare_new(step: Step) -> Result:
     directory, lost = step.run.options["ca_dir"], signing.keyless(step.run)
     if lost:
         # First, because they include the new CAs of an earlier rotation that the hosts depend on.
-        _write_cas(step, **_directory(step.run, directory))
-        for name, text in lost.common_cas.items():
-            _write(step, f"{name}.crt", text)
+        texts = {f"{directory}/{name}.crt": text for name, text in lost.common_cas.items()}
+        _write_cas(step, **_directory(step.run, directory), certificates=texts)
     step.remove(*(f"{directory}/new-{stage}" for stage in ("prepared", "trusted", "signing")))
     _create(step, f"{directory}/new-prepared")
     # Tells this result from that of an earlier rotation in the same play.
@@ -209,10 +201,8 @@ def sign_with_new(step: Step) -> Result:
 @writes(CA_HOST)
 def replace_old(step: Step) -> Result:
     directory = step.run.options["ca_dir"]
-    # Keys first: the CA in new-signing keeps signing until its certificate has been copied.
-    for name in (f"{ca}.{kind}" for kind in ("key", "crt") for ca in CAS):
-        args = {"src": f"{directory}/new-signing/{name}", "dest": f"{directory}/{name}", "mode": "preserve"}
-        with step.secret():
-            step.call(Call("ansible.legacy.copy", {**args, "remote_src": True}))
+    # The CA in new-signing keeps signing until its certificate has been copied.
+    names = [f"{ca}.{kind}" for kind in ("key", "crt") for ca in CAS]
+    _write_cas(step, copies={f"{directory}/new-signing/{name}": f"{directory}/{name}" for name in names})
     step.remove(f"{directory}/new-signing")
     return read(step)

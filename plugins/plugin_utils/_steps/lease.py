@@ -10,6 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._core.deploy.run_lease import is_fresh
+from ...module_utils._core.role.install.flushing import left_to_flush
 from ...module_utils._core.role.run.pending import has_dependents
 from .. import _leases
 from .._action import Result
@@ -33,7 +34,7 @@ def take(step: Step) -> Result:
         lease = step.call(_call(service, ttl=ttl, wait_timeout=run.options["wait_for_run"]))
         timeout, has_unit = run.options["wait_timeout"], bool(run.desired["unit"]) and step.host not in run.excluded
         held = _leases.Held(service, lease["directory"], ttl, timeout, lease["previous_run"], began, has_unit)
-        _leases.store(step.host, held)
+        _leases.store(step.host, held._replace(flush=left_to_flush(run)))
     return {}
 
 
@@ -80,10 +81,12 @@ def finish(step: Step) -> None:
     """Releases the lease of a run that has nothing to undo."""
     held = _leases.find(step.host)
     if held:
-        step.calls(
-            _call(held.service, state="absent"), *([_start_dependents(held)] if has_dependents(step.run) else [])
-        )
+        step.calls(_release(held), *([_start_dependents(held)] if has_dependents(step.run) else []))
         _leases.forget(step.host)
+
+
+def _release(held: _leases.Held) -> Call:
+    return _call(held.service, state="absent", flush=held.flush)
 
 
 def _start_dependents(held: _leases.Held) -> Call:
@@ -105,10 +108,10 @@ def release(step: Step) -> Result:
             step.warn(f"An unfinished change remains on {step.host} for the next run: {result['msg']}")
     renewal = _call(held.service, state="renewed", ttl=held.ttl)._replace(required=False)
     if held.staging_dir and not step.call(renewal).get("failed"):
-        step.call(Call("ansible.legacy.file", {"path": held.staging_dir, "state": "absent"}, required=False))
+        step.call(Call("host_cleanup", {"paths": [held.staging_dir]}, required=False))
     # The dependents are last, so that a unit that does not start cannot keep the lease held.
     dependents = [_start_dependents(held)._replace(required=not held.has_failed)] if held.has_unit else []
-    result = step.calls(_call(held.service, state="absent"), *dependents)[-1]
+    result = step.calls(_release(held), *dependents)[-1]
     # A second failure would replace the cause and the code of the first.
     if result.get("failed"):
         step.warn(f"{step.host}: {result['msg']}")

@@ -14,6 +14,7 @@ import typing as t
 from ...filter.prometheus_targets import prometheus_targets
 from ...module_utils._core.records.cluster import Membership, StatusData
 from ...module_utils._core.refusals.advice import PLAYBOOK
+from ...module_utils._core.refusals.refusal import PATH_UNUSABLE, Refusal
 from ...module_utils._core.role.identity.identity_report import clusters_text
 from ...module_utils._core.role.report import changes
 from ...module_utils._core.role.report.evidence import query_options
@@ -22,6 +23,7 @@ from ...module_utils._core.role.report.summary import known_state, summary, summ
 from ...module_utils._core.role.run import cluster_checks
 from ...module_utils._core.role.run.group import desired_members
 from ...module_utils._core.role.tls import certificates
+from ...module_utils._operations.host.atomic import flush
 from .._action import Result
 from .._play import is_in_lockstep
 from .._scope import CONTROLLER, EACH_HOST, QUERY_HOST, reads, writes
@@ -68,6 +70,11 @@ def write_monitoring_files(step: Step) -> Result:
     step.call(Call("ansible.legacy.file", {"path": directory, "state": "directory", "mode": "0755"}))
     for file, source in files.items():
         step.call(Call("ansible.legacy.copy", {**source, "dest": f"{directory}/{file}", "mode": "0644"}))
+    try:
+        if step.may_write:
+            flush(*(f"{directory}/{file}" for file in files))
+    except OSError as error:
+        step.refuse(Refusal(PATH_UNUSABLE, f"cannot write {error.filename}: {error.strerror}", "Check the disk."))
     return {}
 
 

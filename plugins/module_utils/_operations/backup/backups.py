@@ -22,7 +22,7 @@ from ..._core.backup.snapshots import SECONDS_PER_DAY, Retention, Snapshot, Stor
 from ..._formats.bbolt.database import InvalidDatabase
 from ..._formats.bbolt.key_history import histories_differ
 from ..cluster.exceptions import Refused
-from ..host.atomic import sync_directory
+from ..host.atomic import flush, remove, remove_tree, rename
 from . import catalog
 from .age import is_encrypted
 from .snapshot import require_disk_space
@@ -32,7 +32,7 @@ from .snapshot_records import (
     list_abandoned,
     mismatch_warning,
     record_warnings,
-    remove,
+    remove_snapshot,
     require_replaceable,
     time_text,
     write_record,
@@ -58,7 +58,8 @@ def staging_file(directory: str, size: int) -> t.Iterator[str]:
     try:
         yield os.path.join(staging, STAGING_NAME)
     finally:
-        shutil.rmtree(staging, ignore_errors=True)
+        with contextlib.suppress(OSError):
+            remove_tree(staging)
 
 
 @contextlib.contextmanager
@@ -71,8 +72,7 @@ def replacement(path: str) -> t.Iterator[str]:
     try:
         with staging_file(directory, 0) as candidate:
             yield candidate
-            os.rename(candidate, path)
-            sync_directory(directory)
+            rename(candidate, path)
     except OSError as error:
         raise path_error(path, error) from error
 
@@ -105,8 +105,7 @@ def store_snapshot(
     snapshot: Snapshot, directory: str, extension: str = catalog.PLAIN_EXTENSION, **details: t.Any
 ) -> Snapshot:
     """Moves a snapshot to a timestamped name in a directory on the same file system. Raises OSError."""
-    with open(snapshot.path, "rb") as file:
-        os.fsync(file.fileno())
+    flush(snapshot.path)
     placed = snapshot._replace(path=_reserve_path(directory, snapshot.taken_at or "", extension))
     try:
         write_record(placed, **details)
@@ -114,9 +113,8 @@ def store_snapshot(
     except OSError:
         os.unlink(placed.path + SUFFIX)
         raise
-    sync_directory(directory)
-    with contextlib.suppress(FileNotFoundError):
-        os.unlink(snapshot.path + SUFFIX)
+    flush(placed.path)
+    remove(snapshot.path + SUFFIX)
     return placed
 
 
@@ -159,7 +157,7 @@ def remove_outdated(
         paths = [*expired, *list_abandoned(path)]
         if not check_mode:
             for outdated in paths:
-                remove(outdated)
+                remove_snapshot(outdated)
         others = (other for other in catalog.recorded_files(os.path.dirname(path)) if other != path)
         return Pruned(paths, [*map(mismatch_warning, replaced), *record_warnings(*others)])
     except OSError as error:

@@ -16,6 +16,7 @@ from ..._core.backup.snapshots import Snapshot
 from ..cluster.exceptions import Refused
 from ..data.database_file import raft_index_of
 from ..data.member_data import stored_key_count
+from ..host.atomic import flush
 from ..host.digest import file_digest
 from . import age, catalog
 from .backups import staging_file, store_snapshot
@@ -46,8 +47,9 @@ def store_encrypted(snapshot: Snapshot, directory: str, recipients: t.Sequence[s
 
 def _encrypt(source: str, target: str, recipients: t.Sequence[str]) -> str:
     age.encrypt(source, target, recipients)
-    with open(target, "rb") as file, ThreadPoolExecutor(1) as worker:
-        syncing = worker.submit(os.fsync, file.fileno())
+    # The flush in `store_snapshot` then has nothing to wait for.
+    with ThreadPoolExecutor(1) as worker:
+        syncing = worker.submit(flush, target)
         checksum = file_digest(target)
         syncing.result()
     return checksum

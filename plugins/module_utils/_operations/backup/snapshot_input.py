@@ -72,8 +72,6 @@ def append_checksum(path: str) -> str:
         trailer = checksum.digest()
         checksum.update(trailer)
         file.write(trailer)
-        file.flush()
-        os.fsync(file.fileno())
     return checksum.hexdigest()
 
 

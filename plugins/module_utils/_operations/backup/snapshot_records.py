@@ -20,6 +20,7 @@ from ..._core.refusals.refusal import RECORD_UNREADABLE, Refusal
 from ..._core.state.model import Member, hex_id
 from ..._formats.bbolt.database import InvalidDatabase, newest_meta
 from ..cluster.exceptions import Refused
+from ..host.atomic import remove
 from ..host.digest import file_digest
 from ..host.stored_format import Fields, StoredFormat, field, warning_text
 
@@ -211,9 +212,6 @@ def _is_abandoned(path: str) -> bool:
     return False
 
 
-def remove(path: str) -> None:
+def remove_snapshot(path: str) -> None:
     """Removes the snapshot before its record, because one without a record is never pruned. Raises OSError."""
-    for one in (path, path + SUFFIX):
-        # Another task may remove it concurrently.
-        with contextlib.suppress(FileNotFoundError):
-            os.unlink(one)
+    remove(path, path + SUFFIX)

@@ -16,6 +16,7 @@ from dataclasses import dataclass
 
 from ..._client.errors import PREFLIGHT_FAILED, RESTART_FAILED, EtcdError
 from ..._core.config.client_config import manifest_problem, with_flags
+from ..host.atomic import remove
 from ..host.file_facts import text_of
 from ..host.host_files import Access, Difference, Directory, File, ensure_files
 from ..host.programs import Runner
@@ -93,8 +94,7 @@ class Delivery:
                 f"the files in {self._client.directory} are installed, but {problem.rstrip('.')}",
                 next_step="Check the client's log, then run this again. It reloads this host first.",
             )
-        if os.path.lexists(self._marker):
-            os.unlink(self._marker)
+        remove(self._marker)
         return f"The first files in {self._client.directory} are installed, but {problem}" if problem else ""
 
     def _reload(self, seconds: float) -> str | None:

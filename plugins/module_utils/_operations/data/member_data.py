@@ -17,7 +17,7 @@ from ..._core.state.versions import may_have_v2_keys
 from ..._formats.bbolt.database import InvalidDatabase
 from ..._formats.bbolt.database_pages import DamagedPage
 from ..._formats.bbolt.key_count import count_keys
-from ..host.atomic import rename, sync_directory
+from ..host.atomic import flush_tree, rename
 from .data_dir import inspect_data_dir, is_locked, real_directories
 from .database_file import database_path, read_database, read_database_file
 from .raft_files import read_v2_keys
@@ -70,6 +70,7 @@ def keep_data(data_dir: str, wal_dir: str, suffix: str, check: bool = False) -> 
             partial = f"{path}.partial"
             shutil.rmtree(partial, ignore_errors=True)
             _link_tree(path, partial, real_directories(data_dir, wal_dir)[1])
+            flush_tree(partial)
             rename(partial, path + suffix)
     return [path + suffix for path in due]
 
@@ -91,7 +92,6 @@ def _link_tree(source: str, target: str, wal: str) -> None:
             _link_or_copy(entry.path, path)
         elif entry.is_dir() and not (entry.is_symlink() and os.path.realpath(entry.path) == wal):
             _link_tree(entry.path, path, wal)
-    sync_directory(target)
 
 
 def _link_or_copy(source: str, target: str) -> None:
@@ -100,5 +100,3 @@ def _link_or_copy(source: str, target: str) -> None:
     except OSError:
         # The directory is a mount point, or its file system has no hard links.
         shutil.copy2(source, target, follow_symlinks=False)
-        with open(target, "rb") as file:
-            os.fsync(file.fileno())

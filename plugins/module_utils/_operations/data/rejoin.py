@@ -14,11 +14,10 @@ from __future__ import annotations
 import contextlib
 import os
 import pwd
-import shutil
 import typing as t
 
 from ..._formats.raft.bootstrap_files import WAL_NAME, new_wal
-from ..host.atomic import rename, replacing, sync_directory
+from ..host.atomic import remove_tree, rename, replacing
 from ..host.selinux import restore_contexts
 from .data_dir import FENCE, STAGED_SUFFIX, has_wal, inspect_data_dir, real_directories
 
@@ -32,7 +31,7 @@ class Rejoin(t.NamedTuple):
 
     @property
     def can_bootstrap(self) -> bool:
-        return not has_wal(self._wal)
+        return not has_wal(self.wal)
 
     def belongs_to(self, member_id: int, cluster_id: int) -> bool:
         found = inspect_data_dir(self.data_dir, self.wal_dir)
@@ -52,12 +51,12 @@ class Rejoin(t.NamedTuple):
         _delete(wal, lambda name: name.endswith((".wal", ".tmp", ".broken")) and name != FENCE)
         _delete(os.path.join(member, "snap"), lambda name: name != "lost+found")
         for staged in filter(os.path.isdir, (wal + STAGED_SUFFIX, member + STAGED_SUFFIX)):
-            shutil.rmtree(staged)
+            remove_tree(staged)
         self._write_fence(new_wal(member_id, cluster_id))
         _rename(os.path.join(wal, FENCE), os.path.join(wal, WAL_NAME))
 
     @property
-    def _wal(self) -> str:
+    def wal(self) -> str:
         return real_directories(self.data_dir, self.wal_dir)[1]
 
     def _create(self, directory: str, mode: int) -> None:
@@ -71,7 +70,7 @@ class Rejoin(t.NamedTuple):
         _rename(temporary, directory)
 
     def _write_fence(self, content: bytes) -> None:
-        path = os.path.join(self._wal, FENCE)
+        path = os.path.join(self.wal, FENCE)
         # etcd ignores a file with this suffix.
         with replacing(path, 0o600, ".tmp") as file:
             self._give_away(file.name)
@@ -102,6 +101,5 @@ def _rename(source: str, path: str) -> None:
 
 def _delete(directory: str, selects: t.Callable[[str], bool]) -> None:
     if os.path.isdir(directory):
-        for path in (os.path.join(directory, name) for name in os.listdir(directory) if selects(name)):
-            (shutil.rmtree if os.path.isdir(path) and not os.path.islink(path) else os.unlink)(path)
-        sync_directory(directory)
+        for name in filter(selects, os.listdir(directory)):
+            remove_tree(os.path.join(directory, name))

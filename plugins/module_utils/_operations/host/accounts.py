@@ -9,11 +9,15 @@ from __future__ import annotations
 
 import typing as t
 
+from .atomic import flush
 from .host_files import Difference, HostFileProblem
 from .system_facts import has_group, has_user
 
 if t.TYPE_CHECKING:
     from .programs import Runner
+
+# useradd and groupadd replace these by a rename, and do not flush the directory.
+_ACCOUNT_FILES = ("/etc/passwd", "/etc/shadow", "/etc/group", "/etc/gshadow")
 
 
 def ensure_account(run: Runner, user: str, group: str, home: str, check: bool) -> list[Difference]:
@@ -29,4 +33,8 @@ def ensure_account(run: Runner, user: str, group: str, home: str, check: bool) -
             code, _output, errors = run(command)
             if code:
                 raise HostFileProblem(f"cannot create the {name}: {errors.strip()}", "Create it, then retry")
+        try:
+            flush(*_ACCOUNT_FILES)
+        except OSError as error:
+            raise HostFileProblem(f"{error.filename}: {error.strerror}", "Check the disk, then retry") from error
     return [Difference(name, "absent", "present") for name in commands]

@@ -3,13 +3,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Replaces a file so that a kill or a power failure leaves either the old or the new content."""
+"""Changes files so that the result survives a power loss, and an interruption leaves the old or the new content.
+
+Every change that a task reports ends with `flush`, directly or through another function here. None of them flushes a
+whole file system, which can stall the disk of a running member.
+"""
 
 from __future__ import annotations
 
 import contextlib
+import errno
 import os
 import shutil
+import stat
 import typing as t
 
 
@@ -21,7 +27,7 @@ def replacing(path: str, mode: int, suffix: str = ".new", keep_access: bool = Fa
     attributes instead. Raises OSError.
     """
     temporary, inherits = path + suffix, keep_access and os.path.exists(path)
-    _remove(temporary)
+    _unlink(temporary)
     try:
         with open(
             temporary, "xb", opener=lambda name, flags: os.open(name, flags, 0o600 if inherits else mode)
@@ -29,11 +35,9 @@ def replacing(path: str, mode: int, suffix: str = ".new", keep_access: bool = Fa
             if inherits:
                 _copy_access(path, temporary)
             yield file
-            file.flush()
-            os.fsync(file.fileno())
         rename(temporary, path)
     finally:
-        _remove(temporary)
+        _unlink(temporary)
 
 
 def replace_file(path: str, text: str, mode: int, suffix: str = ".new", keep_access: bool = False) -> None:
@@ -42,16 +46,66 @@ def replace_file(path: str, text: str, mode: int, suffix: str = ".new", keep_acc
 
 
 def rename(source: str, path: str) -> None:
-    """Also flushes the new name to disk. Raises OSError."""
+    """Flushes the source first, so that the new name never has only a part of the content. Raises OSError."""
+    _fsync(source)
     os.rename(source, path)
-    sync_directory(os.path.dirname(path) or ".")
+    flush(path, source)
 
 
-def sync_directory(path: str) -> None:
-    """Flushes the directory entries to disk. Raises OSError."""
-    descriptor = os.open(path, os.O_RDONLY)
+def remove(*paths: str) -> None:
+    """Deletes files and links, if they exist. Raises OSError."""
+    for path in paths:
+        _unlink(path)
+    flush(*paths)
+
+
+def remove_tree(path: str) -> None:
+    """Deletes a file, a link or a whole directory, if it exists. Raises OSError."""
+    if os.path.isdir(path) and not os.path.islink(path):
+        shutil.rmtree(path)
+    remove(path)
+
+
+def flush(*paths: str) -> None:
+    """Makes the present state of each path durable: its content, owner and mode, or its absence. Raises OSError.
+
+    That includes the target of a link, and the directories above, which this or a killed run may have created.
+    """
+    resolved = [os.path.realpath(place) for path in paths for place in (path, os.path.dirname(path))]
+    for path in dict.fromkeys(above for path in resolved for above in _up_to_mount_point(path)):
+        _fsync(path)
+
+
+def flush_tree(directory: str) -> None:
+    """Flushes a directory and everything in it, without following the links in it. Raises OSError."""
+    for parent, directories, files in os.walk(directory):
+        for name in (*files, *directories):
+            _fsync(os.path.join(parent, name))
+    flush(directory)
+
+
+def _up_to_mount_point(path: str) -> t.Iterator[str]:
+    yield path
+    while not os.path.ismount(path) and os.path.dirname(path) != path:
+        path = os.path.dirname(path)
+        yield path
+
+
+def _fsync(path: str) -> None:
+    """Skips what cannot be flushed: a link or a special file, and a path that is gone or that this user cannot open."""
+    try:
+        mode = os.lstat(path).st_mode
+        if not (stat.S_ISREG(mode) or stat.S_ISDIR(mode)):
+            return
+        descriptor = os.open(path, os.O_RDONLY)
+    except (FileNotFoundError, NotADirectoryError, PermissionError):
+        return
     try:
         os.fsync(descriptor)
+    except OSError as error:
+        # Some file systems, such as a virtual machine's shared folders, do not support it for directories.
+        if error.errno != errno.EINVAL:
+            raise OSError(error.errno, error.strerror, path) from error
     finally:
         os.close(descriptor)
 
@@ -65,6 +119,8 @@ def _copy_access(source: str, target: str) -> None:
     shutil.copystat(source, target)
 
 
-def _remove(path: str) -> None:
-    with contextlib.suppress(FileNotFoundError):
+def _unlink(path: str) -> None:
+    with contextlib.suppress(FileNotFoundError, NotADirectoryError):
+        # On a read-only file system, unlink fails even for a missing path.
+        os.lstat(path)
         os.unlink(path)

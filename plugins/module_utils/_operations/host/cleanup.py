@@ -11,9 +11,9 @@ import os
 import typing as t
 
 from ..service.unit_control import systemctl
-from .host_files import remove_path
+from .atomic import flush, flush_tree, remove_tree
 from .programs import Runner
-from .service import find_service
+from .service import UNIT_DIRECTORY, find_service
 
 Names = t.Sequence[str]
 
@@ -36,9 +36,13 @@ def clean_up(
     if not check:
         for unit in units:
             _stop(run, unit)
-        for path in filter(os.path.lexists, deleted):
-            remove_path(path)
+        if units:
+            flush_tree(UNIT_DIRECTORY)
+        # Also those that are gone, which a killed run may not have flushed.
+        for path in paths:
+            remove_tree(path)
         emptied = list(filter(_remove_directory, emptied))
+        flush(*if_empty)
         if units:
             systemctl(run, "daemon-reload")
     return [*deleted, *emptied], sorted(set(remaining))

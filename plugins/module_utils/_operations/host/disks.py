@@ -14,6 +14,7 @@ import time
 import typing as t
 
 from ..data.data_dir import is_in_use, is_locked, wal_directory
+from .atomic import remove
 
 if t.TYPE_CHECKING:
     from ..._core.records.hosts import Disk
@@ -50,7 +51,7 @@ def remove_leftovers(data_dir: str, check: bool) -> dict[str, int]:
         if has_begun and not is_locked(path) and is_in_use(data_dir):
             with contextlib.suppress(FileNotFoundError):
                 if not check:
-                    os.remove(path)
+                    remove(path)
                 removed[path] = _allocated([found])
     return removed
 

@@ -11,12 +11,11 @@ import contextlib
 import grp
 import os
 import pwd
-import shutil
 import stat
 import typing as t
 from dataclasses import dataclass
 
-from .atomic import sync_directory
+from .atomic import flush, remove_tree
 from .selinux import restore_contexts
 
 # The suffix of the temporary file next to each destination.
@@ -98,6 +97,8 @@ def ensure_files(
             _require_owners([*directories, *files])
             _ensure_directories(directories, files)
             _replace(files, due)
+            # Also those that were in place, which a killed run may not have flushed.
+            flush(*(wanted.path for wanted in (*directories, *files)), *(path for moved in renames for path in moved))
             restore_contexts(difference.path for difference in differences)
         return differences
     except OSError as error:
@@ -189,7 +190,7 @@ def _ensure_directories(directories: t.Sequence[Directory], files: t.Sequence[Fi
             _make_parents(os.path.dirname(directory.path))
             os.mkdir(directory.path, 0o700)
         for name in _extra_entries(directory, files):
-            remove_path(os.path.join(directory.path, name))
+            remove_tree(os.path.join(directory.path, name))
         _set_access(directory.path, directory.access)
 
 
@@ -207,6 +208,7 @@ def _replace(files: t.Sequence[File], renames: t.Sequence[Rename]) -> None:
     try:
         for file in others:
             _write_temporary(file)
+        flush(*(file.path + _TEMPORARY_SUFFIX for file in others), *(rename.source for rename in renames))
         for rename in renames:
             os.rename(rename.source, rename.path)
         for file in others:
@@ -216,9 +218,6 @@ def _replace(files: t.Sequence[File], renames: t.Sequence[Rename]) -> None:
             _remove_temporary(file)
     for file in files:
         _set_access(file.path, file.access)
-    replaced = [file.path for file in others] + [rename.path for rename in renames]
-    for directory in sorted({*map(os.path.dirname, replaced)}):
-        sync_directory(directory)
 
 
 def _content_diff(wanted: File, before: bytes | None) -> Difference:
@@ -253,8 +252,6 @@ def _write_temporary(wanted: File) -> None:
     with os.fdopen(descriptor, "wb") as file:
         file.write(wanted.content)
         _set_access(temporary, wanted.access)
-        file.flush()
-        os.fsync(file.fileno())
 
 
 def _remove_temporary(wanted: File) -> None:
@@ -266,13 +263,6 @@ def _remove_temporary(wanted: File) -> None:
 def _set_access(path: str, access: Access) -> None:
     os.chown(path, _user_id(access.owner), _group_id(access.group))
     os.chmod(path, access.mode)
-
-
-def remove_path(path: str) -> None:
-    if os.path.isdir(path) and not os.path.islink(path):
-        shutil.rmtree(path)
-    else:
-        os.unlink(path)
 
 
 def _user_id(name: str) -> int:

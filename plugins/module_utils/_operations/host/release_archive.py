@@ -14,6 +14,7 @@ import typing as t
 import zlib
 
 from ..._core.state.sizes import size_text
+from .atomic import flush
 from .digest import file_digest
 from .host_files import HostFileProblem
 
@@ -69,3 +70,4 @@ def _write(source: t.BinaryIO, size: int, path: str) -> None:
     with open(path, "wb") as file:
         shutil.copyfileobj(source, file, _CHUNK)
     os.chmod(path, 0o755)  # noqa: S103
+    flush(path)

@@ -13,6 +13,7 @@ import shutil
 import subprocess
 import typing as t
 
+from .atomic import flush
 from .programs import search_path
 
 _SECONDS = 60
@@ -32,3 +33,4 @@ def restore_contexts(paths: t.Iterable[str]) -> None:
     except subprocess.SubprocessError as error:
         cause = str(getattr(error, "stderr", "") or error).strip()
         raise OSError(errno.EIO, f"restorecon failed: {cause}", ", ".join(names)) from error
+    flush(*names)

@@ -19,6 +19,9 @@ _PROPERTIES = (
     "ExecMainStartTimestampMonotonic,BindsTo"
 )
 
+# systemctl does not flush the links that it creates and deletes there.
+UNIT_DIRECTORY = "/etc/systemd/system"
+
 # Linux's CAP_SYS_ADMIN (include/uapi/linux/capability.h).
 _SYS_ADMIN = 1 << 21
 

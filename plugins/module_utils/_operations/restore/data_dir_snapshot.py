@@ -35,6 +35,7 @@ from ..cluster.exceptions import Refused
 from ..data.database_file import database_path, etcd_locked_out, read_database
 from ..data.raft_files import Unreadable
 from ..data.replay import read_with_replay
+from ..host.atomic import remove_tree, rename
 from ..host.throwaway import UNREACHABLE_URL
 from .compaction import compact_database
 from .data_dir_copy import assign_cluster, copy_database, copy_entries, max_copy_size
@@ -107,7 +108,8 @@ def save_stopped_member(
         raise path_error(path, error) from error
     finally:
         if not check:
-            shutil.rmtree(work, ignore_errors=True)
+            with contextlib.suppress(OSError):
+                remove_tree(work)
 
 
 def _inspect(member: StoppedMember, path: str, may_run: bool) -> _Source:
@@ -189,7 +191,7 @@ def _as_snapshot(database: str, source: _Source) -> Snapshot:
 def move(file: str, path: str) -> None:
     """Renames a file, or copies it to another file system first."""
     try:
-        os.rename(file, path)
+        rename(file, path)
     except OSError as error:
         if error.errno != errno.EXDEV:
             raise
@@ -197,5 +199,4 @@ def move(file: str, path: str) -> None:
             os.ftruncate(descriptor, 0)
             with os.fdopen(descriptor, "wb", closefd=False) as target:
                 shutil.copyfileobj(source, target, _CHUNK_BYTES)
-            os.fsync(descriptor)
-            os.rename(path + PARTIAL_SUFFIX, path)
+            rename(path + PARTIAL_SUFFIX, path)

@@ -11,7 +11,6 @@ renamed. An interrupted run is finished by the next.
 
 from __future__ import annotations
 
-import contextlib
 import os
 import shutil
 import typing as t
@@ -23,6 +22,7 @@ from ..._core.state.model import hex_id
 from ..cluster.exceptions import Refused
 from ..data.data_dir import STAGED_SUFFIX, inspect_data_dir
 from ..data.database_file import read_database_file
+from ..host.atomic import flush, remove_tree
 from .paths import Layout, nearest_existing
 from .rehearsal import rehearse
 from .root_password import stored_hash
@@ -79,6 +79,9 @@ def restore(wanted: RestoreRequest, check: bool = False) -> RestoreResult:
     layout = wanted.layout
     found = inspect_data_dir(layout.data_dir, layout.wal_dir)
     if wanted.is_in(found):
+        if not check:
+            # A run may have been killed right after its last rename.
+            flush(*layout.replaced)
         return RestoreResult(found, False, was_in_place=True)
     require_stopped(layout)
     staged = stage(wanted, check)
@@ -115,8 +118,7 @@ def _require_disk_space(wanted: RestoreRequest) -> None:
 def _remove_staged(layout: Layout) -> None:
     """The WAL goes first, because it marks the staged data as complete."""
     for directory in (layout.staged_wal, layout.member + STAGED_SUFFIX):
-        with contextlib.suppress(FileNotFoundError):
-            shutil.rmtree(directory)
+        remove_tree(directory)
 
 
 def _write_staged(wanted: RestoreRequest) -> None:

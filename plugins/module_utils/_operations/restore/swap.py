@@ -16,7 +16,7 @@ from ..._formats.raft.bootstrap_files import WAL_NAME
 from ..._formats.raft.write_ahead_log import HEAD_BYTES, InvalidWalHeader, identity_of
 from ..cluster.exceptions import Refused
 from ..data.data_dir import KEPT_INFIX, STAGED_SUFFIX, is_locked
-from ..host.atomic import rename
+from ..host.atomic import flush_tree, rename
 from .paths import Layout
 
 
@@ -43,6 +43,7 @@ def swap(layout: Layout, check: bool, assume_staged: bool = False) -> tuple[str,
     if not check:
         for target in due:
             _set_owner(layout, target + STAGED_SUFFIX)
+            flush_tree(target + STAGED_SUFFIX)
         for target, kept in old_paths.items():
             rename(target, kept)
         for target in due:

@@ -25,7 +25,7 @@ from ..._formats.raft.bootstrap_files import (
     raft_state,
 )
 from ..backup.verification import CHECKSUM_BYTES, damaged_at_source
-from ..host.atomic import sync_directory
+from ..host.atomic import flush
 from .root_password import store_hash
 
 # server/storage/wal/wal.go SegmentSizeBytes
@@ -59,13 +59,12 @@ def write_member(wanted: NewMember, member: str, wal: str) -> None:
     snap = os.path.join(member, "snap")
     for directory in (member, snap, wal):
         os.makedirs(directory, 0o700, exist_ok=True)
-        sync_directory(os.path.dirname(directory))
     _write_database(wanted, os.path.join(snap, "db"))
     name, content = initial_snapshot(wanted.cluster)
     _write_file(os.path.join(snap, name), content)
-    sync_directory(snap)
+    flush(os.path.join(snap, "db"), os.path.join(snap, name))
     _write_file(os.path.join(wal, WAL_NAME), initial_wal(wanted.cluster, wanted.name), WAL_SEGMENT_BYTES)
-    sync_directory(wal)
+    flush(os.path.join(wal, WAL_NAME))
 
 
 def _write_database(wanted: NewMember, path: str) -> None:
@@ -81,7 +80,6 @@ def _write_database(wanted: NewMember, path: str) -> None:
             raise damaged_at_source(wanted.snapshot.path, str(error)) from error
         for piece in pieces:
             os.pwrite(file.fileno(), piece.content, piece.position)
-        os.fsync(file.fileno())
 
 
 def _restore_transaction(wanted: NewMember, read_at: ReadAt) -> Transaction:
@@ -115,5 +113,3 @@ def _write_file(path: str, content: bytes, reserved: int = 0) -> None:
         if reserved:
             os.posix_fallocate(file.fileno(), 0, reserved)
         file.write(content)
-        file.flush()
-        os.fsync(file.fileno())

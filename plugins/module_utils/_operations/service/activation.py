@@ -24,7 +24,7 @@ from ..host.service import find_service
 from ..host.service_environment import read_environment_file
 from .dependents import record_dependents
 from .staged_files import ACTIVATED, ROLLING_BACK, STAGED, STARTING, Change, previous_path, rejected_path
-from .unit_control import NotReady, log_since, restart_unit, run_job, systemctl
+from .unit_control import NotReady, change_links, log_since, restart_unit, run_job, systemctl
 
 # When `start` restarts a service that has a process.
 ALWAYS = "always"
@@ -88,7 +88,7 @@ class Activation:
         record_dependents(self._run, self._unit)
         try:
             if not service.is_enabled:
-                systemctl(self._run, "enable", "--no-reload", self._unit)
+                change_links(self._run, "enable", "--no-reload", self._unit)
             systemctl(self._run, "daemon-reload")
             self._run_until_listening(verb, listen_urls)
             self._verify_settings()

@@ -16,6 +16,7 @@ import os
 from ..._client.errors import RESTART_FAILED, EtcdError
 from ..._core.service.jobs import STATE_DIR
 from ..discovery.schedule import is_role_file
+from ..host.atomic import remove
 from ..host.programs import Runner
 from ..host.service import find_service
 from ..host.stored_format import StoredFormat, field
@@ -93,5 +94,5 @@ def start_dependents(run: Runner, service: str, seconds: float) -> list[str]:
             f"{record_path(service)}.",
         )
     with contextlib.suppress(OSError):
-        os.unlink(record_path(service))
+        remove(record_path(service))
     return stopped

@@ -22,7 +22,7 @@ import time
 import typing as t
 
 from ..discovery.schedule import is_role_file
-from ..host.atomic import sync_directory
+from ..host.atomic import flush, remove, rename
 from ..host.host_files import Access, Directory, File, HostFileProblem, Rename, ensure_files
 from ..host.selinux import restore_contexts
 from ..host.stored_format import StoredFormat
@@ -80,8 +80,7 @@ class Change:
 
     def stage(self, directories: t.Sequence[Directory], files: t.Sequence[File], binaries: t.Sequence[Rename]) -> None:
         """Stages these and nothing else. Missing directories are created; existing ones change at activation."""
-        for path in self.staged.values():
-            os.unlink(path)
+        remove(*self.staged.values())
         existing = [one for one in directories if os.path.isdir(one.path)]
         self.directories = {one.path: (one.access.owner, one.access.group, one.access.mode) for one in existing}
         ensure_files([one for one in directories if one not in existing], ())
@@ -90,7 +89,7 @@ class Change:
         for binary in binaries:
             os.makedirs(os.path.dirname(binary.path), exist_ok=True)
             shutil.move(binary.source, staged_path(binary.path))
-            _sync(staged_path(binary.path))
+            flush(staged_path(binary.path), binary.source)
         ensure_files((), [dataclasses.replace(file, path=staged_path(file.path)) for file in files])
 
     def activate(self, only: t.Container[str] | None = None) -> list[str]:
@@ -101,7 +100,7 @@ class Change:
             return []
         # After an activation that was never verified, the files from before that one remain the previous files.
         for path in sorted({*paths} - {*self.previous.replaced, *self.previous.created}):
-            _remove(previous_path(path))
+            remove(previous_path(path))
             if os.path.lexists(path):
                 os.link(path, previous_path(path), follow_symlinks=False)
                 self.previous.replaced.append(path)
@@ -111,46 +110,44 @@ class Change:
             found = os.stat(path)
             permissions = (str(found.st_uid), str(found.st_gid), stat.S_IMODE(found.st_mode))
             self.previous.directories.setdefault(path, permissions)
-        _sync_parents(paths)
+        flush(*map(previous_path, paths))
         if directories:
             self.directories = {}
         self.enter(ACTIVATED)
         _set_permissions(directories)
         for path in paths:
             os.rename(staged_path(path), path)
+        flush(*paths)
         restore_contexts(paths)
-        _sync_parents(paths)
         return [*directories, *paths]
 
     def keep_binary(self, path: str, running: t.BinaryIO) -> None:
         """Saves the binary of the running process, whose file was replaced by a package or by hand."""
         self.paths = list(dict.fromkeys([*self.paths, path]))
         self.enter(self.phase)
-        _remove(previous_path(path))
+        remove(previous_path(path))
         with open(previous_path(path), "wb") as copy:
             shutil.copyfileobj(running, copy)
         os.chmod(previous_path(path), 0o755)  # noqa: S103
-        _sync(previous_path(path))
+        flush(previous_path(path))
         self.previous.binary = path
 
     def restore_binary(self) -> None:
         """Restores the saved binary. The new one is kept, because no run can stage it again."""
         path = self.previous.binary
         if path and os.path.exists(previous_path(path)):
-            _remove(rejected_path(path))
+            remove(rejected_path(path))
             os.link(path, rejected_path(path))
-            os.rename(previous_path(path), path)
-            _sync_parents([path])
+            rename(previous_path(path), path)
 
     def restore(self) -> None:
         """Makes the previous files live again. Safe to repeat."""
         for path in self.previous.replaced:
             with contextlib.suppress(FileNotFoundError):
                 os.rename(previous_path(path), path)
-        for path in self.previous.created:
-            _remove(path)
+        flush(*self.previous.replaced)
+        remove(*self.previous.created)
         _set_permissions(self.previous.directories)
-        _sync_parents(self.paths)
 
     def commit(self) -> None:
         """Keeps the live files and deletes the previous ones."""
@@ -160,18 +157,16 @@ class Change:
             _keep_foreign_unit(path)
         self.previous = Previous()
         self.enter(STAGED)
-        for path in self.paths:
-            _remove(previous_path(path))
+        remove(*map(previous_path, self.paths))
         if not self.staged and not self.directories:
-            os.unlink(self.record)
+            remove(self.record)
 
     def discard(self) -> None:
         """Deletes the staged files, but keeps the previous files of an unverified activation."""
-        for path in self.paths:
-            _remove(staged_path(path), staged_path(path) + ".new")
+        remove(*(staged_path(path) + suffix for path in self.paths for suffix in ("", ".new")))
         self.directories = {}
         if self.phase == STAGED:
-            _remove(*map(previous_path, self.paths), self.record)
+            remove(*map(previous_path, self.paths), self.record)
         else:
             self.enter(self.phase)
 
@@ -182,7 +177,6 @@ class Change:
         del fields["record"]
         os.makedirs(os.path.dirname(self.record), exist_ok=True)
         _FORMAT.write(self.record, fields, 0o600)
-        _sync_parents([self.record])
 
 
 @contextlib.contextmanager
@@ -224,7 +218,7 @@ def _keep_foreign_unit(path: str) -> None:
     # After an interrupted activation, both names are links to the same file.
     if not os.path.samestat(os.lstat(previous), os.lstat(path)):
         names = (f"{path}.replaced{f'.{number}' if number else ''}" for number in itertools.count())
-        os.rename(previous, next(name for name in names if not os.path.lexists(name)))
+        rename(previous, next(name for name in names if not os.path.lexists(name)))
 
 
 def _known_fields(kind: type, fields: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
@@ -251,19 +245,3 @@ def _lock(directory: int, record: str, seconds: float) -> None:
 
 def _set_permissions(directories: Permissions) -> None:
     ensure_files([Directory(path, Access(*access)) for path, access in directories.items()], ())
-
-
-def _remove(*paths: str) -> None:
-    for path in paths:
-        with contextlib.suppress(FileNotFoundError):
-            os.unlink(path)
-
-
-def _sync(path: str) -> None:
-    with open(path, "rb") as file:
-        os.fsync(file.fileno())
-
-
-def _sync_parents(paths: t.Iterable[str]) -> None:
-    for directory in {*map(os.path.dirname, paths)}:
-        sync_directory(directory)

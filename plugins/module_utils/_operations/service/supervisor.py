@@ -19,7 +19,7 @@ from ..discovery.processes import database_holder
 from ..host.programs import Runner
 from ..host.service import Service, find_service
 from .dependents import record_dependents
-from .unit_control import restart_unit, systemctl
+from .unit_control import change_links, restart_unit, systemctl
 
 _POLL_SECONDS = 0.1
 
@@ -55,7 +55,7 @@ class SystemdUnit:
     def stop(self, seconds: float, disable: bool = False, *, kill: bool = False) -> None:
         record_dependents(self._run, self._name)
         if disable:
-            systemctl(self._run, "disable", self._name)
+            change_links(self._run, "disable", self._name)
         if kill:
             self._kill_when_stopping(time.monotonic() + seconds)
         systemctl(lambda command: self._run(["timeout", f"{max(seconds, 0.1):g}", *command]), "stop", self._name)

@@ -13,8 +13,9 @@ from ..._client.errors import RESTART_FAILED, EtcdError
 from ..._core.diagnosis.exits import exit_of
 from ..._core.refusals.advice import joined
 from ..._core.service.etcd_log import failure_cause
+from ..host.atomic import flush_tree
 from ..host.programs import Runner
-from ..host.service import find_service
+from ..host.service import UNIT_DIRECTORY, find_service
 
 # The exit code of timeout(1).
 _TIMED_OUT = 124
@@ -31,6 +32,16 @@ def systemctl(run: Runner, *arguments: str) -> None:
     if code:
         message = f"systemctl {' '.join(arguments)}: {errors.strip() or f'exit code {code}'}"
         raise EtcdError(RESTART_FAILED, message, next_step="Correct that, then run this again.")
+
+
+def change_links(run: Runner, *arguments: str) -> None:
+    """Runs `systemctl enable` or `disable`, and flushes the result. Raises EtcdError."""
+    systemctl(run, *arguments)
+    try:
+        flush_tree(UNIT_DIRECTORY)
+    except OSError as error:
+        message = f"cannot write {error.filename} to disk: {error.strerror}"
+        raise EtcdError(RESTART_FAILED, message, next_step="Check the disk, then run this again.") from error
 
 
 def restart_unit(run: Runner, unit: str, seconds: float) -> None:

@@ -16,6 +16,7 @@ from ..._core.discovery.origins import BEFORE_RENEWAL
 from ..._core.tls.renewal import SECONDS_PER_DAY
 from ..._formats.pki.pem import certificate_texts, certificates, encode
 from ..._formats.pki.x509 import read_certificate
+from ..host.atomic import flush
 from ..host.file_facts import read_bytes, signed
 from ..host.host_files import Access, Difference, File, ensure_files
 from .ca_extension import CannotExtend, has_signed, sign_again
@@ -61,6 +62,7 @@ def install(path: str, renewals: t.Mapping[str, str], check: bool) -> list[Diffe
         ensure_files([], [File(target + BEFORE_RENEWAL, before, access), File(target, after, access)])
         # Discovery compares this time with the start of etcd.
         os.utime(target + BEFORE_RENEWAL)
+        flush(target + BEFORE_RENEWAL)
     return differences
 
 

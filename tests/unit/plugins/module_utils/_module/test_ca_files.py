@@ -16,6 +16,7 @@ from ansible.module_utils.basic import AnsibleModule
 from cryptography import x509
 
 from tests.support.documentation import ROOT
+from tests.support.trees import read_tree, write_tree
 from tests.unit.plugins.module_utils._module.host_tasks import fake_function, in_both_modes, mode_of, run_task
 from tests.unit.plugins.module_utils._module.processes import run
 
@@ -111,3 +112,39 @@ def test_key_is_encrypted_in_place_unless_in_check_mode(tmp_path, check_mode):
 
 def test_only_a_new_directory_is_a_change(tmp_path):
     assert [run_task("ca_files", directory=tmp_path / "cas", mode="0600").changed for _run in range(2)] == [True, False]
+
+
+@pytest.mark.option("restrict")
+@in_both_modes
+def test_only_the_owner_keeps_access(tmp_path, check_mode):
+    tmp_path.chmod(0o755)
+    assert run_task("ca_files", check_mode, restrict=[tmp_path], mode="0600").changed
+    assert mode_of(tmp_path) == (0o755 if check_mode else 0o700)
+
+
+@pytest.mark.option("keys", "certificates")
+def test_given_keys_are_private_and_precede_the_certificates(tmp_path):
+    key = {str(tmp_path / "ca.key"): "secret 4711\n"}
+    assert not run_task("ca_files", keys=key, certificates={str(tmp_path / "missing/ca.crt"): "ca"}, mode="0640").ok
+    assert (files(tmp_path), mode_of(tmp_path / "ca.key")) == ({"ca.key": b"secret 4711\n"}, 0o640)
+    assert run_task("ca_files", certificates={str(tmp_path / "ca.crt"): "ca"}, mode="0640").changed
+    assert (files(tmp_path)["ca.crt"], mode_of(tmp_path / "ca.crt")) == (b"ca", 0o644)
+
+
+@pytest.mark.option("copies")
+def test_copied_key_keeps_its_mode_replaces_a_link_and_precedes_the_certificates(tmp_path):
+    write_tree(tmp_path, {"new.key": b"new", "shared.key": b"old"})
+    (tmp_path / "new.key").chmod(0o400)
+    (tmp_path / "ca.key").symlink_to("shared.key")
+    copies = {str(tmp_path / f"new.{kind}"): str(tmp_path / f"ca.{kind}") for kind in ("crt", "key")}
+    assert not run_task("ca_files", copies=copies, mode="0600").ok
+    assert files(tmp_path) == {"new.key": b"new", "ca.key": b"new", "shared.key": b"old"}
+    assert mode_of(tmp_path / "ca.key") == 0o400
+
+
+@pytest.mark.option("renames")
+def test_directory_is_renamed_once(tmp_path):
+    write_tree(tmp_path, {"prepared/ca.crt": b"ca"})
+    renames = {str(tmp_path / "prepared"): str(tmp_path / "trusted")}
+    assert [run_task("ca_files", renames=renames, mode="0600").changed for _run in range(2)] == [True, False]
+    assert read_tree(tmp_path) == {"trusted/ca.crt": b"ca"}

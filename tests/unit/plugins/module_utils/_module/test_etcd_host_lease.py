@@ -3,6 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """etcd_host_lease, from its options to the lease on the host."""
 
+import errno
 import functools
 import os
 from dataclasses import asdict, replace
@@ -119,3 +120,14 @@ def test_only_the_renewal_of_a_fresh_lease_is_skipped(directory, clock, age, sta
     clock.sleep(age)
     run_action(directory, state=state, last=last)
     assert (read_lease(directory) == before) is is_skipped
+
+
+@pytest.mark.option("flush")
+def test_disk_that_cannot_be_flushed_does_not_keep_the_lease_held(directory, monkeypatch):
+    def fsync(_descriptor):
+        raise OSError(errno.EIO, "Input/output error")
+
+    run(directory, ME)
+    monkeypatch.setattr(os, "fsync", fsync)
+    assert str(directory) in run(directory, ME, state="absent", flush={"paths": [directory]}).warnings
+    assert run(directory, OTHER).ok

@@ -58,13 +58,13 @@ TOLERATED = {
     # All jobs are tested before the step fails.
     "jobs.run_once": ("systemctl start", "journalctl"),
     # The cleanup continues, and the host of a removed member may be dead.
-    "lease.release": ("member_change", RENEWAL, "file", "member_service"),
+    "lease.release": ("member_change", RENEWAL, "host_cleanup", "member_service"),
     "snapshot_files.clean_up": ("member_backups discarded",),
     "maintenance.clean_up": ("member_data",),
     "former_hosts.clean": ("member_discovery_info", "member_data", "host_cleanup"),
 }
 # What a step may still write after a failure.
-CLEANUP = {"install.stage_version": ["file absent"]}
+CLEANUP = {"install.stage_version": ["host_cleanup"]}
 
 
 def writes(step, start=0):

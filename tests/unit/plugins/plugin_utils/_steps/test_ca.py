@@ -46,11 +46,10 @@ def test_the_directory_must_be_that_of_this_cluster(monkeypatch, verdict, outcom
     assert (step.outcome, step.warnings) == (outcome, warnings)
 
 
-@pytest.mark.parametrize(("passphrase", "encrypted"), [("", []), ("phrase", [["/ca/ca"]])])
+@pytest.mark.parametrize(("passphrase", "encrypted"), [("", []), ("phrase", ["/ca/ca"])])
 def test_exposed_keys_are_restricted_and_plain_ones_encrypted(passphrase, encrypted):
     step = play("ca.protect", with_ca(exposed=["/ca/ca.key"]).context(ca_passphrase=passphrase))
-    assert step.args("file") == {"path": "/ca/ca.key", "mode": "go="}
-    assert [call.args["encrypt"] for call in step.all("ca_files")] == encrypted
+    assert (step.args("ca_files")["restrict"], step.args("ca_files")["encrypt"]) == (["/ca/ca.key"], encrypted)
 
 
 def test_cas_are_created_only_if_there_are_none():
@@ -78,21 +77,18 @@ def test_certificates_are_signed_where_the_ca_keys_are():
     assert [one["common_name"] for one in clients["certificates"]] == ["api"]
 
 
-def test_imported_keys_are_written_secretly_and_before_the_certificates():
+def test_imported_keys_are_written_secretly():
     run = with_ca("adopt", exists=False, keys={}).discover(instance())
     key = play("ca.read_key", run.context(ca_import={"name": "ca", "host": "h2", "key": "/ssl/ca-key.pem"}))
     assert key.calls[0].host == "h2"
     step = play("ca.store", run.context(imported_keys={"results": [key.result, {}]}))
-    assert [(call.args["dest"], call.args["mode"], call.is_secret) for call in step.all("copy")] == [
-        ("/ca/ca.key", "0600", True),
-        ("/ca/ca.crt", "0644", False),
-        ("/ca/peer-ca.crt", "0644", False),
-    ]
+    (call,) = step.all("ca_files")
+    assert (call.args["keys"], call.args["mode"], call.is_secret) == ({"/ca/ca.key": "secret"}, "0600", True)
 
 
 def test_a_rotation_begins_without_the_cas_of_an_abandoned_one():
     step = play("ca.prepare_new", with_ca().context())
-    assert step.labels == ["file absent"] * 3 + ["ca_files"]
+    assert step.labels == ["host_cleanup"] + ["ca_files"]
     assert step.args("ca_files")["create"] == ["/ca/new-prepared/ca", "/ca/new-prepared/peer-ca"]
 
 
@@ -100,20 +96,17 @@ def test_lost_cas_are_saved_from_the_hosts_before_anything_is_deleted():
     run = with_ca()
     run.certificates["keyless"] = {**dict.fromkeys(ca.signing.Keyless._fields), "common_cas": {"ca": "OLD"}}
     step = play("ca.prepare_new", run.context())
-    assert (step.labels[:3], step.args("copy")["content"]) == (["ca_files", "copy", "file absent"], "OLD")
+    assert (step.labels[:2], step.calls[0].args["certificates"]) == (
+        ["ca_files", "host_cleanup"],
+        {"/ca/ca.crt": "OLD"},
+    )
 
 
-@pytest.mark.parametrize(
-    ("name", "command"),
-    [("ca.trust_new", "mv new-prepared new-trusted"), ("ca.sign_with_new", "mv new-trusted new-signing")],
-)
-def test_a_stage_begins_with_one_rename(name, command):
+@pytest.mark.parametrize("name", ["ca.trust_new", "ca.sign_with_new"])
+def test_a_stage_begins_with_one_rename(name):
     step = play(name, with_ca().context())
-    assert ([call.text for call in step.calls], step.calls[0].args["chdir"]) == ([command, READ], "/ca")
+    assert (step.labels, len(step.args("ca_files")["renames"])) == (["ca_files", READ], 1)
 
 
-def test_the_new_keys_replace_the_old_ones_secretly_and_before_the_certificates():
-    step = play("ca.replace_old", with_ca().context())
-    copies = [call.args["dest"] for call in step.all("copy") if call.is_secret and call.args["mode"] == "preserve"]
-    assert copies == ["/ca/ca.key", "/ca/peer-ca.key", "/ca/ca.crt", "/ca/peer-ca.crt"]
-    assert step.labels[4:] == ["file absent", READ]
+def test_the_new_cas_are_copied_before_they_are_deleted():
+    assert play("ca.replace_old", with_ca().context()).labels == ["ca_files", "host_cleanup", READ]

@@ -51,14 +51,14 @@ def test_a_host_without_data_is_marked_as_new():
 def test_an_interrupted_installation_is_finished(unheld, holds):
     run = Run()
     run.observed()["system"]["not_held"], run.observed()["access"][STAGING] = unheld, "root:root 0700"
-    assert play("install.host", run.context()).labels == [*holds, "file absent"]
+    assert play("install.host", run.context()).labels == [*holds, "host_cleanup"]
 
 
 def test_new_binaries_are_only_staged_and_the_release_knows_where():
     run = upgrading(**ARCHIVE)
     run.observed()["access"][STAGING] = "root:root 0700"
     step = play("install.stage_version", run.context(), seconds=100)
-    assert step.labels == ["file absent", "member_binaries", STAGE, RENEWAL]
+    assert step.labels == ["host_cleanup", "member_binaries", STAGE, RENEWAL]
     assert ("dest" in step.args("member_binaries"), step.leases["h1"].staging_dir) == (False, STAGING)
     assert [one["path"] for one in step.args(STAGE)["renames"]] == ["/usr/bin/etcdctl", "/usr/bin/etcd"]
 
@@ -78,5 +78,5 @@ def test_packages_are_installed_if_a_run_was_killed_after_the_restart():
 def test_a_failed_download_is_deleted_and_names_the_free_space(df, is_named):
     full = output(rc=100, stderr="No space left on device")
     step = play("install.stage_version", upgrading().context(), df=df, **{"apt-get": full})
-    assert (step.outcome, step.labels[-2], step.all(STAGE)) == ("binary_unavailable", "file absent", [])
+    assert (step.outcome, step.labels[-2], step.all(STAGE)) == ("binary_unavailable", "host_cleanup", [])
     assert ("/usr/bin has" in step.result["msg"]) == is_named

@@ -67,7 +67,7 @@ def release(held, **answers):
     return play("lease.release", Run().context(leased_host="h2"), leases={"h2": held}, **answers)
 
 
-@pytest.mark.parametrize(("renewal", "removes"), [({}, ["file absent"]), (refused("lease_lost"), [])])
+@pytest.mark.parametrize(("renewal", "removes"), [({}, ["host_cleanup"]), (refused("lease_lost"), [])])
 def test_a_failed_run_cleans_up_unless_it_has_lost_its_lease(renewal, removes):
     step = release(UNFINISHED, **{RENEWAL: renewal})
     assert (step.labels, step.leases) == (["member_change absent", RENEWAL, *removes, RELEASE], {})

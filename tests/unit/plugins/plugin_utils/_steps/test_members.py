@@ -198,8 +198,8 @@ def test_a_member_is_removed_by_its_id_because_its_successor_may_have_its_name()
 def test_a_wipe_stops_the_member_and_sets_its_data_aside_before_it_deletes(fate, keeps):
     run = Run()
     run.plan["disposal"] = planned_disposal(fate)
-    step = play("members.wipe", at_move(run, "wipe"))
-    assert step.labels == [STOP, "etcd_host_files", *keeps, "file absent", "file absent"]
+    step = play("members.wipe", at_move(run, "wipe"), host_cleanup=lambda call: {"deleted": call.args["paths"]})
+    assert step.labels == [STOP, "etcd_host_files", *keeps, "host_cleanup"]
     assert step.result["deleted"] == [f"{DATA}/member.new", f"{DATA}/member"]
 
 

@@ -47,7 +47,7 @@ def test_packages_are_downloaded_and_tested_but_not_installed():
 def test_packages_that_cannot_be_used_are_deleted(fault, outcome, unpacks):
     step = download(**fault)
     assert (step.outcome, any("--extract" in call.text for call in step.calls)) == (outcome, unpacks)
-    assert step.calls[-1].args == {"path": STAGING, "state": "absent"}
+    assert step.calls[-1].args == {"paths": [STAGING]}
 
 
 @pytest.mark.parametrize("answers", [{"binaries": ""}, {"setup": {"ansible_facts": {"ansible_pkg_mgr": "dnf"}}}])

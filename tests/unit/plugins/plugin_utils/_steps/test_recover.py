@@ -41,7 +41,7 @@ def test_a_recovery_is_marked_even_if_the_controller_cannot_record_the_revision(
     state = recovering(backup_dir=f"{snapshot}/below").context(staged_data=STAGED)
     step = play("restore.record_revision", state)
     assert (step.args("etcd_host_files")["files"][-1]["path"], len(step.warnings)) == (recovery_marker(state), 1)
-    assert play("recover.end_recovery", state).args("file absent")["path"] == recovery_marker(state)
+    assert play("recover.end_recovery", state).args("host_cleanup")["paths"] == [recovery_marker(state)]
 
 
 def test_every_page_of_a_survivor_is_read_again_after_its_stop():

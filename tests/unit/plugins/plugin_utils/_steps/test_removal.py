@@ -49,7 +49,7 @@ def test_a_host_whose_member_remains_under_another_name_is_not_stopped():
     ("host", "wipes", "labels"),
     [
         ("h3", False, [DISABLE]),
-        ("h3", True, [DISABLE, "etcd_host_files", "member_data keep_as", "file absent", "file absent"]),
+        ("h3", True, [DISABLE, "etcd_host_files", "member_data keep_as", "host_cleanup"]),
         ("h1", True, []),
     ],
 )

@@ -68,7 +68,7 @@ def test_a_client_is_asked_to_reload():
 def test_api_servers_are_stopped_and_started_with_another_tools_cluster():
     state = foreign("restore", api_servers=["/manifests/api.yaml"]).context()
     assert play("restore.stop_api_servers", state).args(STOP)["manifest"] == "/manifests/api.yaml"
-    assert play("restore.finish_foreign", state).labels == ["member_service started", "file absent", "file absent"]
+    assert play("restore.finish_foreign", state).labels == ["member_service started", "host_cleanup"]
 
 
 @pytest.mark.parametrize(("was_in_place", "kills"), [(False, [(STOP, True)]), (True, [])])
@@ -92,7 +92,7 @@ def test_the_started_member_must_have_the_restored_data(was_in_place, cluster_id
     staged = {**STAGED, "was_in_place": was_in_place, "cluster_id": "c2", "members": [], "revision": 0}
     found = {"directory": {"cluster_id": cluster_id, "stored_members": [], "stored_removed": []}}
     step = play("restore.verify", restoring().context(staged_data=staged, restored=staged), etcd_data_dir_info=found)
-    assert (len(step.all("file absent")), step.outcome) == (removes, outcome)
+    assert (len(step.all("host_cleanup")), step.outcome) == (removes, outcome)
 
 
 @pytest.mark.parametrize(("is_enabled", "labels"), [(True, []), (False, ["etcd_authentication"])])

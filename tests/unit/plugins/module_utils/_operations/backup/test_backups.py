@@ -72,14 +72,6 @@ def test_backups_of_two_clusters_in_one_second_are_both_kept(tmp_path: Path):
     assert [backup.record.cluster_id for backup in sorted(all_backups(str(tmp_path)))] == ["c1", "c2"]
 
 
-def test_directory_is_synced_after_storing_a_backup(monkeypatch, tmp_path: Path):
-    synced: list[tuple[str, list[str]]] = []
-    monkeypatch.setattr(backups, "sync_directory", lambda path: synced.append((path, sorted(os.listdir(path)))))
-    (tmp_path / STAGING_NAME).touch()
-    store_snapshot(Snapshot(str(tmp_path / STAGING_NAME), 0, "", taken_at=TAKEN_AT), str(tmp_path))
-    assert synced == [(str(tmp_path), ["2026-12-18T03-02-11Z.db", "2026-12-18T03-02-11Z.db.json"])]
-
-
 def test_pruning_tolerates_concurrent_removal(monkeypatch, tmp_path: Path):
     """It must not fail the new backup."""
     (tmp_path / STAGING_NAME).touch()

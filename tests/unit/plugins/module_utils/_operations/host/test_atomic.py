@@ -5,11 +5,19 @@
 
 from __future__ import annotations
 
+import errno
 import os
 import stat
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.atomic import replace_file, replacing
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.atomic import (
+    flush,
+    flush_tree,
+    remove,
+    remove_tree,
+    replace_file,
+    replacing,
+)
 
 
 @pytest.fixture
@@ -45,8 +53,39 @@ def test_links_are_not_followed(path, name):
     assert {one.name: one.read_text() for one in path.parent.iterdir()} == {"file": "old", "link": "new"}
 
 
-def test_the_content_is_synced_before_the_rename_and_the_directory_after_it(path, monkeypatch):
-    synced = []
-    monkeypatch.setattr(os, "fsync", lambda one: synced.append((stat.S_ISDIR(os.fstat(one).st_mode), path.read_text())))
+def failing_fsync(monkeypatch, number):
+    def fsync(_descriptor):
+        raise OSError(number, os.strerror(number))
+
+    monkeypatch.setattr(os, "fsync", fsync)
+
+
+def test_content_that_cannot_be_flushed_replaces_nothing(path, monkeypatch):
+    failing_fsync(monkeypatch, errno.EIO)
+    with pytest.raises(OSError, match=r"file\.new"):
+        replace_file(str(path), "new", 0o600)
+    assert {entry.name: entry.read_text() for entry in path.parent.iterdir()} == {"file": "old"}
+
+
+def test_a_file_system_without_fsync_can_be_written(path, monkeypatch):
+    failing_fsync(monkeypatch, errno.EINVAL)
     replace_file(str(path), "new", 0o600)
-    assert synced == [(False, "old"), (True, "new")]
+    assert path.read_text() == "new"
+
+
+def test_special_files_are_not_opened(tmp_path):
+    """Opening a pipe would block."""
+    os.mkfifo(tmp_path / "pipe")
+    (tmp_path / "masked.service").symlink_to(os.devnull)
+    flush(str(tmp_path / "pipe"), str(tmp_path / "masked.service"))
+    flush_tree(str(tmp_path))
+    assert sorted(os.listdir(tmp_path)) == ["masked.service", "pipe"]
+
+
+def test_only_remove_tree_deletes_a_directory_and_it_follows_no_link(path):
+    link = path.parent / "link"
+    link.symlink_to(path.parent)
+    with pytest.raises(IsADirectoryError):
+        remove(str(path.parent))
+    remove_tree(str(link))
+    assert os.listdir(path.parent) == ["file"]

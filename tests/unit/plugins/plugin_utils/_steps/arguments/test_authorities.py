@@ -38,8 +38,11 @@ def test_private_cas_are_read_on_their_host():
 
 def test_exposed_and_plain_keys_are_protected():
     step = record("ca.protect", with_shared_ca(cluster(), exposed=["/ca/peer-ca.key"]).context("h2"))
-    assert step.args("file") == {"path": "/ca/peer-ca.key", "mode": "go="}
-    assert arguments(step, "ca_files", "localhost") == {**KEY_ACCESS, "encrypt": ["/ca/ca"]}
+    assert arguments(step, "ca_files", "localhost") == {
+        **KEY_ACCESS,
+        "restrict": ["/ca/peer-ca.key"],
+        "encrypt": ["/ca/ca"],
+    }
 
 
 def test_new_cas_are_encrypted_and_ignored_by_git():
@@ -94,17 +97,16 @@ def test_adopted_cas_are_stored_with_the_access_of_the_directory():
     run = with_shared_ca(foreign("adopt"), exists=False, keys={})
     step = record("ca.store", run.context("h2", imported_keys={"results": [{"name": "ca", "content": "S0VZ"}]}))
     certificate = instance()["cas"]["ca"]["text"]
-    assert step.args("ca_files") == NEW_DIRECTORY
-    assert [call.args for call in step.all("copy")] == [
-        {"dest": "/ca/ca.key", "content": "KEY", "mode": "0640", "group": "admins"},
-        {"dest": "/ca/ca.crt", "content": certificate, "mode": "0644"},
-        {"dest": "/ca/peer-ca.crt", "content": certificate, "mode": "0644"},
-    ]
+    assert step.args("ca_files") == {
+        **NEW_DIRECTORY,
+        "keys": {"/ca/ca.key": "KEY"},
+        "certificates": {"/ca/ca.crt": certificate, "/ca/peer-ca.crt": certificate},
+    }
 
 
 def test_rotation_deletes_only_unfinished_cas_and_creates_new_ones_beside_the_old():
     step = record("ca.prepare_new", with_shared_ca(cluster()).context("h2"))
-    assert [call.args["path"] for call in step.all("file absent")] == [
+    assert [path for call in step.all("host_cleanup") for path in call.args["paths"]] == [
         "/ca/new-prepared",
         "/ca/new-trusted",
         "/ca/new-signing",
@@ -123,8 +125,7 @@ def test_rotation_without_keys_first_saves_the_cas_that_the_hosts_trust():
     run = with_shared_ca(cluster(), exists=False)
     run.certificates["keyless"] = {**dict.fromkeys(ca.signing.Keyless._fields), "common_cas": {"ca": "OLD"}}
     step = record("ca.prepare_new", run.context("h2"))
-    assert step.calls[0].args == NEW_DIRECTORY
-    assert step.args("copy") == {"dest": "/ca/ca.crt", "content": "OLD", "mode": "0644"}
+    assert step.calls[0].args == {**NEW_DIRECTORY, "certificates": {"/ca/ca.crt": "OLD"}}
 
 
 @pytest.mark.parametrize(
@@ -132,20 +133,15 @@ def test_rotation_without_keys_first_saves_the_cas_that_the_hosts_trust():
     [("ca.trust_new", "new-prepared", "new-trusted"), ("ca.sign_with_new", "new-trusted", "new-signing")],
 )
 def test_stage_is_renamed_once_within_the_ca_directory(name, old, new):
-    assert record(name, cluster().context("h2")).args("mv") == {
-        "argv": ["mv", old, new],
-        "chdir": "/ca",
-        "creates": new,
-    }
+    assert record(name, cluster().context("h2")).args("ca_files")["renames"] == {f"/ca/{old}": f"/ca/{new}"}
 
 
 def test_new_cas_replace_the_old_on_the_ca_host():
     step = record("ca.replace_old", cluster(ca_host="vault").context("h2"))
-    assert [call.args for call in step.all("copy")] == [
-        {"src": f"/ca/new-signing/{name}", "dest": f"/ca/{name}", "mode": "preserve", "remote_src": True}
-        for name in ("ca.key", "peer-ca.key", "ca.crt", "peer-ca.crt")
-    ]
-    assert arguments(step, "file", "vault") == {"path": "/ca/new-signing", "state": "absent"}
+    assert arguments(step, "ca_files", "vault")["copies"] == {
+        f"/ca/new-signing/{name}": f"/ca/{name}" for name in ("ca.key", "peer-ca.key", "ca.crt", "peer-ca.crt")
+    }
+    assert arguments(step, "host_cleanup", "vault") == {"paths": ["/ca/new-signing"]}
 
 
 def test_expired_certificate_is_signed_with_the_key_of_the_previous_tool():

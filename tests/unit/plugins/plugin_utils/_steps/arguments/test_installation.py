@@ -71,7 +71,7 @@ def test_archive_of_an_upgrade_is_only_staged():
     run = changing_version(unit_binary="/former/etcd", **ARCHIVE)
     run.observed("h2")["access"][STAGING] = "root:root 0700"
     step = record("install.stage_version", run.context("h2"))
-    assert step.args("file") == {"path": STAGING, "state": "absent"}
+    assert step.args("host_cleanup") == {"paths": [STAGING]}
     assert arguments(step, "member_binaries", "h2") == {**UNPACKING, "version": "3.7.3"}
     staged = step.args("member_change")
     assert staged["program"] == "/former/etcd"
@@ -120,7 +120,7 @@ def test_download_allows_only_what_the_run_needs(entry_point, holds, flag):
 
 def test_packages_are_unpacked_and_tested_in_the_staging_directory():
     step = download(changing_version())
-    assert step.args("file") == {"path": STAGING, "state": "absent"}
+    assert step.args("host_cleanup") == {"paths": [STAGING]}
     assert step.args("etcd_host_files") == {
         "directories": [
             {"path": STAGING, "mode": "0700"},
@@ -147,7 +147,7 @@ def test_failed_download_deletes_only_the_staging_directory():
     step = record(
         "install.stage_version", changing_version().context("h2"), apt=error("timeout"), df=output("Avail\n0")
     )
-    assert [call.args["path"] for call in step.all("file absent")] == [STAGING, STAGING]
+    assert [path for call in step.all("host_cleanup") for path in call.args["paths"]] == [STAGING, STAGING]
 
 
 def test_installed_packages_are_verified_and_their_download_is_deleted():
@@ -155,7 +155,10 @@ def test_installed_packages_are_verified_and_their_download_is_deleted():
         "members.restart", at_move(changing_version(), "upgrade", 2), etcd_restart=INSTALLED, etcd_host_info=INSTALLED
     )
     assert step.args("etcd_host_info")["program"] == "/h2/bin/etcd"
-    assert [call.args["path"] for call in step.all("file absent")] == [f"{STAGING}/unpacked", STAGING]
+    assert [path for call in step.all("host_cleanup") for path in call.args["paths"]] == [
+        f"{STAGING}/unpacked",
+        STAGING,
+    ]
 
 
 @pytest.mark.parametrize(

@@ -39,7 +39,7 @@ def test_release_cleans_up_what_the_lease_has_recorded(wait_timeout, rollback_ti
     assert [call.args for call in step.calls] == [
         {**change_of("h3", "absent"), "wait_timeout": rollback_timeout},
         RENEWAL,
-        {"path": "/staging", "state": "absent"},
+        {"paths": ["/staging"]},
         {"name": "kv-h3", "state": "absent"},
         {"state": "dependents_started", "service": "kv-h3", "wait_timeout": wait_timeout},
     ]
@@ -48,3 +48,20 @@ def test_release_cleans_up_what_the_lease_has_recorded(wait_timeout, rollback_ti
 def test_finished_host_releases_its_own_lease():
     step = record("change.verify_tls", cluster().context("h2"))
     assert arguments(step, "etcd_host_lease", "h2") == {"name": "kv-h2", "state": "absent"}
+
+
+@pytest.mark.parametrize("name", ["change.verify_tls", "lease.release"])
+def test_release_flushes_what_other_programs_have_written_on_its_host(name):
+    run = cluster(manage_firewall=True)
+    taken = record("lease.take", run.context("h2"), leases={}).leases
+    state = run.context("h1", leased_host="h1")
+    flush = record(name, state, leases=taken).args("etcd_host_lease absent")["flush"]
+    edited = [job["config_file"] for job in state.desired["jobs"].values()]
+    assert {"/h1/bin/etcd", "/h1/etc/first_start.env", "/h1/etc/unfinished", *edited} <= set(flush["paths"])
+    assert flush["trees"] == ["/etc/systemd/system", "/etc/firewalld", "/etc/ufw"]
+
+
+@pytest.mark.parametrize(("entry_point", "paths"), [("main", []), ("restore", ["/h1/data/restore.snapshot"])])
+def test_only_the_release_of_a_restore_waits_for_the_data_disk(entry_point, paths):
+    flush = record("lease.take", cluster(entry_point).context(), leases={}).leases["h1"].flush
+    assert [path for path in flush["paths"] if path.startswith(("/h1/data", "/h1/log"))] == paths

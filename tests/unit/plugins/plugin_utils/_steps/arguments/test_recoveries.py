@@ -87,4 +87,4 @@ def test_resumed_recovery_queries_the_cluster():
 
 def test_finished_recovery_deletes_its_marker():
     step = record("recover.end_recovery", recovering().context("h2"))
-    assert arguments(step, "file", "h2") == {"path": "/var/lib/quorum-etcd/kv-h2.recovering", "state": "absent"}
+    assert arguments(step, "host_cleanup", "h2") == {"paths": ["/var/lib/quorum-etcd/kv-h2.recovering"]}

@@ -137,7 +137,7 @@ def test_verification_deletes_only_the_copy_of_the_snapshot():
         with_snapshot(cluster("restore")).context("h2", staged_data=staged, restored=staged),
         etcd_data_dir_info=found,
     )
-    assert [call.args for call in step.calls] == [{"path": COPY, "state": "absent"}, data_of("h2")]
+    assert [call.args for call in step.calls] == [{"paths": [COPY]}, data_of("h2")]
 
 
 @pytest.mark.parametrize(("name", "state"), [("stop_api_servers", "stopped"), ("finish_foreign", "started")])
@@ -149,7 +149,10 @@ def test_api_server_is_controlled_through_its_manifest(name, state):
 def test_foreign_restore_deletes_its_copy_and_marker():
     state = foreign("restore").context("h2")
     step = record("restore.finish_foreign", state)
-    assert [call.args["path"] for call in step.all("file absent")] == [COPY, state.desired["unfinished_file"]]
+    assert [path for call in step.all("host_cleanup") for path in call.args["paths"]] == [
+        COPY,
+        state.desired["unfinished_file"],
+    ]
 
 
 def test_binary_of_a_static_pod_is_copied_from_its_image():

@@ -122,7 +122,7 @@ DOWNGRADE_PLAN = Receiver("downgrade", "plan.cluster", module("etcd_cluster_plan
 RESTART = Receiver("main", "members.restart", module("etcd_restart"), _turn_of_n1)
 PROMOTION = Receiver("main", "members.promote", module("etcd_member"), _turn_of_n1)
 REMOVAL = Receiver("remove", "removal.remove", module("etcd_member"), _healthy, {"member": "n2"})
-WIPE = Receiver("remove", "removal.decommission", module("file absent", -1), inventory={"member": "n1"})
+WIPE = Receiver("remove", "removal.decommission", module("host_cleanup", -1), inventory={"member": "n1"})
 REBOOT_GATE = Receiver("reboot", "reboot.before_hook", module("etcd_gate"), _turn_of_n1)
 
 # Certificates and authentication.

@@ -73,7 +73,7 @@ ROWS = {
     "wipe_stale_data": (
         "yes",
         to.PLAN.gets("wipe_stale_data", True),
-        to.WIPE.gets("path", "/var/lib/etcd/data/member"),
+        to.WIPE.gets("paths.1", "/var/lib/etcd/data/member"),
     ),
     "forget": ("etcd", to.PLAN.gets("forget", "etcd")),
     "accept": (

@@ -1,0 +1,45 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""What a run flushes to disk when it releases a host's lease.
+
+The collection's modules flush their own writes. That leaves those of other programs, and those of a run that was killed
+before its flush. Such a run has not released its lease, so the next one takes it even if nothing else is left to do.
+"""
+
+from __future__ import annotations
+
+from ...service.jobs import STATE_DIR
+from ..run.pending import opens_firewall
+from ..run.state import Run
+from .files import inspected_files
+
+_BINARIES = ("etcd", "etcdctl", "etcdutl")
+# rpm flushes no file by default, and dpkg no directory. dpkg's holds are in its status file.
+_PACKAGE_HOLDS = (
+    "/var/lib/dpkg/status",
+    "/etc/dnf/plugins/versionlock.list",
+    "/etc/dnf/versionlock.toml",
+    "/etc/zypp/locks",
+)
+_UNITS = "/etc/systemd/system"
+_FIREWALLS = ("/etc/firewalld", "/etc/ufw")
+
+
+def left_to_flush(run: Run) -> dict[str, list[str]]:
+    """Returns the option `flush` of etcd_host_lease. It spares the data disk unless the run restores."""
+    desired = run.desired
+    directory = desired["binary"].rpartition("/")[0]
+    paths = [
+        *inspected_files(run),
+        *(f"{directory}/{name}" for name in _BINARIES),
+        *(_PACKAGE_HOLDS if desired["packages"] else ()),
+        # The unit deletes these when the member is ready.
+        desired["first_start_file"],
+        desired["unfinished_file"],
+        *([desired["snapshot_copy"]] if run.operation.restores else ()),
+        STATE_DIR,
+    ]
+    return {"paths": paths, "trees": [_UNITS, *(_FIREWALLS if opens_firewall(run) else ())]}
