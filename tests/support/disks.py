@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 
 class Entry(NamedTuple):
-    """`content` is the digest of a file, the target of a link, and empty for a directory."""
+    """`content` is the digest and the time of a file, the target of a link, and empty for a directory."""
 
     mode: int
     owner: tuple[int, int]
@@ -24,7 +24,7 @@ def entry_of(path):
     found = os.lstat(path)
     content = os.readlink(path) if stat.S_ISLNK(found.st_mode) else ""
     if stat.S_ISREG(found.st_mode):
-        content = hashlib.sha256(Path(path).read_bytes()).hexdigest()
+        content = f"{hashlib.sha256(Path(path).read_bytes()).hexdigest()} {found.st_mtime_ns}"
     return Entry(found.st_mode, (found.st_uid, found.st_gid), content)
 
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 
 _COMMAND = re.compile(
-    r"(?P<shell>(?:systemctl|kill|chown) .*?) on (?P<host>\w+)"
+    r"(?P<shell>(?:systemctl|kill|chown|chmod|mount) .*?) on (?P<host>\w+)"
     r"|quorum\.etcd\.(?P<playbook>\w+)(?P<options>(?: -e \w+=[\w,]+)*)"
 )
 

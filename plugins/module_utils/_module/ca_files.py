@@ -60,9 +60,7 @@ def main() -> None:
             _store(module)
             for source, path in renames.items():
                 rename(source, path)
-            # Also what a killed run has completed.
-            certificates = (f"{ca}.crt" for ca in params["create"])
-            flush(*filter(None, [params["directory"]]), *params["restrict"], *params["renames"].values(), *certificates)
+            flush(*filter(None, [params["directory"]]), *params["restrict"])
     except UnusableKey as problem:
         module.fail_json(msg=str(problem))
     except (OSError, ValueError) as error:

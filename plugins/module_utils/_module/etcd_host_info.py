@@ -192,7 +192,7 @@ def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
         "backups": _backup_job(run, params["backup_timer"], params["backup_dir"]) if params["backup_timer"] else None,
         "jobs": {job["name"]: _named_job(run, job["timer"], job["directory"]) for job in params["jobs"]},
         "expiring": [one for path in params["expiry_files"] for one in _expiring(params, path)],
-        "evidence": _evidence(params, run, service, launch, began) if params["evidence"] else None,
+        "evidence": _evidence(params, run, service, launch, release, began) if params["evidence"] else None,
     }
 
 
@@ -203,14 +203,15 @@ def _settings_in_use(path: str, service: Service) -> str:
 
 
 def _evidence(
-    params: t.Mapping[str, t.Any], run: Runner, service: Service, launch: Launch | None, began: float
+    params: t.Mapping[str, t.Any], run: Runner, service: Service, launch: Launch | None, release: str, began: float
 ) -> Result:
     # Only a diagnosis needs it.
     from .._operations.evidence.collect import Subject, collect_evidence  # pylint: disable=import-outside-toplevel
 
     current = _current_settings(params, launch)
     settings = {} if CONFIG_FILE in current else current
-    subject = Subject(service, params["data_dir"], params["wal_dir"] or "", settings, params["peer_urls"])
+    failing = "" if release else params["program"]
+    subject = Subject(service, params["data_dir"], params["wal_dir"] or "", settings, params["peer_urls"], failing)
     return dict(collect_evidence(run, params["evidence"], subject, began))
 
 

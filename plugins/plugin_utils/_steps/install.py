@@ -12,7 +12,12 @@ import posixpath
 from ...module_utils._core.role.install import installation
 from ...module_utils._core.role.run import pending
 from ...module_utils._core.role.run.group import lacks_binaries
-from ...module_utils._core.role.run.host_prerequisites import download_failure, host_preflight, missing_binary
+from ...module_utils._core.role.run.host_prerequisites import (
+    broken_package,
+    download_failure,
+    host_preflight,
+    missing_binary,
+)
 from .. import _leases
 from .._action import Result
 from .._scope import CONTROLLER, EACH_HOST, writes
@@ -79,6 +84,8 @@ def host(step: Step) -> Result:
     observed = hosts.with_own_trust(run, step.call(hosts.inspection(run)))
     # The version is known only now. A refusal still comes before any membership change.
     installed = run.updated(observed=observed)
+    if source == "package":
+        step.require(broken_package(installed))
     step.require(host_preflight(installed, lambda: hosts.settings_problems(installed)))
     return observed
 

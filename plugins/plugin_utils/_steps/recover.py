@@ -98,7 +98,7 @@ def save_survivor(step: Step, is_trial: bool = False) -> Result:
         step.refuse(Refusal(INVALID_VARIABLE, "etcd_cluster_backup_dir is empty", next_step))
     # First, so that the final snapshot needs no more disk space than the trial.
     if step.may_write and not is_trial:
-        snapshot_records.remove(run.snapshot["snapshot"]["path"])
+        snapshot_records.remove_snapshot(run.snapshot["snapshot"]["path"])
     _plaintext.remove()
     binary, encrypts = survivor.desired["binary"], step.may_write and run.options["backup_recipients"]
     # The run keeps the plaintext until it ends, so a recovery needs no private key.

@@ -5,6 +5,7 @@
 
 import contextlib
 import errno
+import functools
 import json
 import os
 import shutil
@@ -15,14 +16,15 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.quorum.etcd.plugins.action import etcd_backup as backup_action
 from ansible_collections.quorum.etcd.plugins.action import inventory_variables
+from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.snapshots import Snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._module import release_archive, scheduled_backup
 from ansible_collections.quorum.etcd.plugins.module_utils._module.scheduled_jobs import main as run_job
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import age
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import age, backups
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host import accounts, cleanup, selinux
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.digest import file_digest
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.host_files import Access, File, Rename
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import restore, writer
-from ansible_collections.quorum.etcd.plugins.module_utils._operations.service import unit_control
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.service import static_pod, unit_control
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.service.staged_files import Change
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _plaintext
 
@@ -249,6 +251,31 @@ def test_discarded_change(disk):
         change.discard()
 
 
+def test_files_that_are_discarded_after_an_activation(disk):
+    change = staged_change(disk.root)
+    change.enter("activated")
+    with disk.loses_nothing():
+        change.discard()
+
+
+def test_previous_files_before_the_member_restarts_with_them(disk):
+    change = staged_change(disk.root)
+    change.stage([], [File(str(disk.root / path), b"new", ACCESS) for path in ("units/kv.service", "bin/etcdutl")], [])
+    change.activate()
+    with disk.loses_nothing():
+        change.restore()
+
+
+def test_manifest_of_a_static_pod(disk, monkeypatch):
+    write_tree(disk.root, {"manifests/etcd.yaml": b"pod"})
+    monkeypatch.setattr(static_pod, "kubelet_runs", lambda: True)
+    monkeypatch.setattr(static_pod.StaticPod, "_wait", lambda *_arguments: None)
+    pod = static_pod.StaticPod(str(disk.root / "manifests/etcd.yaml"), str(disk.root / "data"))
+    for change in (pod.stop, pod.start, functools.partial(pod.replace, "another pod")):
+        with disk.loses_nothing():
+            change(1)
+
+
 def test_change_that_is_staged_again(disk):
     change = staged_change(disk.root)
     write_tree(disk.root, {"unpacked": b"binary"})
@@ -347,6 +374,16 @@ def test_snapshot_and_retention(disk, tmp_path, monkeypatch, rehearse_with):
         assert run_task("etcd_snapshot", dest=disk.root / "second.db", **options)["removed"]
 
 
+def test_snapshot_that_is_moved_to_another_directory(disk):
+    write_tree(disk.root, {"arrived/etcd.db.json": b"record", "backups/other": b""})
+    with disk.loses_nothing():
+        write_tree(disk.root, {"arrived/etcd.db": b"snapshot"})
+        snapshot = Snapshot(str(disk.root / "arrived/etcd.db"), 8, "", taken_at="2027-01-01T00:00:00Z")
+        backups.store_snapshot(snapshot, str(disk.root / "backups"))
+    with disk.loses_nothing(), backups.replacement(str(disk.root / "backups/latest.db")) as candidate:
+        write_tree(disk.root, {candidate: b"snapshot"})
+
+
 def test_snapshot_that_exists_already(disk):
     with disk.loses_nothing():
         write_tree(disk.root, EXISTING)
@@ -366,7 +403,7 @@ def test_snapshot_of_a_stopped_member(disk, monkeypatch, is_copied):
 
 def test_replayed_snapshot(disk, monkeypatch):
     monkeypatch.setattr(os, "geteuid", lambda: 0)
-    monkeypatch.setattr(os, "chown", lambda path, *_owner: os.chmod(path, 0o750))
+    monkeypatch.setattr(os, "chown", lambda path, *_owner: os.chmod(path, 0o700))
     with disk.loses_nothing():
         assert store_replay(disk.root / "var/backups/etcd").changed
 

@@ -9,6 +9,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import restore, writer
 
 from tests.support.disks import StrictDisk, entries_below
+from tests.support.trees import write_tree
 from tests.unit.plugins.module_utils._module.host_tasks import run_task
 from tests.unit.plugins.module_utils._operations.restore.test_replacement import SEPARATE_WAL, over_old_data
 from tests.unit.plugins.test_power_loss import staged_change
@@ -37,6 +38,15 @@ def test_database_is_durable_before_the_wal_marks_a_restore_as_staged(disk, monk
     restore.stage(over_old_data(disk.root, SEPARATE_WAL))
     surviving = surviving_when(disk, lambda live: f"disk/wal.new/{writer.WAL_NAME}" in live)
     assert surviving["data/member.new/snap/db"] == entries_below(disk.root)["data/member.new/snap/db"]
+
+
+def test_earlier_staged_wal_is_gone_before_its_database(disk, monkeypatch):
+    monkeypatch.setattr(writer, "WAL_SEGMENT_BYTES", 4096)
+    write_tree(disk.root, {"disk/wal.new/earlier.wal": b"", "data/member.new/earlier": b""})
+    request = over_old_data(disk.root, SEPARATE_WAL)
+    disk.settle()
+    restore.stage(request)
+    assert "disk/wal.new/earlier.wal" not in surviving_when(disk, lambda live: "data/member.new/earlier" not in live)
 
 
 def test_paths_are_deleted_in_their_order(disk):

@@ -44,6 +44,14 @@ WRONG_OWNERSHIP = Exit(
     "it cannot access its files",
     "Give etcd's user access to that path: check the owners, the modes and the SELinux labels.",
 )
+# The evidence about the file comes first. These lines also cover the unit's other commands.
+UNUSABLE_BINARY = Exit(
+    "binary_unusable",
+    "Failed at step EXEC |status=203/EXEC",
+    "a program of its unit cannot be executed",
+    "Make sure that the program is intact, and that the unit's user may execute it: check the directories above it, "
+    "SELinux, fapolicyd and NoExecPaths.",
+)
 # Only the lines that have no other cause. After any other, the files decide.
 DAMAGED = Exit(
     "data_damaged",
@@ -88,6 +96,7 @@ _EXITS = (
         "Make sure that the file system is mounted read-write, and that the unit may write to it.",
     ),
     Exit("disk_error", "input/output error", "its disk has failed a request", "Check the kernel log and the disk."),
+    UNUSABLE_BINARY,
     WRONG_OWNERSHIP,
     Exit("port_in_use", "address already in use", "its port is in use", "Stop the process that has it (ss -ltnp)."),
     Exit("data_in_use", "file already locked", "another process uses its data", "Stop the other etcd on that host."),

@@ -18,7 +18,7 @@ from ..service.etcd_log import LOCKED
 from ..state.finding import FAILURE, Finding, finding_of
 from ..state.hosts import ABSENT, DATA, EMPTY, UNREADABLE
 from ..state.peer_urls import addresses
-from . import exits, repairs, stored_data
+from . import binaries, exits, repairs, stored_data
 from .copies import Disagreement, disagreement
 from .disks import disk_findings
 from .observation import MemberHost, Observation
@@ -42,8 +42,7 @@ def member_findings(seen: Observation) -> tuple[list[Finding], Roster]:
     for host in seen.hosts:
         cause = causes[host.host]
         if cause and host.name not in wrong:
-            step = in_order(cause.next_step, _repair(roster, host, cause))
-            found.append(cause._replace(member=host.name, next_step=step))
+            found.append(cause._replace(member=host.name, next_step=_next_step(roster, host, cause)))
         found += _lost_vote(roster, host)
         found += (finding for finding in disk_findings(host.name, host.observed) if finding != cause)
         if seen.responds(host) or not cause:
@@ -91,6 +90,12 @@ def _lost_vote(roster: Roster, host: MemberHost) -> t.Iterator[Finding]:
     for reported in roster.seen.cluster.get("findings", ()):
         if member and reported["code"] == "vote_lost" and reported["member"] == member["name"]:
             yield finding_of(reported)._replace(next_step=repairs.restore_vote(roster, host), member=host.name)
+
+
+def _next_step(roster: Roster, host: MemberHost, cause: Finding) -> Advice:
+    if cause.code == exits.UNUSABLE_BINARY.code and binaries.is_repaired_by_deploy(roster, host):
+        return advise("Install it again, and start the member ({}).", binaries.DEPLOY)
+    return in_order(cause.next_step, _repair(roster, host, cause))
 
 
 def _repair(roster: Roster, host: MemberHost, cause: Finding) -> Content:
@@ -143,6 +148,8 @@ def _causes(seen: Observation, host: MemberHost) -> t.Iterator[Finding]:
     for line in (line for line in evidence["complaints"][-1:] if LOCKED in line):
         step = f"Stop any other process that has it locked (lslocks on {host.host}). A large one may only need time."
         yield Finding("data_in_use", f"{name} is waiting to open its database.", step, evidence=(line,))
+    if evidence["binary_fault"]:
+        yield binaries.binary_finding(host, evidence["binary_fault"], evidence["exit_reason"], *_state(host))
     yield from _exit(host)
 
 

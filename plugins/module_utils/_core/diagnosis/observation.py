@@ -45,6 +45,8 @@ class MemberHost(t.NamedTuple):
     address: str
     # The files that the process writes to, but that are no longer at their paths.
     detached: t.Sequence[str]
+    # etcd_cluster_install_from, by the path at which the role installs etcd. Empty on another tool's cluster.
+    binary_sources: t.Mapping[str, str]
 
     @property
     def is_running(self) -> bool:

@@ -45,6 +45,14 @@ class OpenFiles(t.TypedDict):
     limit: int
 
 
+class BinaryFault(t.TypedDict):
+    """`kind` is from state/binary_faults.py. `detail` is the size, architecture, interpreter, mode or mount point."""
+
+    path: str
+    kind: str
+    detail: str
+
+
 class EvidenceData(t.TypedDict):
     pid: int
     frozen: bool
@@ -61,6 +69,7 @@ class EvidenceData(t.TypedDict):
     crashes: list[Crash]
     damage: list[str]
     inaccessible: list[str]
+    binary_fault: BinaryFault | None
     user: str
     members: list[KnownMember]
     # Whether the database has authentication enabled, and the features that the settings enable. None if unknown.

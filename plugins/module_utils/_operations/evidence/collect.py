@@ -23,7 +23,7 @@ from ..data.offline import read_data_directory, to_members
 from ..data.raft_files import read_span
 from ..host.programs import Runner
 from ..host.service import Service, find_service
-from . import files, latest_run, logs, ports, process
+from . import binary, files, latest_run, logs, ports, process
 
 # A process can complete a write just after its last line.
 _LAST_WRITE_SECONDS = 0.05
@@ -39,6 +39,8 @@ class Subject(t.NamedTuple):
     wal_dir: str
     settings: t.Mapping[str, str]
     peer_urls: list[str]
+    # The role's binary, if it has failed to print its version.
+    failing_program: str = ""
 
     def urls(self, flag: str) -> list[str]:
         return [url for url in self.settings.get(flag, "").split(",") if url]
@@ -101,6 +103,7 @@ def collect_evidence(run: Runner, request: t.Mapping[str, t.Any], subject: Subje
         "crashes": logs.crashes(run, request["unit"]),
         "damage": list(directory.damaged) if directory else [],
         "inaccessible": files.inaccessible(user, data_dir, wal_dir) if reads_owners else [],
+        "binary_fault": None if latest.is_settled else binary.binary_fault(service, subject.failing_program),
         "user": user,
         "members": list(map(_member_data, members)),
         "authentication": database.auth_enabled if database else None,

@@ -72,8 +72,8 @@ def flush(*paths: str) -> None:
     That includes the target of a link, and the directories above, which this or a killed run may have created.
     """
     resolved = [os.path.realpath(place) for path in paths for place in (path, os.path.dirname(path))]
-    for path in dict.fromkeys(above for path in resolved for above in _up_to_mount_point(path)):
-        _fsync(path)
+    for place in dict.fromkeys(above for path in resolved for above in _up_to_mount_point(path)):
+        _fsync(place)
 
 
 def flush_tree(directory: str) -> None:

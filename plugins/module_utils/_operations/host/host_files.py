@@ -98,7 +98,8 @@ def ensure_files(
             _ensure_directories(directories, files)
             _replace(files, due)
             # Also those that were in place, which a killed run may not have flushed.
-            flush(*(wanted.path for wanted in (*directories, *files)), *(path for moved in renames for path in moved))
+            paths = [directory.path for directory in directories] + [file.path for file in files]
+            flush(*paths, *(path for rename in renames for path in rename))
             restore_contexts(difference.path for difference in differences)
         return differences
     except OSError as error:

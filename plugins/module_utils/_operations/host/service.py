@@ -16,7 +16,7 @@ from .programs import Runner
 _PROPERTIES = (
     "LoadState,ActiveState,SubState,UnitFileState,MainPID,NeedDaemonReload,Type,FragmentPath,DropInPaths,ExecStart,"
     "Environment,EnvironmentFiles,User,Group,SupplementaryGroups,ExecMainStartTimestamp,"
-    "ExecMainStartTimestampMonotonic,BindsTo"
+    "ExecMainStartTimestampMonotonic,ExecMainStatus,BindsTo"
 )
 
 # systemctl does not flush the links that it creates and deletes there.

@@ -20,6 +20,8 @@ from typing import Any
 import pytest
 
 from etcd_testbed import archives, releases
+from tests.integration.playbooks.incidents import fails_after
+from tests.support.findings import cause_in
 from tests.support.site import Site, hosts_with_systemd, prefixed, shared_directory
 from tests.support.tested_releases import ETCD_3_6, ETCD_3_7
 
@@ -207,6 +209,21 @@ def test_two_clusters_on_one_package_change_their_versions_separately(deployed):
     host.play("upgrade", **up, etcd_cluster_accept="would_affect_other_etcd")
     host.play("upgrade", **up, **second)
     assert NEW in host.root("etcdctl-events.sh endpoint status")
+
+
+@pytest.mark.slow
+@pytest.mark.expensive
+@pytest.mark.timeout(1800)
+def test_an_empty_binary_is_repaired_by_reinstalling_its_package(deployed):
+    deployed.root(fails_after("truncate --size=0 /usr/bin/etcd"))
+    cause = cause_in(deployed.run("status"), "binary_unusable", "etcd1")
+    refusal = deployed.failure("deploy")["refusal"]
+    assert refusal["code"] == "binary_unavailable"
+    command = "apt-get install --reinstall"
+    assert all(command in found["next_step"] for found in (cause, refusal))
+    deployed.root(f"{command} etcd-server={OLD}-1")
+    deployed.play("deploy")
+    assert (deployed.root("etcdctl get before --print-value-only"), deployed.leftovers) == ("upgrade", "")
 
 
 @pytest.mark.follows("verification_failed")

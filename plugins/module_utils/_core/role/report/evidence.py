@@ -159,4 +159,5 @@ def _member_host(run: Run, found: Observed) -> MemberHost | None:
         instance=options["instance"],
         address=HostNetwork(**options["addressing"]["host"]).default_address(must_be_local=True),
         detached=options["detached"],
+        binary_sources={} if desired["is_foreign"] else {desired["binary"]: options.get("install_from", "")},
     )

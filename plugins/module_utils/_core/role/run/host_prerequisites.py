@@ -132,7 +132,18 @@ def missing_binary(run: Run) -> Refusal:
         "installs it."
     )
     step = "Set etcd_cluster_program_dir." if run.desired["is_foreign"] else own
-    return Refusal(codes.BINARY_UNAVAILABLE, f"there is no etcd at {run.desired['binary']} on {run.host}", step)
+    return Refusal(codes.BINARY_UNAVAILABLE, f"there is no working etcd at {run.desired['binary']} on {run.host}", step)
+
+
+def broken_package(run: Run) -> t.Iterator[Refusal]:
+    """A package manager does not check the files of a package that is installed already."""
+    if not run.observed["version"]:
+        yield Refusal(
+            codes.BINARY_UNAVAILABLE,
+            f"the packages are installed on {run.host}, but there is no working etcd at {run.desired['binary']}",
+            "If the file is damaged, reinstall its package without changing the version (apt-get install --reinstall "
+            "PACKAGE=VERSION, or dnf reinstall). Otherwise, correct etcd_cluster_packages or etcd_cluster_program_dir.",
+        )
 
 
 def credential_findings(run: Run) -> list[Finding]:

@@ -47,6 +47,13 @@ def test_a_host_without_data_is_marked_as_new():
     assert (step.outcome, step.args("etcd_host_files")["files"][0]["path"]) == ("ok", "/etc/etcd/unfinished")
 
 
+@pytest.mark.parametrize(("version", "outcome"), [("3.6.9", "ok"), (None, "binary_unavailable")])
+def test_installed_package_must_have_a_working_binary(version, outcome):
+    run = Run()
+    run.observed()["version"] = None
+    assert play("install.host", run.context(), etcd_host_info={"version": version}).outcome == outcome
+
+
 @pytest.mark.parametrize(("unheld", "holds"), [(["etcd-server"], ["apt-mark hold"]), ([], [])])
 def test_an_interrupted_installation_is_finished(unheld, holds):
     run = Run()

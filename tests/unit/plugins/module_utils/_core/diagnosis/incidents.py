@@ -39,6 +39,7 @@ class Incident(Run):
         self.response = None
         for host in HOSTS:
             evidence = {"pid": 7, "frozen": False, "listening": True, "exit_reason": "", "user": "etcd"}
+            evidence["binary_fault"] = None
             lists = ("complaints", "crashes", "damage", "inaccessible", "missing_addresses", "ports", "certificates")
             evidence.update(open_files=None, data_is_newer=False, last_index=None, wal_span=None, unresolved={})
             evidence.update({name: list(self.host(host)[name]) for name in ("peer_urls", "client_urls")})

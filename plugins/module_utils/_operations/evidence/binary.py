@@ -1,0 +1,103 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Finds why the program that a unit starts cannot be executed."""
+
+from __future__ import annotations
+
+import os
+import pwd
+import re
+import stat
+import sys
+
+from ..._core.records.evidence import BinaryFault
+from ..._core.state import binary_faults as faults
+from ..._formats.executables import HEAD_BYTES, Executable, read_executable
+from ..host.service import Service
+
+# systemd's EXIT_EXEC (man systemd.exec).
+_EXEC_FAILED = "203"
+
+
+def binary_fault(service: Service, failing_program: str) -> BinaryFault | None:
+    """Returns None without proof of a fault. `failing_program` is a path that has just failed to print its version.
+
+    The file alone is no proof: a unit can have its own mounts, and the kernel can emulate another architecture.
+    """
+    started = re.match(r"\{ path=(/.*?) ; argv", service.shown("ExecStart"))
+    if not started:
+        return None
+    path = started[1]
+    kind, detail = _fault_of(path, service)
+    has_failed = service.shown("ExecMainStatus") == _EXEC_FAILED
+    # The kernel executes a truncated binary, which then crashes.
+    if has_failed or kind == faults.TRUNCATED or (path == failing_program and kind != faults.DENIED):
+        return {"path": path, "kind": kind, "detail": detail}
+    return None
+
+
+def _fault_of(path: str, service: Service) -> tuple[str, str]:
+    """Returns the kind and its detail. A fault of the content is first, because a reinstallation also sets the mode."""
+    try:
+        found = os.stat(path)
+        if not stat.S_ISREG(found.st_mode):
+            return faults.DENIED, ""
+        program = _read(path)
+        is_noexec = os.statvfs(path).f_flag & os.ST_NOEXEC
+    except (FileNotFoundError, NotADirectoryError):
+        return faults.MISSING, ""
+    except OSError:
+        return faults.DENIED, ""
+    if is_noexec:
+        return faults.NOEXEC, _mount_point(path)
+    if program is None:
+        return faults.NO_PROGRAM, str(found.st_size)
+    if found.st_size < program.size:
+        return faults.TRUNCATED, str(found.st_size)
+    if program.machine and _own_machine() not in (0, program.machine):
+        return faults.OTHER_MACHINE, os.uname().machine
+    if program.interpreter and not os.path.exists(program.interpreter):
+        return faults.NO_INTERPRETER, program.interpreter
+    if not _may_execute(found, service):
+        return faults.NO_PERMISSION, f"{stat.S_IMODE(found.st_mode):04o}"
+    return faults.DENIED, ""
+
+
+def _read(path: str) -> Executable | None:
+    with open(path, "rb") as file:
+        return read_executable(file.read(HEAD_BYTES))
+
+
+def _own_machine() -> int:
+    """Returns the ELF machine of this Python, or 0 if it is unknown."""
+    try:
+        return (_read(sys.executable) or Executable()).machine
+    except OSError:
+        return 0
+
+
+def _mount_point(path: str) -> str:
+    """Returns the innermost mount point above the file. `os.path.ismount` would miss a bind mount."""
+    real = os.path.realpath(path)
+    with open("/proc/self/mounts", encoding="utf-8", errors="replace") as table:
+        mounts = [re.sub(r"\\([0-7]{3})", lambda code: chr(int(code[1], 8)), line.split()[1]) for line in table]
+    above = (mount for mount in mounts if f"{real}/".startswith(f"{mount}/"))
+    return max(above, key=len, default="/")
+
+
+def _may_execute(found: os.stat_result, service: Service) -> bool:
+    """Returns whether the mode allows it to the unit's user. For root and an unknown user, any execute bit does."""
+    user = service.shown("User") or "0"
+    try:
+        account = pwd.getpwuid(int(user)) if user.isdecimal() else pwd.getpwnam(user)
+    except KeyError:
+        account = None
+    if account is None or account.pw_uid == 0:
+        return bool(found.st_mode & (stat.S_IXUSR | stat.S_IXGRP | stat.S_IXOTH))
+    if account.pw_uid == found.st_uid:
+        return bool(found.st_mode & stat.S_IXUSR)
+    is_in_group = found.st_gid in os.getgrouplist(account.pw_name, account.pw_gid)
+    return bool(found.st_mode & (stat.S_IXGRP if is_in_group else stat.S_IXOTH))
