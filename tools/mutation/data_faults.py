@@ -85,9 +85,13 @@ DATA_FAULTS = (
     _in_operation(
         "clients/delivery",
         "a client is reloaded at every run",
-        "            os.unlink(self._marker)\n",
-        "            pass\n",
+        "        remove(self._marker)\n",
+        "",
     ),
+    _in_module(
+        "ca_files", "an imported CA key is readable by all", 'text.encode(), params["mode"]', 'text.encode(), "0644"'
+    ),
+    _in_module("ca_files", "a new CA certificate is copied before its key", "not pair[0].endswith", "pair[0].endswith"),
     _in_module(
         "scheduled_backup",
         "a timer uploads the plain backup",

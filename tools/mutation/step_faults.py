@@ -139,15 +139,8 @@ SECRETS = (
     in_step(
         "ca",
         "an imported CA key appears in the diff",
-        "        with step.secret():\n            _write(step, f",
-        "        if True:\n            _write(step, f",
-    ),
-    in_step("ca", "an imported CA key is readable by all", ".decode(), **_key_access(step))", ".decode())"),
-    in_step(
-        "ca",
-        "a new CA certificate is copied before its key",
-        'for kind in ("key", "crt") for ca in CAS',
-        'for kind in ("crt", "key") for ca in CAS',
+        "    with step.secret():\n        _write_cas(",
+        "    if True:\n        _write_cas(",
     ),
     in_step(
         "jobs",

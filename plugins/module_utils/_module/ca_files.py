@@ -11,6 +11,7 @@ import os
 import stat
 
 from ansible.module_utils.basic import AnsibleModule
+from ansible.module_utils.common.validation import check_type_path
 
 from .._operations.host.atomic import flush, rename, replacing
 from .._operations.tls.ca_key import UnusableKey
@@ -42,7 +43,7 @@ def main() -> None:
     params, passphrase = module.params, module.params["passphrase"]
     missing = [ca for ca in params["create"] if not os.path.lexists(f"{ca}.crt")]
     is_new = bool(params["directory"]) and not os.path.isdir(params["directory"])
-    renames = {source: path for source, path in params["renames"].items() if not os.path.exists(path)}
+    renames = [(source, path) for source, path in _path_pairs(params["renames"]) if not os.path.exists(path)]
     try:
         # An existing file is never replaced, so the CA that an interrupted run has completed must be usable.
         for ca in sorted({*params["create"]} - {*missing}):
@@ -58,7 +59,7 @@ def main() -> None:
                 _write(module, f"{ca}.key", encrypted_key(f"{ca}.key", passphrase), params["mode"], params["group"])
             _create(module, missing)
             _store(module)
-            for source, path in renames.items():
+            for source, path in renames:
                 rename(source, path)
             flush(*filter(None, [params["directory"]]), *params["restrict"])
     except UnusableKey as problem:
@@ -67,6 +68,11 @@ def main() -> None:
         module.fail_json(msg=f"Cannot write the CAs: {error}. Correct that, or change etcd_cluster_ca_dir.")
     writes = any(params[name] for name in ("encrypt", "restrict", "keys", "certificates", "copies"))
     module.exit_json(changed=bool(is_new or missing or renames or writes))
+
+
+def _path_pairs(paths: dict[str, str]) -> list[tuple[str, str]]:
+    """Expands `~` and variables, which Ansible does not do in a dictionary."""
+    return [(check_type_path(source), check_type_path(path)) for source, path in paths.items()]
 
 
 def _make_directory(module: AnsibleModule, path: str) -> None:
@@ -93,13 +99,13 @@ def _store(module: AnsibleModule) -> None:
     """Writes the given and the copied files. Keys come first, because a certificate marks its CA as complete."""
     params = module.params
     for path, text in params["keys"].items():
-        _replace(module, path, text.encode(), params["mode"], params["group"])
+        _replace(module, check_type_path(path), text.encode(), params["mode"], params["group"])
     for path, text in params["certificates"].items():
-        _replace(module, path, text.encode(), "0644", None)
-    for source in sorted(params["copies"], key=lambda path: not path.endswith(".key")):
+        _replace(module, check_type_path(path), text.encode(), "0644", None)
+    for source, path in sorted(_path_pairs(params["copies"]), key=lambda pair: not pair[0].endswith(".key")):
         with open(source, "rb") as file:
             mode = f"{stat.S_IMODE(os.fstat(file.fileno()).st_mode):04o}"
-            _replace(module, params["copies"][source], file.read(), mode, params["group"])
+            _replace(module, path, file.read(), mode, params["group"])
 
 
 def _replace(module: AnsibleModule, path: str, content: bytes, mode: str, group: str | None) -> None:

@@ -16,8 +16,8 @@ from .system_facts import has_group, has_user
 if t.TYPE_CHECKING:
     from .programs import Runner
 
-# useradd and groupadd replace these by a rename, and do not flush the directory.
-_ACCOUNT_FILES = ("/etc/passwd", "/etc/shadow", "/etc/group", "/etc/gshadow")
+# useradd and groupadd flush these and their shadow files, but not the directory in which they rename them.
+_ACCOUNT_FILES = ("/etc/passwd", "/etc/group")
 
 
 def ensure_account(run: Runner, user: str, group: str, home: str, check: bool) -> list[Difference]:

@@ -148,3 +148,12 @@ def test_directory_is_renamed_once(tmp_path):
     renames = {str(tmp_path / "prepared"): str(tmp_path / "trusted")}
     assert [run_task("ca_files", renames=renames, mode="0600").changed for _run in range(2)] == [True, False]
     assert read_tree(tmp_path) == {"trusted/ca.crt": b"ca"}
+
+
+def test_every_path_may_be_in_the_home_directory(tmp_path, monkeypatch):
+    monkeypatch.setenv("HOME", str(tmp_path))
+    contents = {"keys": {"~/new/ca.key": "the key"}, "certificates": {"~/new/ca.crt": "ca"}}
+    moves = {"copies": {"~/new/ca.key": "~/ca.key"}, "renames": {"~/new": "~/signing"}}
+    assert run_task("ca_files", directory="~/new", mode="0600", **contents, **moves).changed
+    assert run_task("host_cleanup", paths=["~/signing/ca.key"]).changed
+    assert read_tree(tmp_path) == {"ca.key": b"the key", "signing/ca.crt": b"ca"}

@@ -3,6 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The queries and reports, with comparison.py."""
 
+import errno
+import os
+
 import pytest
 
 from tests.support.module_results import default, error
@@ -53,3 +56,12 @@ def test_a_downgrade_is_cancelled():
 def test_the_summary_queries_only_a_cluster_whose_state_is_unknown(entry_point, labels, has_stats):
     step = play(SUMMARY, Run(entry_point).context())
     assert (step.labels, "ansible_stats" in step.result) == (labels, has_stats)
+
+
+def test_monitoring_files_that_cannot_be_flushed_are_not_reported_as_written(tmp_path, monkeypatch):
+    def fsync(_descriptor):
+        raise OSError(errno.EIO, "Input/output error")
+
+    monkeypatch.setattr(os, "fsync", fsync)
+    state = Run("monitor", monitoring_dir=str(tmp_path)).context()
+    assert play("reports.write_monitoring_files", state).outcome == "path_unusable"
