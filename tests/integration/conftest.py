@@ -22,13 +22,14 @@ NOT_QUICK = (
     "every_playbook",
     "life_cycles",
     "playbooks",
+    "power_loss",
     "real_clients",
     "recording",
     "robustness",
     "testbed",
     "testbed_docker",
 )
-"""Folders that `make quick` leaves out: what is not the collection itself, or runs whole playbooks."""
+"""Folders that `make quick` leaves out: what is not the collection itself, runs whole playbooks, or needs root."""
 
 
 def pytest_configure() -> None:
