@@ -1116,16 +1116,26 @@ releases:
       - '**Copies of the earlier join and removal plays can succeed without their
         result.** On a re-imaged host, ``join.yml`` started etcd and succeeded while
         the member was down. Add the checks of the current plays.'
+      - '**``vote_lost`` could name a healthy member** after another one had caught
+        up from a snapshot. A member whose files contradict the others'' votes is
+        now reported as ``votes_differ``.'
       - A Molecule scenario in the checkout now runs its ``prepare.yml``, ``side_effect.yml``
         and ``cleanup.yml``. With the driver ``molecule-etcd``, add these steps to
         your ``test_sequence``.
+      - A host that Ansible has dropped from the play and that is still unreachable
+        causes ``host_unreachable``, not ``needs_all_hosts``. A clock that is past
+        the expiry of a valid certificate causes ``certificate_unusable``.
       - An accepted code no longer overrides another refusal. ``another_learner``
         also overrode ``member_unstarted``, and ``learner_not_ready`` also overrode
         ``learner_not_live``. Accept both codes if you mean both.
       - 'In a scenario that lets the test bed create its hosts, ``driver.name: docker``
         causes a warning. Use ``default``, and rename ``driver.options`` to ``driver.testbed``.'
+      - Many tasks of the role have new names, which state when they act. Update ``--start-at-task``,
+        and callbacks that match task names.
       - The hosts of ``default``, ``dead_member``, ``remove_follower`` and ``remove_leader``
         have new names, such as ``default-etcd1``.
+      - The playbooks neither start nor adopt another tool's unit that sets both a
+        flag and its variable, with which etcd exits. Remove one of them.
       - With ``data_lost`` accepted, an upgrade or downgrade skipped the comparison
         of hosts and members. It is now refused with ``member_not_found`` if a host
         has lost its data; run ``deploy`` first.
@@ -1140,13 +1150,64 @@ releases:
         end by verifying their goal. ``join.yml`` started etcd on a re-imaged host
         and succeeded while the member was down, and ``remove.yml`` succeeded for
         a member that has never started.
+      - deploy, replace - no longer warn of the fault tolerance after a removal that
+        further membership changes follow.
+      - deploy, rotate_certificates - no longer warn of an expiring CA that the run
+        replaces.
+      - etcd_cluster role - ``deploy`` refuses with ``binary_unavailable`` if the
+        packages are installed but their etcd does not run.
+      - etcd_cluster role - a lost host that Ansible has dropped from the play, for
+        example while it gathered facts, is refused with ``host_unreachable`` and
+        the steps that ``deploy`` prints. The former advice left its member in the
+        cluster. ``recover`` continues without such a host.
+      - etcd_cluster role - a refusal names ``--limit`` or ``serial`` only if the
+        run uses it.
       - etcd_cluster role - accepting ``data_lost`` no longer skips the comparison
         of hosts and members before an upgrade or a downgrade.
+      - etcd_cluster role - do not report ``vote_lost`` for a healthy member after
+        another voter has missed its promotion and returned by snapshot. On etcd 3.5
+        and 3.6, ``status`` and ``check`` failed and advised rebuilding that member.
+        A database now counts only if the member's Raft snapshot and WAL agree with
+        it.
+      - etcd_cluster role - everything else that a run or a timer reports as done
+        now survives a power loss too, including imported and rotated CAs, new directories,
+        owners and modes, deleted data and keys, and the links of enabled units.
+      - etcd_cluster role - if only some members treat a voting member as a learner,
+        report them as ``votes_differ``, and advise their rebuild only if a majority
+        contradicts them.
+      - etcd_cluster role - read another tool's settings as etcd does if ``--config-file``
+        is empty, ``--feature-gates`` is repeated, an obsolete flag such as ``-force``
+        has no value, or the name of a variable has lower-case letters.
+      - etcd_cluster role - refuse to start or adopt another tool's member whose unit
+        sets both a flag and its variable. etcd exits at such a start.
+      - etcd_cluster role - the etcd binaries no longer have 0 bytes after a power
+        loss that follows their installation.
       - etcd_cluster role - the snapshots that an upgrade takes for one member no
         longer hide ``raft_files_unread`` for another.
+      - etcd_cluster role - the summary says whether a timer was installed, updated,
+        restarted or corrected, and on which hosts. ``maintain`` reports freed space
+        and disarmed alarms separately.
+      - etcd_cluster role, etcd_cluster_plan - if only one database marks current
+        members as removed, ``member_marked_removed`` advises replacing the member
+        with that database, and not the marked ones.
+      - etcd_cluster role, etcd_host_info, etcd_restart - find the directories of
+        a running etcd by etcd's own rules. A flag or variable that a configuration
+        file or a start script overrides was taken for the data directory, so ``adopt``
+        could refuse with ``data_dir_changed``. The default ``NAME.etcd`` was not
+        recognized.
+      - etcd_data_dir_snapshot, etcd_snapshot_restore - flush the name of the snapshot,
+        and the owner of the restored data.
       - etcd_member - accepting ``another_learner`` no longer overrides ``member_unstarted``,
         and accepting ``learner_not_ready`` no longer promotes a learner that receives
         no entries.
+      - modules - a server certificate that is not valid yet points to the clocks
+        instead of ``ca_cert``.
+      - remove, maintain, uninstall, downgrade - no longer warn of findings that the
+        run resolves, such as a dead member that is being removed. ``maintain`` ends
+        with the findings that remain.
+      - status, check - if only a wrong clock makes a certificate invalid, the next
+        step is to correct the clock, and no longer to renew it or to replace the
+        CAs. A clock that is ahead gives ``certificate_unusable`` instead of ``certificate_expired``.
       - test bed - ``molecule login`` opens a shell. The step ``create`` warns about
         platform settings that are not applied, and about playbooks that the test
         sequence omits.
@@ -1155,23 +1216,44 @@ releases:
         hosts of ``default``, ``dead_member``, ``remove_follower`` and ``remove_leader``,
         and ``prepare.yml`` starts their cluster. Platform settings apply, and platforms
         can have any name. ``molecule/README.md`` lists all scenarios.
+      - Support ansible-core 2.14 and newer, with Python 3.9 or newer on the controller.
+        The packages of Debian 12, RHEL 9 and Ubuntu 24.04, and Automation Platform
+        2.5, are enough.
+      - etcd_cluster role - ``status`` and ``check`` report a binary that cannot be
+        executed as ``binary_unusable``, with the repair for its cause. Before, it
+        was ``invalid_settings``, ``wrong_ownership`` or ``cause_unknown``.
+      - etcd_cluster role - refuse an older ansible-core with ``ansible_unsupported``,
+        and a host's Python older than 3.8 with ``python_unsupported``, instead of
+        failing with a Python error.
+      - etcd_cluster role - the name of a task that may have nothing to do says so,
+        such as ``Open the firewall ports, if requested``.
       - etcd_gate - for a member that is down, the next step says to remove it first
         if its host has lost its data.
+      - etcd_host_lease - add the option ``flush``.
       - etcd_member - if ``state=absent`` matches no member, warn about each member
         that is down.
       - etcd_member - the next step of a refusal names ``serial``, ``peer_urls``,
         ``accept`` or a condition for check mode where the task lacks them, and etcd's
         source address check where TLS peer connections fail.
+      - status, check - ``clock_skew`` also reports a controller whose clock differs
+        from all hosts by over ten minutes.
       - test bed - add the image kind ``plain``, whose Python is not patched, and
         ``etcd-testbed releases --which``.
       release_summary: The published plays of ``etcd_member`` verify their goal, and
         its refusals name what the task lacks. The main Molecule scenarios use the
         playbooks of the Docker driver, and the others run their ``prepare.yml``,
-        ``side_effect.yml`` and ``cleanup.yml``. Before you upgrade, read ``docs/reference/upgrade-notes.md``.
+        ``side_effect.yml`` and ``cleanup.yml``. The collection supports ansible-core
+        2.14 and newer, and what a run reports as done survives a power loss. Before
+        you upgrade, read ``docs/reference/upgrade-notes.md``.
     fragments:
     - 0.6.0-porting.yml
     - 0.6.0.yml
+    - competing-settings.yml
     - consent.yml
+    - fitting-output.yml
     - member-plays.yml
+    - older-ansible.yml
     - ordinary-molecule.yml
+    - power-loss.yml
+    - stale-copies.yml
     release_date: '2027-01-01'
