@@ -136,7 +136,7 @@ options:
     description:
       - What to write to disk first, so that it survives a power loss. If that fails, the module warns.
     type: dict
-    version_added: 0.7.0
+    version_added: 0.6.0
     suboptions:
       paths:
         description:

@@ -49,8 +49,8 @@ Versions before 2.20 no longer receive upstream fixes. They remain supported whi
 distributions ship them, and because they manage hosts with Python 3.8. Older versions than 2.14 are
 [refused](refusals.md#ansible_unsupported).
 
-Before 2.17, a failure looks different in two ways. The other hosts report that they have stopped because of it. And if a
-host becomes unreachable during a change, Ansible ends the play without the role's cleanup, as if the run were killed.
+Before 2.17, a failure looks different in two ways. The other hosts report that they have stopped because of it. And if
+a host becomes unreachable during a change, Ansible ends the play without the role's cleanup, as if the run were killed.
 The next run resumes it.
 
 """

@@ -6,7 +6,7 @@
   vars:
     etcd_cluster__is_due: "{{ inventory_hostname == etcd_cluster__move.host }}"
   block:
-    - name: Wait until the cluster can spare {{ etcd_cluster__move.name }}, if tasks precede the reboot
+    - name: Wait until the cluster can spare a member, if tasks precede the reboot of {{ etcd_cluster__move.name }}
       quorum.etcd.role_step: {name: reboot.before_hook}
 
     - name: Run the tasks before the reboot
