@@ -1116,9 +1116,6 @@ releases:
       - '**Copies of the earlier join and removal plays can succeed without their
         result.** On a re-imaged host, ``join.yml`` started etcd and succeeded while
         the member was down. Add the checks of the current plays.'
-      - '**``vote_lost`` could name a healthy member** after another one had caught
-        up from a snapshot. A member whose files contradict the others'' votes is
-        now reported as ``votes_differ``.'
       - A Molecule scenario in the checkout now runs its ``prepare.yml``, ``side_effect.yml``
         and ``cleanup.yml``. With the driver ``molecule-etcd``, add these steps to
         your ``test_sequence``.
@@ -1143,6 +1140,9 @@ releases:
         a member's files were unreadable. It is now refused with ``raft_files_unread``.
       - '``examples/remove.yml`` fails if its name matches no member while another
         is unhealthy. Use ``-e member_id=ID``.'
+      - '``vote_lost`` no longer names a healthy member after another one has caught
+        up from a snapshot. A member whose files contradict the others'' votes is
+        now reported as ``votes_differ``.'
       bugfixes:
       - Molecule scenarios - ``molecule test`` runs ``prepare.yml``, ``side_effect.yml``
         and ``cleanup.yml``. It used to skip them, and pass.

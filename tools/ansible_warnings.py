@@ -23,6 +23,8 @@ THIRD_PARTY = re.compile(
     # Molecule runs `ansible-config dump`, which loads these callbacks.
     r"|: (oneline|tree) has been deprecated"
     r"|Use of strategy plugins not included in ansible.builtin"
+    # ansible-core 2.16 warns of its own task that validates a role's arguments. Later versions use other words.
+    r"|Using a mapping for `action` is deprecated\..* removed in version 2\.23"
 )
 """A warning counts as ours unless it matches. Add the text of a third party's warning that names no file."""
 ABOUT_ANSIBLE = re.compile(r"Deprecation warnings can be disabled|running the development version of Ansible")

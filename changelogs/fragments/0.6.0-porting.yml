@@ -22,7 +22,7 @@ breaking_changes:
     callbacks that match task names.
   - A host that Ansible has dropped from the play and that is still unreachable causes ``host_unreachable``,
     not ``needs_all_hosts``. A clock that is past the expiry of a valid certificate causes ``certificate_unusable``.
-  - '**``vote_lost`` could name a healthy member** after another one had caught up from a snapshot. A
+  - '``vote_lost`` no longer names a healthy member after another one has caught up from a snapshot. A
     member whose files contradict the others'' votes is now reported as ``votes_differ``.'
   - The playbooks neither start nor adopt another tool's unit that sets both a flag and its variable,
     with which etcd exits. Remove one of them.

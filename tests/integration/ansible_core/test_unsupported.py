@@ -29,8 +29,8 @@ def install(requirement, folder):
     return python
 
 
-def output_of(python, folder, tasks, **variables):
-    """Runs the tasks on this machine, in check mode."""
+def output_of(python, folder, tasks, *options, **variables):
+    """Runs the tasks on this machine."""
     hosts = {"n1": {"ansible_connection": "local", **variables}}
     (folder / "hosts.json").write_text(json.dumps({"etcd": {"hosts": hosts}}))
     (folder / "play.yml").write_text(json.dumps([{"hosts": "etcd", "gather_facts": False, "tasks": tasks}]))
@@ -39,7 +39,7 @@ def output_of(python, folder, tasks, **variables):
         "ANSIBLE_REMOTE_TMP": str(folder / "tmp"),
         "ANSIBLE_LOG_PATH": str(folder / "ansible.log"),
     }
-    command = [python.with_name("ansible-playbook"), "--check", "--inventory", "hosts.json", "play.yml"]
+    command = [python.with_name("ansible-playbook"), *options, "--inventory", "hosts.json", "play.yml"]
     done = subprocess.run(
         command, cwd=folder, env={**os.environ, **settings}, input="", capture_output=True, text=True, check=False
     )
@@ -50,22 +50,33 @@ def output_of(python, folder, tasks, **variables):
 def test_every_entry_point_refuses_an_old_ansible(requirement, tmp_path):
     python = install(requirement, tmp_path)
     for entry_point in ENTRY_POINTS:
-        output = output_of(python, tmp_path, [{"include_role": {"name": ROLE, "tasks_from": entry_point}}])
+        output = output_of(python, tmp_path, [{"include_role": {"name": ROLE, "tasks_from": entry_point}}], "--check")
         assert output.count("ansible_unsupported") == output.count("fatal: ") == 1, output
 
 
-def test_an_action_refuses_an_old_ansible(tmp_path):
+@pytest.mark.etcd(size=1)
+@pytest.mark.follows("ansible_unsupported")
+def test_an_action_works_after_an_upgrade_of_ansible(etcd_cluster, tmp_path):
+    tasks = [{"quorum.etcd.etcd_backup": {"endpoints": etcd_cluster.endpoints, "dest": str(tmp_path / "backups")}}]
     python = install("ansible-core==2.13.*", tmp_path)
-    output = output_of(python, tmp_path, [{"quorum.etcd.etcd_backup": {"dest": str(tmp_path)}}])
-    assert '"code": "ansible_unsupported"' in output
+    assert '"code": "ansible_unsupported"' in output_of(python, tmp_path, tasks)
+    python = install("ansible-core", tmp_path / "new")
+    output = output_of(python, tmp_path, tasks, ansible_python_interpreter=str(python))
+    assert list(tmp_path.glob("backups/*.db")), output
 
 
+@pytest.mark.follows("python_unsupported")
 @pytest.mark.parametrize("version", ["3.6", "3.7"])
 def test_the_role_refuses_a_python_that_only_ansible_supports(version, tmp_path):
-    interpreter = installed().get(version)
-    if not interpreter:
+    old_python = installed().get(version)
+    if not old_python:
         pytest.skip(f"Python {version} is not installed")
-    tasks = [{"import_role": {"name": ROLE}}]
-    output = output_of(prepare(required_pair("2.14")), tmp_path, tasks, ansible_python_interpreter=str(interpreter))
+    python = prepare(required_pair("2.14"))
+    # This machine is no host for etcd, so only the first phase of a deployment runs.
+    variables = {"etcd_cluster__entry_point": "main", "etcd_cluster_address": "127.0.0.1"}
+    tasks = [{"import_role": {"name": ROLE, "tasks_from": "phases/options"}, "vars": variables}]
+
+    output = output_of(python, tmp_path, tasks, "--check", ansible_python_interpreter=str(old_python))
     assert "python_unsupported" in output
     assert "Traceback" not in output
+    assert "failed=0" in output_of(python, tmp_path, tasks, "--check", ansible_python_interpreter=str(python))

@@ -26,7 +26,7 @@ _UNVERIFIED = "Rebuild no member for this: a database alone can be outdated. Che
 
 def disputed_votes(roster: Roster) -> t.Iterator[Finding]:
     seen = roster.seen
-    voters = {member["id"]: member["name"] for member in seen.members if not member["is_learner"]}
+    voters = {member["id"]: member["name"] for member in seen.members if not member.get("is_learner")}
     reported = [finding["member"] for finding in seen.cluster.get("findings", ()) if finding["code"] == "vote_lost"]
     for evidence in vote_evidence([host.observed for host in seen.hosts]):
         if evidence.member_id in voters and not evidence.is_lost and voters[evidence.member_id] not in reported:

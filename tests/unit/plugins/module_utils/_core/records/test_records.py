@@ -29,7 +29,7 @@ from tests.support.fast_yaml import load_yaml
 
 ROOT = Path(__file__).resolve().parents[6]
 # Ansible adds these to the result of any module.
-COMMON = {"changed", "msg", "unreachable"}
+COMMON = {"changed", "msg", "skipped", "unreachable"}
 # The step that inspects a host adds its clock.
 ADDED = {*COMMON, "time", "requested"}
 # Each record with a module, and the path to it in that module's RETURN.

@@ -40,7 +40,10 @@ MODULE_ONLY = re.compile(
     r"_core/access/|_module/(?!results)|_client/\w+/(addresses|grpc_tls|transport_grpc|gateway_errors)|lease_renewal"
 )
 # Planners of operations that another tool's cluster refuses at once, and advice that empties the hosts first.
-MANAGED_ONLY = re.compile(r"_core/rollout/(upgrade|downgrade|rolling)|upgrade_checks|refusals/duplicates")
+# Only a binary that the role has installed is installed again by `deploy`.
+MANAGED_ONLY = re.compile(
+    r"_core/rollout/(upgrade|downgrade|rolling)|upgrade_checks|refusals/duplicates|diagnosis/binaries"
+)
 
 ROLE_VARIABLE = re.compile(r"\betcd_cluster_(?!info\b|plan\b)\w+")
 MODULE_OPTION = re.compile(

@@ -87,6 +87,8 @@ FROM_ELSEWHERE = {
     "invalid_variable",
     "inventory_differs",
     "binary_unavailable",
+    "ansible_unsupported",
+    "python_unsupported",
     "strategy_unsupported",
     "play_unsupported",
     "variables_not_loaded",
