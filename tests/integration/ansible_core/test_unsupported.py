@@ -50,7 +50,8 @@ def output_of(python, folder, tasks, *options, **variables):
 def test_every_entry_point_refuses_an_old_ansible(requirement, tmp_path):
     python = install(requirement, tmp_path)
     for entry_point in ENTRY_POINTS:
-        output = output_of(python, tmp_path, [{"include_role": {"name": ROLE, "tasks_from": entry_point}}], "--check")
+        tasks = [{"include_role": {"name": ROLE, "tasks_from": entry_point}}]
+        output = output_of(python, tmp_path, tasks, "--check", etcd_cluster_member="n1")
         assert output.count("ansible_unsupported") == output.count("fatal: ") == 1, output
 
 
@@ -72,11 +73,14 @@ def test_the_role_refuses_a_python_that_only_ansible_supports(version, tmp_path)
     if not old_python:
         pytest.skip(f"Python {version} is not installed")
     python = prepare(required_pair("2.14"))
-    # This machine is no host for etcd, so only the first phase of a deployment runs.
-    variables = {"etcd_cluster__entry_point": "main", "etcd_cluster_address": "127.0.0.1"}
-    tasks = [{"import_role": {"name": ROLE, "tasks_from": "phases/options"}, "vars": variables}]
 
-    output = output_of(python, tmp_path, tasks, "--check", ansible_python_interpreter=str(old_python))
-    assert "python_unsupported" in output
-    assert "Traceback" not in output
-    assert "failed=0" in output_of(python, tmp_path, tasks, "--check", ansible_python_interpreter=str(python))
+    def output(entry_point, interpreter):
+        tasks = [{"import_role": {"name": ROLE, "tasks_from": entry_point}}]
+        variables = {"ansible_python_interpreter": str(interpreter), "etcd_cluster_address": "127.0.0.1"}
+        return output_of(python, tmp_path, tasks, "--check", **variables)
+
+    refused = output("main", old_python)
+    assert ("python_unsupported" in refused, "failed=1" in refused, "Traceback" in refused) == (True, True, False)
+    # This machine is no host for etcd, and `monitor` only reads from it.
+    accepted = output("monitor", python)
+    assert ("python_unsupported" in accepted, "failed=0" in accepted) == (False, True)
