@@ -291,7 +291,8 @@ def test_a_failure_on_one_host_stops_the_others_and_releases_the_lease(site, tmp
     tasks = site.run(playbook, before_reboot_tasks=str(hook), reboot_options=reboots.OPTIONS)
     assert len([task for task in tasks if task.name.endswith("Drain")]) == 1
     assert invocations(site) == before
-    assert set(site.on_all("find /run -name '*.lease'").values()) == {""}
+    leases = site.on_all("cat /run/quorum-etcd/etcd.lease").values()
+    assert all(json.loads(lease)["is_released"] for lease in leases)
     assert any("findings" in task.result for task in tasks) == is_rescued
 
 
