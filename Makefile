@@ -144,11 +144,11 @@ else
 endif
 
 .PHONY: matrix
-matrix: environment ## Run the unit tests on each available ansible-core and Python pair [PAIR=2.19-3.11]
+matrix: environment ## Run the unit tests on each available pair of ansible-core from 2.18 and Python [PAIR=2.19-3.11]
 	@.venv/bin/python -m tools.matrix $(PAIR)
 
 .PHONY: sanity
-sanity: environment ## Run ansible-test sanity with each supported ansible-core [PAIR=2.19-3.11]
+sanity: environment ## Run ansible-test sanity with each ansible-core from 2.18 [PAIR=2.19-3.11]
 	@.venv/bin/python -m tools.matrix --sanity $(PAIR)
 
 .PHONY: lint

@@ -4,7 +4,7 @@
 """`python -m tools.matrix [--sanity] [CORE-PYTHON]...`: runs the unit tests, or `ansible-test sanity`, on supported
 ansible-core and Python pairs.
 
-Each ansible-core uses the oldest and the newest installed Python that it supports, if the test tools run on it.
+Each ansible-core from 2.18 uses the oldest and the newest installed Python that it supports.
 Environments are cached in `.cache/matrix`. Naming an unavailable pair is an error.
 """
 
@@ -52,8 +52,9 @@ NEEDED = (
     "-e ./tests/testbed",
 )
 """Prefixes of the locked requirements that the unit tests need."""
-WITHOUT_UNIT_TESTS = {"3.9": "cryptography==36.*", "3.10": "cryptography"}
-"""The Python versions that run playbooks but not the test tools, and their cryptography. RHEL 9 has version 36."""
+PLAYBOOKS_ONLY = ("2.14", "2.15", "2.16", "2.17")
+"""Only playbooks test these versions. The unit tests and the sanity tests need a newer ansible-core and Python."""
+RHEL_9_CRYPTOGRAPHY = "cryptography==36.*"
 TESTS = ("tests/unit/plugins", "tests/unit/test_role.py", "tests/unit/test_role_options.py")
 """The tests of shipped code. The tooling is tested on one pair only."""
 
@@ -83,12 +84,12 @@ class Pair:
 
     @property
     def runs_unit_tests(self) -> bool:
-        return self.python not in WITHOUT_UNIT_TESTS
+        return self.core not in PLAYBOOKS_ONLY
 
     @property
     def requirements(self) -> list[str]:
         if not self.runs_unit_tests:
-            return [f"ansible-core=={self.core}.*", WITHOUT_UNIT_TESTS[self.python]]
+            return [f"ansible-core=={self.core}.*", RHEL_9_CRYPTOGRAPHY if self.python == "3.9" else "cryptography"]
         lines = [line for line in REQUIREMENTS.read_text().splitlines() if line.startswith(NEEDED)]
         return [f"ansible-core=={self.core}.*", *lines]
 

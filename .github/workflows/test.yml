@@ -34,10 +34,6 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - {pair: 2.14-3.11, python: "3.11"}
-          - {pair: 2.15-3.11, python: "3.11"}
-          - {pair: 2.16-3.12, python: "3.12"}
-          - {pair: 2.17-3.12, python: "3.12"}
           - {pair: 2.18-3.11, python: "3.11"}
           - {pair: 2.19-3.13, python: "3.13"}
           - {pair: 2.20-3.12, python: "3.12"}

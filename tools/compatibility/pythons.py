@@ -43,7 +43,7 @@ and removes a member, then takes and verifies a snapshot. `make compatibility` r
 
 CI tests the role and the playbooks on ansible-core 2.22 with Python 3.14, and runs the role briefly with Debian 12's
 `ansible-core` package. `make test-all` also runs every playbook, `--limit` and a refusal on 2.14 with Python 3.9 and on
-2.16 with Python 3.10, and the tutorial with Debian's package. On the other versions, `make matrix` runs the unit tests.
+2.16 with Python 3.10, and the tutorial with Debian's package. `make matrix` runs the unit tests on 2.18 and newer.
 
 Versions before 2.20 no longer receive upstream fixes. They remain supported while these tests pass, because stable
 distributions ship them, and because they manage hosts with Python 3.8. Older versions than 2.14 are

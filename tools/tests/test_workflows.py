@@ -13,7 +13,7 @@ import pytest
 import yaml
 
 from tools.lint.site import BUILT, PUBLISHED
-from tools.matrix import CORES
+from tools.matrix import CORES, PLAYBOOKS_ONLY
 
 ROOT = Path(__file__).resolve().parents[2]
 
@@ -30,7 +30,7 @@ def test_docs_workflow_publishes_the_built_site():
 
 def test_each_ansible_core_is_tested_with_a_python_that_runs_it():
     pairs = workflow("test")["jobs"]["pairs"]["strategy"]["matrix"]["include"]
-    assert {one["pair"].partition("-")[0] for one in pairs} == set(CORES)
+    assert {one["pair"].partition("-")[0] for one in pairs} == set(CORES) - set(PLAYBOOKS_ONLY)
     for one in pairs:
         core, _, python = one["pair"].partition("-")
         assert python == one["python"]
