@@ -23,9 +23,9 @@ def test_the_restore_increased_the_revision(node):
     assert node.status()["header"]["revision"] > 1_000_000_000
 
 
-def test_only_the_removal_of_the_dead_member_warns():
+def test_no_play_warns():
+    """The dead member is no cause for a warning, because the plan of `replace` removes it."""
     log = os.environ.get("ANSIBLE_LOG_PATH") or f"{os.environ['MOLECULE_EPHEMERAL_DIRECTORY']}/ansible.log"
     _earlier, first_play, converge = Path(log).read_text().rpartition("PLAY [Deploy the first members]")
     assert first_play
-    warnings = ansible_warnings.printed(converge)
-    assert ["etcd3" in warning for warning in warnings] == [True], warnings
+    assert ansible_warnings.printed(converge) == []
