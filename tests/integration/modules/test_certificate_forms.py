@@ -131,7 +131,9 @@ def test_files_that_etcd_rejects_work_after_normalizing(pki, name):
 @pytest.mark.parametrize("name", cases(UNUSABLE))
 def test_unusable_files_are_refused_with_the_cause(pki, name):
     UNUSABLE[name](pki)
-    assert not works_with_etcd(pki)
+    # The Go version of etcd 3.4 accepts some of them, but the next upgrade would fail.
+    if not release().version.startswith("3.4."):
+        assert not works_with_etcd(pki)
     assert name.partition(",")[0] in refusal(pki)
 
 

@@ -71,7 +71,9 @@ def choose(backup, members, until="end"):
     described = ((one, run_main("member_replay", {"data_dir": str(one.data_dir)})) for one in members)
     logs = [(one.name, log) for one, run in described for log in run["logs"]]
     ids = frozenset(hex_id(one.member_id) for one in found.members)
-    return point_in_time.choose(point_in_time.Backup(raft_index_of(str(backup)), None, ids), logs, str(until), False)
+    # etcd 3.4 stores no index before the first write.
+    raft_index = raft_index_of(str(backup)) or 0
+    return point_in_time.choose(point_in_time.Backup(raft_index, None, ids), logs, str(until), False)
 
 
 def search(backup, member, last_index, patterns=()):

@@ -168,7 +168,9 @@ def test_a_disabled_gateway_needs_no_python_package(host, monkeypatch):
 
 
 @expensive
-def test_cipher_suite_must_fit_the_key(host):
+def test_cipher_suite_must_fit_the_key(host, version):
+    if version.startswith("3.4."):
+        pytest.skip("tls-max-version needs a newer etcd, and cipher-suites does not apply to TLS 1.3")
     host.settings["tls-max-version"] = "TLS1.2"
     assert_passed(host.check({"cipher-suites": "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"}))
     assert_refused(host.check({"cipher-suites": "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"}), "cipher-suites")
@@ -195,6 +197,8 @@ def test_staged_certificate_of_another_ca_is_refused(host, name):
 
 
 def test_staged_settings_file_is_read_as_systemd_reads_it(host):
+    # The default logger of etcd 3.4 cannot write to a file.
+    host.settings["logger"] = "zap"
     rotation = {"log-outputs": "<dir>/log", "enable-log-rotation": "true", "log-rotation-config-json": '{"maxage": 1}'}
     live, staged = str(host.folder / "etcd.env"), host.folder / "staged.env"
     staged.write_text("".join(f"{name}={json.dumps(value)}\n" for name, value in host.environment(rotation).items()))

@@ -184,8 +184,10 @@ def test_damaged_members_survive_a_backup_and_never_replace_a_good_one(cluster, 
     assert all(member.status() for member in cluster.members)
 
     damaged = with_checksum(tmp_path / "damaged.db", database_of(leader).read_bytes())
-    with pytest.raises(subprocess.CalledProcessError):
-        told_by_etcd(version, damaged)
+    # etcdctl 3.4 does not notice this damage.
+    if not version.startswith("3.4."):
+        with pytest.raises(subprocess.CalledProcessError):
+            told_by_etcd(version, damaged)
     assert verify(damaged).refusal == "snapshot_damaged"
     assert (
         run_main("etcd_snapshot_restore", restore_options(leader, damaged, tmp_path / "data")).refusal
