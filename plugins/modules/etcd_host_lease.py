@@ -206,6 +206,12 @@ previous_run:
   returned: when this run holds the lease
   sample: 0c6f2a9d41b7e385
   version_added: 0.2.0
+flush_error:
+  description: The path that could not be written to disk, and the cause.
+  type: str
+  returned: when O(flush) has failed
+  sample: '/etc/etcd: Input/output error'
+  version_added: 0.6.0
 renewed:
   description: The host name and the controller's time at the last renewal. Used by O(last).
   type: dict

@@ -41,6 +41,8 @@ class Held(t.NamedTuple):
     has_failed: bool = False
     # The option `flush` of the release.
     flush: dict[str, list[str]] | None = None
+    # The run fails if that flush does.
+    requires_flush: bool = True
 
 
 def this_run(task: t.Any) -> Holder:

@@ -67,17 +67,18 @@ def ensure_lease(module: AnsibleModule) -> None:
             holders.append(found.holder)
         return _decided(params, holder_from_dict(params["holder"]), found, now)
 
+    flushed: dict[str, str] = {}
     try:
         _check(params)
         if params["flush"] and not module.check_mode:
-            _flush(module)
+            flushed = _flush(module)
         decision = change(params["directory"], params["name"], decide, module.check_mode)
     except LeaseProblem as problem:
         module.fail_json(msg=f"{problem}.")
     if isinstance(decision, Refusal) and params["state"] == "absent":
         # There is nothing to release, and a failed cleanup would hide the result of the run.
         module.warn(warning_text(decision))
-        module.exit_json(changed=False, holder=None)
+        module.exit_json(changed=False, holder=None, **flushed)
     elif isinstance(decision, Refusal):
         module.fail_json(
             msg=f"Refused ({decision.code}): {decision.message}. {in_context(decision.next_step)}",
@@ -85,18 +86,19 @@ def ensure_lease(module: AnsibleModule) -> None:
             holder=holder_to_dict(holders[0]) if holders else None,
         )
     elif decision is None or decision.is_released:
-        module.exit_json(changed=False, holder=None)
+        module.exit_json(changed=False, holder=None, **flushed)
     else:
         module.exit_json(
             changed=False,
             holder=holder_to_dict(decision.holder),
             directory=params["directory"],
             previous_run=holders[0].run_id if holders else "",
+            **flushed,
         )
 
 
-def _flush(module: AnsibleModule) -> None:
-    """Only warns, so that a failed disk cannot keep the lease held, or fail the run that removes its member."""
+def _flush(module: AnsibleModule) -> dict[str, str]:
+    """Returns a failure as a field of the result, so that a failed disk cannot keep the lease held."""
     try:
         flush(*module.params["flush"]["paths"])
         for directory in module.params["flush"]["trees"]:
@@ -106,6 +108,8 @@ def _flush(module: AnsibleModule) -> None:
             f"Cannot write {error.filename} to disk: {error.strerror}. The changes on this host may not survive a "
             "power loss. Check the kernel log and the disk."
         )
+        return {"flush_error": f"{error.filename}: {error.strerror}"}
+    return {}
 
 
 def _refusal_data(refusal: Refusal) -> dict[str, t.Any]:

@@ -10,7 +10,7 @@ from __future__ import annotations
 import typing as t
 
 from ...module_utils._core.deploy.run_lease import is_fresh
-from ...module_utils._core.role.install.flushing import left_to_flush
+from ...module_utils._core.role.install.flushing import flush_failure, left_to_flush, requires_flush
 from ...module_utils._core.role.run.pending import has_dependents
 from .. import _leases
 from .._action import Result
@@ -34,7 +34,7 @@ def take(step: Step) -> Result:
         lease = step.call(_call(service, ttl=ttl, wait_timeout=run.options["wait_for_run"]))
         timeout, has_unit = run.options["wait_timeout"], bool(run.desired["unit"]) and step.host not in run.excluded
         held = _leases.Held(service, lease["directory"], ttl, timeout, lease["previous_run"], began, has_unit)
-        _leases.store(step.host, held._replace(flush=left_to_flush(run)))
+        _leases.store(step.host, held._replace(flush=left_to_flush(run), requires_flush=requires_flush(run)))
     return {}
 
 
@@ -81,8 +81,14 @@ def finish(step: Step) -> None:
     """Releases the lease of a run that has nothing to undo."""
     held = _leases.find(step.host)
     if held:
-        step.calls(_release(held), *([_start_dependents(held)] if has_dependents(step.run) else []))
+        results = step.calls(_release(held), *([_start_dependents(held)] if has_dependents(step.run) else []))
         _leases.forget(step.host)
+        _verify_flush(step, held, results[0])
+
+
+def _verify_flush(step: Step, held: _leases.Held, released: Result) -> None:
+    if released.get("flush_error") and held.requires_flush and not held.has_failed:
+        step.fail(flush_failure(step.host, released["flush_error"]))
 
 
 def _release(held: _leases.Held) -> Call:
@@ -111,7 +117,9 @@ def release(step: Step) -> Result:
         step.call(Call("host_cleanup", {"paths": [held.staging_dir]}, required=False))
     # The dependents are last, so that a unit that does not start cannot keep the lease held.
     dependents = [_start_dependents(held)._replace(required=not held.has_failed)] if held.has_unit else []
-    result = step.calls(_release(held), *dependents)[-1]
+    results = step.calls(_release(held), *dependents)
+    _verify_flush(step, held, results[0])
+    result = results[-1]
     # A second failure would replace the cause and the code of the first.
     if result.get("failed"):
         step.warn(f"{step.host}: {result['msg']}")

@@ -11,6 +11,7 @@ before its flush. Such a run has not released its lease, so the next one takes i
 
 from __future__ import annotations
 
+from ...refusals.failure import VERIFICATION_FAILED, Failure
 from ...service.jobs import STATE_DIR
 from ..run.pending import opens_firewall
 from ..run.state import Run
@@ -43,3 +44,16 @@ def left_to_flush(run: Run) -> dict[str, list[str]]:
         STATE_DIR,
     ]
     return {"paths": paths, "trees": [_UNITS, *(_FIREWALLS if opens_firewall(run) else ())]}
+
+
+def requires_flush(run: Run) -> bool:
+    """Returns False for the operations whose result is in etcd itself, and which must work beside a failed disk."""
+    return not (run.operation.removes_member or run.operation.copies_keys)
+
+
+def flush_failure(host: str, error: str) -> Failure:
+    return Failure(
+        VERIFICATION_FAILED,
+        f"the changes on {host} may not survive a power loss, because they cannot be written to disk ({error})",
+        "Check the kernel log, and repair the disk. Then reboot the host to discard its cache, and run this again.",
+    )

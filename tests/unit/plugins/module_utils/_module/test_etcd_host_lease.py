@@ -129,5 +129,7 @@ def test_disk_that_cannot_be_flushed_does_not_keep_the_lease_held(directory, mon
 
     run(directory, ME)
     monkeypatch.setattr(os, "fsync", fsync)
-    assert str(directory) in run(directory, ME, state="absent", flush={"paths": [directory]}).warnings
+    released = run(directory, ME, state="absent", flush={"paths": [directory]})
+    assert str(directory) in released.warnings
+    assert str(directory) in released["flush_error"]
     assert run(directory, OTHER).ok

@@ -90,3 +90,19 @@ def test_dependents_start_last_and_their_failure_never_replaces_an_earlier_one(h
 def test_a_failure_that_ends_the_run_is_noted_for_the_release(ignore_errors):
     step = Recorder(Run(tls=False).context()._variables, leases={"h1": HELD}, ignore_errors=ignore_errors)
     assert step.run("hosts.require_tls").leases["h1"].has_failed is not ignore_errors
+
+
+@pytest.mark.parametrize(
+    ("entry_point", "has_failed", "outcome"),
+    [
+        ("main", False, "verification_failed"),
+        ("main", True, "ok"),
+        ("remove", False, "ok"),
+        ("restore_keys", False, "ok"),
+    ],
+)
+def test_a_failed_flush_fails_a_run_that_has_changed_files(entry_point, has_failed, outcome):
+    held = play("lease.take", Run(entry_point, restore_keys=["*"]).context(), leases={}).leases["h1"]
+    held = held._replace(has_failed=has_failed, has_unit=False)
+    step = release(held, **{RELEASE: {"flush_error": "/etc/etcd: Input/output error"}})
+    assert (step.outcome, step.leases) == (outcome, {})
