@@ -16,13 +16,13 @@ from etcd_testbed.docker.preflight import engine_for_labs
 from etcd_testbed.images import build, recipe
 
 VERSION = "1.34.3"
-PROGRAMS = ("kubeadm", "kubelet", "kube-apiserver", "kube-controller-manager")
+PROGRAMS = ("kubeadm", "kubectl", "kubelet", "kube-apiserver", "kube-controller-manager")
 NODE_IMAGE = Path(__file__).with_name("node_image")
 SECONDS = 600
 
 
 def programs():
-    """The directory with `PROGRAMS`, from conda-forge's `kubernetes-server`."""
+    """The directory with `PROGRAMS`, from conda-forge."""
     directory = cache.folder() / "kubernetes" / VERSION
     with cache.locked("kubernetes", SECONDS):
         if not all((directory / program).exists() for program in PROGRAMS):
@@ -37,7 +37,7 @@ def download(directory):
     with tempfile.TemporaryDirectory(dir=directory.parent) as temporary:
         work = Path(temporary)
         command = ["micromamba", "create", "--yes", "--prefix", str(work / "environment"), "--override-channels"]
-        command += ["--channel", "conda-forge", f"kubernetes-server={VERSION}"]
+        command += ["--channel", "conda-forge", f"kubernetes-server={VERSION}", f"kubernetes-client={VERSION}"]
         release_cache.run("micromamba create", command, SECONDS)
         for program in PROGRAMS:
             shutil.copy(work / "environment" / "bin" / program, work)
