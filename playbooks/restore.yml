@@ -1,5 +1,5 @@
 ---
-# Restores the cluster, or selected keys, from the snapshot `etcd_cluster_restore_from`. See docs/guides/restore.md.
+# Restores the cluster from the snapshot `etcd_cluster_restore_from`. See docs/guides/restore.md.
 - name: Restore the etcd cluster
   hosts: "{{ etcd_cluster__play_hosts }}"
   vars_files: [common/vars.yml]

@@ -10,7 +10,7 @@ from ansible.errors import AnsibleConnectionFailure
 from ansible.utils.display import Display
 
 from ..module_utils._core.config.member_address import PLACEHOLDER
-from ..module_utils._core.options import deprecated_names, entry_points, parser
+from ..module_utils._core.options import deprecated_names, entry_points, misspellings, parser
 from ..module_utils._core.options.controller import Controller, absolute_paths
 from ..module_utils._core.options.play_hosts import play_hosts_of
 from ..module_utils._core.options.variables import with_prefix
@@ -23,13 +23,14 @@ from ..module_utils._core.role.existing.selection import reclaim_unit
 from ..module_utils._core.role.identity.directories import backup_warnings, directory_name
 from ..module_utils._core.role.install import addresses
 from ..module_utils._core.role.options.discovered import Discovered, interpret
+from ..module_utils._core.role.options.limits import check_spelling, limits_of
 from ..module_utils._core.role.options.verification import Inputs, verify_options
 from ..module_utils._core.role.run.desired import desired_state, discovery_query
 from ..module_utils._core.role.run.operations import OPERATIONS
 from ..module_utils._core.role.run.state import EXCLUDED_HOST, OPTIONS, PREFIX, outside_limit
 from ..module_utils._operations.cluster.exceptions import Refused
 from ..plugin_utils._action import ROLE, Action, Result
-from ..plugin_utils._compat import as_data, is_extra_variable
+from ..plugin_utils._compat import as_data, extra_variables, is_extra_variable
 from ..plugin_utils._controller_files import describe_controller
 from ..plugin_utils._given_certificates import check_given_options
 from ..plugin_utils._host_discovery import HostDiscovery
@@ -167,6 +168,7 @@ class ActionModule(Action):
         def derive(name: str) -> t.Any:
             return self._variables.derive(name, inputs.parsed, options)
 
+        self._require_spelling(options)
         self._warn_of_names(inputs.parsed)
         verified = _required(verify_options(inputs, lambda: derive(_UNIT)))
         _warn(verified.warnings)
@@ -189,8 +191,17 @@ class ActionModule(Action):
             "_ansible_verbose_override": True,
         }
 
+    def _require_spelling(self, options: Options) -> None:
+        if not limits_of(options):
+            return
+        stray_text = str(self._task_vars.get(misspellings.STRAY_TEXT, ""))
+        misspelled = misspellings.misspellings(map(str, self._task_vars), extra_variables(self._loader), stray_text)
+        refusals = list(check_spelling(options, misspelled))
+        if refusals:
+            raise Refused(combined(refusals))
+
     def _warn_of_names(self, parsed: parser.Parsed) -> None:
-        _warn(parser.unknown_variables(map(str, self._task_vars)))
+        _warn(misspellings.unknown_variables(map(str, self._task_vars)))
         used = {**parsed.values, deprecated_names.ENTRY_POINT: self._entry_point}
         for message in deprecated_names.deprecations(used):
             Display().deprecated(message, version="10.0.0", collection_name="quorum.etcd")

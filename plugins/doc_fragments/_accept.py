@@ -28,12 +28,14 @@ options:
       - cluster_name_mismatch
       - corruption_passed
       - data_lost
+      - deletion_in_progress
       - disk_full
       - disk_read_only
       - keys_differ
       - learner_not_live
       - learner_not_ready
       - member_unstarted
+      - misspelled_variable
       - other_cluster_backup
       - peer_url_unreachable
       - quorum_can_return
@@ -49,6 +51,7 @@ options:
       - variables_not_loaded
       - version_bug
       - would_affect_other_etcd
+      - would_be_garbage_collected
       - would_drop_settings
       - would_lock_out_clients
       - would_lose_quorum

@@ -22,7 +22,7 @@ options:
   state:
     description:
       - V(planned) compares the selected keys with the cluster, and saves the necessary writes in a temporary file.
-      - V(written) applies such a file.
+      - V(written) applies such a file, and reads the keys again some seconds later.
     type: str
     choices: [planned, written]
     required: true
@@ -42,6 +42,10 @@ options:
   source:
     description: The cluster ID, the member IDs and the revision of the backup, and whether it has another history.
     type: dict
+  managers:
+    description: The value of RV(managers), unless the module reads the database itself.
+    type: dict
+    default: {}
   quota:
     description: The quota in bytes of a member that does not report its own.
     type: int
@@ -78,6 +82,17 @@ outcomes:
   type: dict
   returned: success
   sample: {create: {count: 1, names: [/orders/17]}}
+owned:
+  description: The planned Kubernetes objects that may have owners, and the holders of kube-controller-manager's lease.
+  type: list
+  elements: dict
+  returned: when O(state=planned)
+  sample: [{keys: {count: 1, names: [/registry/pods/shop/web]}, holder: cp1_b, source_holder: cp1_a}]
+managers:
+  description: The holder of that lease in the source, for each key prefix of Kubernetes in hexadecimal.
+  type: dict
+  returned: when O(state=planned)
+  sample: {2f72656769737472792f: cp1_a}
 staged:
   description: The temporary file with the result.
   type: str

@@ -48,6 +48,10 @@ options:
     description: The checksum with which the backup was verified.
     type: str
     version_added: 0.5.0
+  source_entry:
+    description: The entry from which the selected keys will be restored, if it follows the backup.
+    type: int
+    default: 0
   patterns:
     description: The keys whose puts and deletions are listed.
     type: list

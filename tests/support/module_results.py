@@ -14,6 +14,13 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.advice 
 RECORDED = Path(__file__).with_name("recording") / "results"
 # The temporary files that modules leave on their host.
 REPLAYED = "/staging/replay/etcd-backup.db"
+NOTHING_FOUND = {
+    "deletions": [],
+    "hidden": {"group_count": 0, "key_count": 0, "patterns": [], "has_more_patterns": False},
+    "writes": [],
+    "write_count": 0,
+    "collectors": [],
+}
 PLANNED_WRITES = "/staging/keys/etcd-backup.db"
 _CHANGED = {"changed": True}
 # For Ansible's modules, for host_copy, which wraps one, and for those that the recorded playbooks do not call.
@@ -43,7 +50,7 @@ WRITTEN = {
     "member_data keep_as": {"changed": False, "kept": [], "diff": {}},
     "member_data remove_leftovers": {"changed": False, "disks": [], "diff": {}},
     "member_service dependents_recorded": {"changed": False},
-    "member_keys planned": {"changed": False, "outcomes": {}, "staged": PLANNED_WRITES},
+    "member_keys planned": {"changed": False, "outcomes": {}, "owned": [], "managers": {}, "staged": PLANNED_WRITES},
     "member_keys written": {"changed": True, "outcomes": {}},
     "member_replay": {"changed": False, "logs": []},
     "member_replay applied": {"changed": False, "staged": REPLAYED},
@@ -52,7 +59,7 @@ WRITTEN = {
         "difference": "",
         "gap": "",
         "history": {"compacted": 0, "records": [], "creation": ""},
-        "found": {"deletions": [], "writes": [], "write_count": 0},
+        "found": NOTHING_FOUND,
     },
     "member_binaries": {"changed": True, "binaries": ["etcd", "etcdctl"], "version": "3.6.16"},
     "member_image_binary": {"changed": True, "diff": {}},

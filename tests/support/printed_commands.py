@@ -5,12 +5,15 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import re
 import shlex
 from typing import Any
 
-from tests.support.ansible_playbook import PlaybookRun
+import pytest
+
+from tests.support.ansible_playbook import PlaybookBroken, PlaybookRun
 from tests.support.site import Site
 
 
@@ -21,10 +24,11 @@ class _ShellRun(PlaybookRun):
         self._command = ["sh", "-c", command]
 
 
-def run_in_shell(site: Site, command: str) -> str:
-    """Returns the output of a command that must succeed, and appends both to `terminal.log` in the site's folder."""
+def run_in_shell(site: Site, command: str, succeeds: bool = True) -> str:
+    """Returns the output of a command, and appends both to `terminal.log` in the site's folder."""
     run = _ShellRun(site, command)
-    list(run)
+    with contextlib.nullcontext() if succeeds else pytest.raises(PlaybookBroken):
+        list(run)
     output = "".join(run.text)
     with (site.folder / "terminal.log").open("a") as log:
         log.write(f"$ {command}\n{output}\n")
@@ -37,6 +41,6 @@ def play_in_shell(site: Site, playbook: str, *options: str, **variables: Any) ->
 
 def undo_commands(output: str) -> list[str]:
     """The commands that a list of deletions offers, in their order."""
-    commands = re.findall(r"^ +(ansible-playbook .*etcd_cluster_restore_keys.*)$", output, re.MULTILINE)
+    commands = re.findall(r"^ +(ansible-playbook .*restore_until.*restore_keys.*)$", output, re.MULTILINE)
     assert commands, output
     return commands

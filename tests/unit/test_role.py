@@ -41,6 +41,7 @@ ENTRY_POINTS = {
     "upgrade": "upgrade",
     "downgrade": "downgrade",
     "restore": "restore",
+    "restore_keys": "restore_keys",
     "recover": "recover",
     "rotate_certificates": "rotate_certificates",
     "migrate_tls": "migrate_tls",

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.action.role_step import STEPS
-from ansible_collections.quorum.etcd.plugins.module_utils._core.options import parser
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options import misspellings, parser
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.operations import OPERATIONS
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.run.state import EXCLUDED_HOST, PREFIX, Run
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _scope
@@ -215,4 +215,14 @@ def test_a_tolerated_unreachable_host_does_not_end_a_play_with_any_errors_fatal(
 def test_a_later_use_of_the_role_does_not_warn_of_the_roles_own_results():
     facts = [name for task in TASKS for name in task.get("ansible.builtin.set_fact", ())]
     assert "etcd_cluster_backup_result" in facts
-    assert parser.unknown_variables([*facts, *(task["register"] for task in TASKS if "register" in task)]) == []
+    assert misspellings.unknown_variables([*facts, *(task["register"] for task in TASKS if "register" in task)]) == []
+
+
+def test_restore_keys_has_only_the_tasks_of_a_key_restore_whatever_the_variables():
+    files = [included(task) for task in FILES["restore_keys.yml"]]
+    assert files == [["phases/options.yml"], [RESTORES["restore_keys"]], ["phases/summary.yml"]]
+
+
+def test_no_variable_of_the_role_counts_as_a_misspelling():
+    registered = [task["register"] for task in TASKS if "register" in task]
+    assert misspellings.misspellings([*INTERNAL, *STATE, *registered, *parser.TYPES], parser.TYPES, "") == {}

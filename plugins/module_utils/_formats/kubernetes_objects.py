@@ -3,17 +3,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Reads whether a stored Kubernetes object is marked for deletion."""
+"""Reads the metadata of stored Kubernetes objects, which are Protobuf, JSON or encrypted."""
 
 from __future__ import annotations
 
 import json
 
-from .wire_format import decode
+from .wire_format import Fields, decode
 
 _PROTOBUF = b"k8s\0"
 _ENCRYPTED = b"k8s:enc:"
 _MARK = "deletionTimestamp"
+# Any client can store a value that only resembles an object.
+_UNREADABLE = (ValueError, KeyError, TypeError, AttributeError, RecursionError)
 
 
 def is_object(value: bytes) -> bool:
@@ -21,13 +23,45 @@ def is_object(value: bytes) -> bool:
     return value.startswith((_PROTOBUF, _ENCRYPTED))
 
 
+def is_encrypted(value: bytes) -> bool:
+    return value.startswith(_ENCRYPTED)
+
+
 def is_terminating(value: bytes) -> bool | None:
-    """Returns None if the value is encrypted or is no object."""
+    """Returns whether the object is marked for deletion, or None if the value is encrypted or is no object."""
+    if _may_be_json_object(value) and _MARK.encode() not in value:
+        return False
     try:
-        if value.startswith(_PROTOBUF):
-            return _MARK in decode("KubernetesEnvelope", value[len(_PROTOBUF) :])["raw"]["metadata"]
-        if value.startswith(b"{") and b'"metadata"' in value:
-            return _MARK.encode() in value and bool(json.loads(value)["metadata"].get(_MARK))
-    except (ValueError, KeyError, AttributeError, RecursionError):
+        return _decode(value, "KubernetesEnvelope")["metadata"].get(_MARK) is not None
+    except _UNREADABLE:
         return None
-    return None
+
+
+def read_metadata(value: bytes) -> tuple[str, tuple[str, ...], bool] | None:
+    """Returns the UID, the UIDs of the owners, and whether the object is marked for deletion."""
+    try:
+        metadata = _decode(value, "KubernetesEnvelope")["metadata"]
+        owners = tuple(str(owner["uid"]) for owner in metadata.get("ownerReferences") or ())
+        return str(metadata["uid"]), owners, metadata.get(_MARK) is not None
+    except _UNREADABLE:
+        return None
+
+
+def lease_holder(value: bytes) -> str:
+    """Returns the identity that holds a Lease, or "" if it has none or cannot be read."""
+    try:
+        return str(_decode(value, "KubernetesLeaseEnvelope")["spec"]["holderIdentity"] or "")
+    except _UNREADABLE:
+        return ""
+
+
+def _may_be_json_object(value: bytes) -> bool:
+    return value.startswith(b"{") and b'"metadata"' in value
+
+
+def _decode(value: bytes, envelope: str) -> Fields:
+    if value.startswith(_PROTOBUF):
+        return dict(decode(envelope, value[len(_PROTOBUF) :])["raw"])
+    if _may_be_json_object(value):
+        return dict(json.loads(value))
+    return {}

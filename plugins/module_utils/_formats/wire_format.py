@@ -266,7 +266,16 @@ MESSAGES: dict[str, dict[str, Field]] = {
     # Stored Kubernetes objects (k8s.io/apimachinery pkg/runtime/generated.proto, pkg/apis/meta/v1/generated.proto).
     "KubernetesEnvelope": {"raw": Field(2, "KubernetesObject")},
     "KubernetesObject": {"metadata": Field(1, "KubernetesMetadata")},
-    "KubernetesMetadata": {"deletionTimestamp": Field(9, BYTES)},
+    "KubernetesMetadata": {
+        "uid": Field(5, STRING),
+        "deletionTimestamp": Field(9, BYTES),
+        "ownerReferences": Field(13, "KubernetesOwner", repeated=True),
+    },
+    "KubernetesOwner": {"uid": Field(4, STRING)},
+    # k8s.io/api coordination/v1/generated.proto
+    "KubernetesLeaseEnvelope": {"raw": Field(2, "KubernetesLease")},
+    "KubernetesLease": {"spec": Field(2, "KubernetesLeaseSpec")},
+    "KubernetesLeaseSpec": {"holderIdentity": Field(1, STRING)},
 }
 
 

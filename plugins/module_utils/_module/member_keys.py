@@ -21,6 +21,8 @@ from .._operations.cluster.endpoint_pool import EndpointPool
 from .._operations.cluster.exceptions import Refused
 from .._operations.cluster.unauthenticated import with_metrics
 from .._operations.keys.keyspace import Keyspace
+from .._operations.keys.kubernetes import PlanReview, layout_of
+from .._operations.keys.recheck import count_gone, settling_seconds
 from .._operations.keys.restore import Writer, plan_writes
 from .._operations.keys.selection import select_keys
 from .._operations.keys.spool import read_records
@@ -38,6 +40,7 @@ def main() -> None:
             "sha256": {"type": "str"},
             "patterns": {"type": "list", "elements": "str"},
             "source": {"type": "dict"},
+            "managers": {"type": "dict", "default": {}},
             "quota": {"type": "int", "default": 0},
             "backup_revision": {"type": "int"},
             "wait_timeout": {"type": "float", "default": 120.0},
@@ -70,20 +73,24 @@ def _run(params: Params, check_mode: bool) -> Result:
 def _plan(params: Params, pool: EndpointPool) -> Result:
     """Replaces the selected keys at `staging` with the planned writes."""
     staging = params["staging"]
-    warnings = []
+    warnings: list[str] = []
+    managers = params["managers"]
     if params["path"]:
         remove_abandoned(staging)
-        warnings += select_keys(params["path"], params["patterns"], staging)
+        warnings, managers = select_keys(params["path"], params["patterns"], staging)
     if params["sha256"]:
         require_unchanged(params["path"], params["sha256"], params["path"])
     keyspace = Keyspace(pool, params["wait_timeout"])
     cluster = with_metrics(pool, keyspace.cluster)
     warnings += _require(params, lambda: rules.check_source(rules.Source(**params["source"]), cluster))
     warnings += _require(params, lambda: rules.check_alarms(cluster))
-    outcomes, size = plan_writes(keyspace, staging, f"{staging}.plan", KEYS_DIFFER in params["accept"])
+    review = PlanReview(keyspace.read, managers)
+    outcomes, size = plan_writes(keyspace, staging, f"{staging}.plan", KEYS_DIFFER in params["accept"], review)
+    warnings += _require(params, review.check_containers)
+    warnings += review.warnings()
     warnings += _require(params, lambda: rules.check_quota(cluster, size, params["quota"]))
     os.replace(f"{staging}.plan", staging)
-    return {"outcomes": outcomes, "warnings": warnings}
+    return {"outcomes": outcomes, "owned": list(review.owned()), "managers": managers, "warnings": warnings}
 
 
 def _require(params: Params, check: Check) -> tuple[str, ...]:
@@ -97,11 +104,15 @@ def _write(params: Params, pool: EndpointPool, check_mode: bool) -> Result:
     """A failure also reports the keys that were written before it."""
     if check_mode:
         return {"changed": os.path.getsize(params["path"]) > 0, "outcomes": {}}
-    writer = Writer(Keyspace(pool, params["wait_timeout"]))
+    keyspace = Keyspace(pool, params["wait_timeout"])
+    writer = Writer(keyspace)
     result: Result = {}
     try:
         with open(params["path"], "rb") as plan:
             writer.write(read_records(plan), params["backup_revision"])
+            if rules.has_writes(writer.tally.outcomes) and rules.TOO_LARGE not in writer.tally.outcomes:
+                pool.clock.sleep(settling_seconds(read_records(plan)))
+                count_gone(keyspace, read_records(plan), layout_of(params["managers"]), writer.tally)
     except (Refused, EtcdError) as cause:
         result = {"failed": True, **failure(cause)}
     return {**result, "changed": rules.has_writes(writer.tally.outcomes), "outcomes": writer.tally.outcomes}

@@ -38,6 +38,7 @@ def main() -> None:
             "sha256": {"type": "str"},
             "last_index": {"type": "int"},
             "committed": {"type": "int"},
+            "source_entry": {"type": "int", "default": 0},
             "patterns": {"type": "list", "elements": "str", "default": []},
             "program": {"type": "path"},
             "image": {"type": "str"},
@@ -75,7 +76,7 @@ def _run(module: AnsibleModule) -> Result:
 def _search(params: t.Mapping[str, t.Any], paths: Paths) -> Result:
     """If the controller has the backup, it compares that with the returned `history`."""
     backup = params["path"]
-    outline = outline_of(backup) if backup else load_outline(params["staging"])
+    outline = outline_of(backup, params["patterns"]) if backup else load_outline(params["staging"])
     history = sample_database(paths, outline.ending.revision)
     difference = log_difference(outline.ending, paths)
     if backup and not difference:
@@ -83,7 +84,14 @@ def _search(params: t.Mapping[str, t.Any], paths: Paths) -> Result:
     result: Result = {"difference": difference, "history": history._asdict(), "gap": "", "found": None}
     try:
         if not difference:
-            result["found"] = search_log(outline, paths, params["last_index"], params["committed"], params["patterns"])
+            result["found"] = search_log(
+                outline,
+                paths,
+                last_index=params["last_index"],
+                committed=params["committed"],
+                patterns=params["patterns"],
+                source_entry=params["source_entry"],
+            )
     except Unreadable as error:
         result["gap"] = str(error)
     return result

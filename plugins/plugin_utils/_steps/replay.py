@@ -66,7 +66,7 @@ def apply(step: Step) -> Result:
             raise End(searched.result)
         return {**backup, "notes": replay.unavailable_text(searched.cause)}
     used, found = searched
-    listing = deletions.deletions_text(run, found["deletions"])
+    listing = deletions.deletions_text(run, found)
     if run.options["restore_until"] and replay.has_binary(run, choice):
         return _replayed(step, choice, listing)
     return {**backup, "notes": replay.plan_text(run, choice, used, is_applied=False) + listing}

@@ -8,7 +8,9 @@
 from __future__ import annotations
 
 from ...module_utils._core.backup.point_in_time import Choice
+from ...module_utils._core.keys.kubernetes import collector
 from ...module_utils._core.keys.restore import has_writes
+from ...module_utils._core.records.keys import OwnedData, SearchData
 from ...module_utils._core.records.snapshots import HostFile
 from ...module_utils._core.refusals.refusal import Refusal
 from ...module_utils._core.role.data import deletions, key_restore, quota, replay
@@ -21,22 +23,40 @@ from . import protections, snapshot_files, wal
 
 
 @reads(QUERY_HOST)
+def list_deletions(step: Step) -> Result:
+    run = step.run
+    found = _search(step, replay.choose(run))
+    if isinstance(found, wal.Unusable):
+        step.show(key_restore.WITHOUT_LIST)
+        raise End(found.result)
+    if run.options["restore_until"]:
+        step.warn("etcd_cluster_restore_until restores nothing without etcd_cluster_restore_keys.")
+    step.show(deletions.deletions_text(run, found))
+    return {"deletions": found["deletions"], "hidden": found["hidden"]}
+
+
+@reads(QUERY_HOST)
 def plan(step: Step) -> Result:
     run = step.run
     choice = replay.choose(run)
     source = run.snapshot_contents["on_host"]
     last_index = None
-    has_other_history = False
+    found = None
     # A replay compares the histories itself.
     if run.check_mode or not run.options["restore_until"]:
-        has_other_history = _search(step, choice)
+        found = _search(step, choice)
+        _show_later_writes(step, found)
     if run.options["restore_until"]:
         if isinstance(choice, Refusal):
             step.refuse(choice)
         source = wal.replay(step, choice)[1]
         last_index = choice.last_index
-    planned = _compare(step, source, has_other_history)
+    has_other_history = isinstance(found, wal.Unusable) and found.has_other_history
+    planned, owned = _compare(step, source, has_other_history)
+    if found is None and any(map(collector.needs_collectors, owned)):
+        found = _search(step, choice)
     text = key_restore.plan_text(run, last_index, planned["outcomes"])
+    _require_new_collector(step, owned, found, text)
     if has_writes(planned["outcomes"]):
         step.add_plan(text)
     else:
@@ -45,20 +65,32 @@ def plan(step: Step) -> Result:
     return {**planned, **protections.review(step, takes_backup), "takes_backup": takes_backup, "text": text}
 
 
-def _search(step: Step, choice: Choice | Refusal) -> bool:
-    """Returns whether the members have another history than the backup.
-
-    The later writes are shown at once, because they help to correct a selection that is refused.
-    """
+def _search(step: Step, choice: Choice | Refusal) -> SearchData | wal.Unusable:
     searched = wal.unusable(choice) if isinstance(choice, Refusal) else wal.search(step, choice)
-    if isinstance(searched, wal.Unusable):
-        step.show(replay.unavailable_text(searched.cause))
-        return searched.has_other_history
-    step.show(deletions.search_text(step.run, searched[1]))
-    return False
+    return searched if isinstance(searched, wal.Unusable) else searched[1]
 
 
-def _compare(step: Step, source: HostFile | None, has_other_history: bool) -> Result:
+def _show_later_writes(step: Step, found: SearchData | wal.Unusable) -> None:
+    """Shows them before the plan, because they help to correct a selection that is refused."""
+    if isinstance(found, wal.Unusable):
+        step.show(replay.unavailable_text(found.cause))
+    else:
+        step.show(deletions.search_text(step.run, found))
+
+
+def _require_new_collector(
+    step: Step, owned: list[OwnedData], found: SearchData | wal.Unusable | None, plan_text: str
+) -> None:
+    collectors = found["collectors"] if isinstance(found, dict) else []
+    verdict = collector.review(owned, collectors, step.run.options["accept"])
+    if isinstance(verdict, Refusal):
+        step.show(plan_text)
+        step.refuse(verdict)
+    for warning in verdict:
+        step.warn(warning)
+
+
+def _compare(step: Step, source: HostFile | None, has_other_history: bool) -> tuple[Result, list[OwnedData]]:
     """Selects the keys where the source is, and plans the writes on a host that can connect to the cluster."""
     run = step.run
     host = key_restore.writing_host(run, source)
@@ -74,26 +106,28 @@ def _compare(step: Step, source: HostFile | None, has_other_history: bool) -> Re
         sha256 = None if source["is_temporary"] else run.snapshot["snapshot"]["sha256"]
         args.update(path=source["path"], sha256=sha256, patterns=run.options["restore_keys"])
     else:
-        args["src"] = _select_on_controller(step, source)
+        args.update(_select_on_controller(step, source))
     with step.on(host):
         result = step.call(step.etcd("member_keys", **args))
-    return {"outcomes": result["outcomes"], "file": snapshot_files.kept(step, host, result)}
+    file = snapshot_files.kept(step, host, result)
+    return {"outcomes": result["outcomes"], "managers": result["managers"], "file": file}, result["owned"]
 
 
-def _select_on_controller(step: Step, source: HostFile | None) -> str:
+def _select_on_controller(step: Step, source: HostFile | None) -> Result:
+    """Returns the arguments that pass the selected keys to the module."""
     patterns = step.run.options["restore_keys"]
     try:
         selected = snapshot_files.new_file()
         if source and source["is_temporary"]:
-            warnings = select_keys(snapshot_files.fetched(step, source), patterns, selected)
+            warnings, managers = select_keys(snapshot_files.fetched(step, source), patterns, selected)
         else:
             with snapshot_files.on_controller(step) as backup:
-                warnings = select_keys(backup, patterns, selected)
+                warnings, managers = select_keys(backup, patterns, selected)
     except OSError as error:
         raise path_error(step.run.options["restore_from"], error) from error
     for warning in warnings:
         step.warn(warning)
-    return selected
+    return {"src": selected, "managers": managers}
 
 
 @writes(KEYS_HOST)
@@ -104,6 +138,7 @@ def write(step: Step) -> Result:
     args = {
         "state": "written",
         "path": planned["file"]["path"],
+        "managers": planned["managers"],
         "backup_revision": run.backup_run["snapshot"]["revision"] if planned["takes_backup"] else None,
         "wait_timeout": run.options["wait_timeout"],
     }
@@ -112,4 +147,5 @@ def write(step: Step) -> Result:
         step.warn(key_restore.interruption_text(result.get("outcomes", {})))
         raise End(result)
     step.verify(key_restore.size_failure(result["outcomes"]))
+    step.verify(key_restore.loss_failure(result["outcomes"]))
     return result

@@ -78,11 +78,14 @@ def _first_usable(
 
 
 def _search(step: Step, candidate: Candidate, args: Result) -> Result:
+    options = step.run.options
     backup = args.get("src")
     if backup:
         args["src"] = snapshot_files.new_file()
-        save_outline(outline_of(backup), args["src"])
-    args.update(state="searched", committed=candidate.committed, patterns=step.run.options.get("restore_keys"))
+        save_outline(outline_of(backup, options.get("restore_keys", ())), args["src"])
+    args.update(state="searched", committed=candidate.committed, patterns=options.get("restore_keys"))
+    if options["restore_until"] and options.get("restore_keys"):
+        args["source_entry"] = args["last_index"]
     result = step.call(Call("member_replay", args, required=False, host=candidate.host))
     if result.get("failed"):
         return result

@@ -755,30 +755,31 @@ argument_specs:
         O(etcd_cluster_forget) must name the cluster.
       - Nothing changes if the cluster was already restored from this snapshot. Run it again to finish an interrupted
         restore. Check mode only prints the plan.
-      - With O(etcd_cluster_restore_keys), it instead copies the selected keys into the running cluster.
+      - With O(etcd_cluster_restore_keys), it does the same as the entry point C(restore_keys).
     author:
       - The quorum.etcd founders
     version_added: 0.1.0
     options:
       <<: *options
-      etcd_cluster_restore_from:
+      etcd_cluster_restore_from: &restore_from
         description:
           - Path of the snapshot on the controller, or else on a host of the group.
           - Without it, the playbook lists the backups and fails.
         type: str
         default: ""
-      etcd_cluster_restore_until:
+      etcd_cluster_restore_until: &restore_until
         description:
           - The last Raft index to apply to the snapshot from a member's WAL, or V(end) for every committed write.
-          - Check mode lists the deletions since the snapshot, each with the command that undoes it.
+          - C(quorum.etcd.restore_keys) lists the deletions since the snapshot, each with the entry before it.
         type: raw
         default: ""
         version_added: 0.4.0
-      etcd_cluster_restore_keys:
+      etcd_cluster_restore_keys: &restore_keys
         description:
           - A key pattern, or a list of them, to copy from the snapshot into the running cluster. No member is stopped.
           - An asterisk matches any bytes, and a backslash escapes it. Only missing keys are created.
-          - An empty value is an error. To restore the whole cluster, leave the variable undefined.
+          - An empty value is an error. Without the variable, C(restore_keys) lists the deletions, and C(restore)
+            restores the whole cluster.
         type: raw
         version_added: 0.5.0
       etcd_cluster_restore_again:
@@ -787,18 +788,36 @@ argument_specs:
           - V(false), V(no), V(off) and V(0) mean unset.
         type: str
         default: ""
-      etcd_cluster_restore_max_size:
+      etcd_cluster_restore_max_size: &restore_max_size
         description:
           - The size limit for a snapshot that is unpacked from a gzip, zip or tar file.
           - A number of bytes, or a size such as V(32GiB).
         type: raw
         default: 16GiB
-      etcd_cluster_restore_skip_hash_check:
+      etcd_cluster_restore_skip_hash_check: &restore_skip_hash_check
         description:
           - Whether to accept a database without a checksum, such as a copy of C(member/snap/db).
           - Such a copy lacks the writes that were only in the WAL.
         type: bool
         default: false
+
+  restore_keys:
+    short_description: Copy keys from a snapshot into the running cluster
+    description:
+      - Copies the keys that O(etcd_cluster_restore_keys) selects from O(etcd_cluster_restore_from). Playbook
+        C(quorum.etcd.restore_keys).
+      - Without a selection, it lists the deletions since the snapshot, each with the command that undoes it.
+      - It never stops a member or replaces its data. Run it again to finish an interrupted run.
+    author:
+      - The quorum.etcd founders
+    version_added: 0.6.0
+    options:
+      <<: *options
+      etcd_cluster_restore_from: *restore_from
+      etcd_cluster_restore_until: *restore_until
+      etcd_cluster_restore_keys: *restore_keys
+      etcd_cluster_restore_max_size: *restore_max_size
+      etcd_cluster_restore_skip_hash_check: *restore_skip_hash_check
 
   recover:
     short_description: Recover from permanent quorum loss

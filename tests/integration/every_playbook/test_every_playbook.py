@@ -205,6 +205,10 @@ def test_backup_and_restore(site, tmp_path):
     """The version changes and the join follow it, because a restored cluster has a high Raft index."""
     site.play("backup", backup_dir=str(tmp_path))
     (snapshot,) = tmp_path.rglob("*.db")
+    site.shell("c1", "client orders del /orders/key")
+    site.play("restore_keys", restore_from=str(snapshot))
+    site.play("restore_keys", restore_from=str(snapshot), restore_keys="/orders/*")
+    assert read_by_client(site) == "saved"
     site.shell("c1", "client orders put /orders/key later")
     site.play("restore", restore_from=str(snapshot), forget="etcd")
     assert read_by_client(site) == "saved"

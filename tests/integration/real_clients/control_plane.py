@@ -14,15 +14,17 @@ from typing import Any
 import trustme
 import yaml
 
-from etcd_testbed import releases
+from etcd_testbed import releases, waiting
 from tests.integration.existing import kubernetes_downloads
 from tests.integration.existing.cluster import hosts_without_etcd
 from tests.integration.existing.host import Host
 from tests.integration.real_clients import inventory, kube_apiserver
+from tests.support.accidents.kubectl import ENCRYPTED_SECRETS, Kubectl
 from tests.support.site import Site
 
 MANAGER = "kube-controller-manager"
 KUBECONFIG = "/etc/kubernetes/controller-manager.conf"
+ENCRYPTION = "/etc/kubernetes/encryption.json"
 START_MANAGER = (
     f"systemd-run --unit={MANAGER} /usr/local/bin/{MANAGER} --kubeconfig={KUBECONFIG} --secure-port=0 "
     f"--root-ca-file={kube_apiserver.PKI}/ca.crt --service-account-private-key-file={kube_apiserver.PKI}/apiserver.key"
@@ -30,7 +32,7 @@ START_MANAGER = (
 
 
 class ControlPlane(Site):
-    """The inventory is `kubernetes.yml`, with one API server."""
+    """The inventory is `kubernetes.yml`, with one API server. Secrets are encrypted at rest."""
 
     def __init__(self, folder: Path, machines: Sequence[Host]) -> None:
         self._hosts = dict(zip(("etcd1", "etcd2", "etcd3", "cp1"), machines, strict=True))
@@ -46,7 +48,13 @@ class ControlPlane(Site):
             _install_etcd(self._hosts[name])
         ca = trustme.CA()
         _install_manager(self._hosts["cp1"], ca)
+        self._hosts["cp1"].file(ENCRYPTION, json.dumps(ENCRYPTED_SECRETS))
+        self._hosts["cp1"].file(
+            "/etc/default/kube-apiserver", f"KUBE_API_ARGS=--encryption-provider-config={ENCRYPTION}\n"
+        )
         self.api_server = kube_apiserver.install(self._hosts["cp1"], ca)
+        (folder / "kubeconfig").write_text(kube_apiserver.kubeconfig(ca))
+        self.kubectl = Kubectl(folder / "kubeconfig", f"https://{self._hosts['cp1'].address}:6443")
 
     def inventory_content(self) -> dict[str, Any]:
         return inventory.connected(self._groups, self._hosts)
@@ -56,9 +64,16 @@ class ControlPlane(Site):
         answer = json.loads(self.shell("etcd1", "etcdctl.sh get compact_rev_key --write-out json"))
         self.shell("etcd1", f"etcdctl.sh compaction --physical {answer['header']['revision']}")
 
+    def restart_manager(self) -> None:
+        """Returns when the new process holds the lease."""
+        query = f"-n kube-system get lease {MANAGER} --output jsonpath={{.spec.holderIdentity}}"
+        holder = self.kubectl(query)
+        self.shell("cp1", f"systemctl restart {MANAGER}")
+        waiting.until("a new holder", lambda: holder if self.kubectl(query) in (holder, "") else None, 120)
+
     def processes(self) -> dict[str, str]:
-        """A value for each host that changes if etcd or a Kubernetes component stops."""
-        return self.on_all(f"systemctl show --property=MainPID etcd {kube_apiserver.UNIT} {MANAGER}")
+        """A value for each host that changes if etcd or the API server stops."""
+        return self.on_all(f"systemctl show --property=MainPID etcd {kube_apiserver.UNIT}")
 
 
 def _install_etcd(host: Host) -> None:

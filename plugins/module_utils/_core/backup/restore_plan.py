@@ -28,7 +28,7 @@ from ..state.quorum import Quorum, quorum_of
 from .restore_checks import check_snapshot_version
 
 _ONLY_KEYS = Advice(
-    "", "To bring back only deleted keys, set etcd_cluster_restore_keys; --check prints the command for each deletion. "
+    "", "To bring back only deleted keys, run quorum.etcd.restore_keys instead, which lists the deletions. "
 )
 
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Divides one user's deletions in one scope into bursts.
+"""Divides the deletions of similar keys into bursts, and recognizes the routine ones.
 
 All keys of a burst existed when it began, so one entry restores them. Locks and queues delete what was just created, so
 their bursts stay small, however many keys they delete.
@@ -11,49 +11,136 @@ their bursts stay small, however many keys they delete.
 
 from __future__ import annotations
 
+import bisect
+import math
 import typing as t
-from collections import OrderedDict
 
-from .groups import SERIES, Deletion, Group, Ranking, Scope, group_of
+from .writes import Deletion
 
-# In entries. A few deletions belong together only if they are near each other, and a series up to the larger gap.
+# From this many requests on, deletions are a series and not a coincidence.
+SERIES = 10
+# Fewer deletions belong together only if no more than this time passes between them.
 NEAR = 20
-_MAX_GAP = 1000
+# In entries. A key that has existed for less is more likely to be temporary.
+SHORT_LIFE = 1000
 # How many times faster a series must be to count as a new burst: after a few deletions, and after another series.
 _SPEEDUP_AFTER_FEW = 10
 _SPEEDUP_AFTER_SERIES = 4
-# The deletions that are divided at once, and how many of their bursts are of interest.
-_WINDOW = 1000
-_BURSTS_PER_WINDOW = 5
-_MAX_BUFFERED = 20_000
+_COMPARED_GAPS = 100
+# Limits the work for a queue, which has thousands of equal bursts.
+_MAX_DEPTH = 6
+# A burst is routine if this many others have a similar size and similar lifetimes.
+_REPETITIONS = 5
+_SIZE_TOLERANCE = 2
+_PACE_TOLERANCE = 2
+_LIFETIME_TOLERANCE = 4
 
-Burst = t.List[Deletion]
-
-
-def _bursts(deletions: list[Deletion]) -> t.Iterator[Burst]:
-    """Yields the heaviest bursts, and the last deletion. The deletions are in the order in which they began."""
-    remaining = deletions
-    for _round in range(_BURSTS_PER_WINDOW):
-        if not remaining:
-            return
-        begun = _best_beginning(remaining)
-        burst = [deletion for deletion in remaining if deletion.existed_before(begun)]
-        speedup = _find_speedup(burst)
-        if speedup:
-            yield from _bursts([deletion for deletion in remaining if deletion.begun < speedup])
-            yield from _bursts([deletion for deletion in remaining if deletion.begun >= speedup])
-            return
-        yield burst
-        remaining = [deletion for deletion in remaining if not deletion.existed_before(begun)]
-    if remaining:
-        yield remaining[-1:]
+Deletions = t.List[Deletion]
 
 
-def _best_beginning(deletions: list[Deletion]) -> int:
+class Burst:
+    """Deletions that belong together. `start` and `end` are the times at which the first and the last one began."""
+
+    def __init__(self, deletions: t.Sequence[Deletion]) -> None:
+        self.deletions = list(deletions)
+        self.begun = min(deletion.begun for deletion in deletions)
+        self.created = max(deletion.created for deletion in deletions)
+        self.start = min(deletion.time for deletion in deletions)
+        self.end = max(deletion.time for deletion in deletions)
+        self.is_routine = False
+
+    @property
+    def is_series(self) -> bool:
+        return len(self.deletions) >= SERIES
+
+    @property
+    def pace(self) -> float:
+        """The mean time from one deletion to the next."""
+        return max(1.0, (self.end - self.start) / max(1, len(self.deletions) - 1))
+
+    @property
+    def key_count(self) -> int:
+        return sum(deletion.key_count for deletion in self.deletions)
+
+    @property
+    def longest_lifetime(self) -> float:
+        return max(deletion.lifetime for deletion in self.deletions)
+
+    def coexisted_with(self, burst: Burst) -> bool:
+        """Returns whether one entry restores the keys of both bursts."""
+        return max(self.created, burst.created) < min(self.begun, burst.begun)
+
+    def absorb(self, burst: Burst) -> None:
+        self.deletions += burst.deletions
+        self.begun = min(self.begun, burst.begun)
+        self.start = min(self.start, burst.start)
+        self.end = max(self.end, burst.end)
+        if burst.created < self.begun:
+            self.created = max(self.created, burst.created)
+
+
+def divide(deletions: Deletions, max_pause: float) -> list[Burst]:
+    """Puts each deletion into one burst. A series ends with a pause that is longer than `max_pause`."""
+    ordered = sorted(deletions, key=lambda deletion: deletion.begun)
+    bursts = []
+    for period in _split_at_pauses(ordered, max_pause):
+        for generation in _generations(period, _MAX_DEPTH):
+            pause = _longest_pause(generation, max_pause)
+            bursts += [Burst(part) for part in _split_at_pauses(generation, pause)]
+    _flag_routine(bursts, [deletion.begun for deletion in ordered])
+    for earlier, later in zip(bursts, bursts[1:]):
+        later.is_routine |= _continues_queue(earlier, later)
+    return bursts
+
+
+def _longest_pause(deletions: Deletions, in_series: float) -> float:
+    if len(deletions) >= SERIES:
+        return in_series
+    if deletions[0].range_end:
+        # The deletion of a range is a whole command.
+        return 0
+    return NEAR
+
+
+def _split_at_pauses(deletions: Deletions, max_pause: float) -> list[Deletions]:
+    parts: list[Deletions] = []
+    for deletion in deletions:
+        if not parts or deletion.time - parts[-1][-1].time > max_pause:
+            parts.append([])
+        parts[-1].append(deletion)
+    return parts
+
+
+def _generations(deletions: Deletions, depth: int) -> list[Deletions]:
+    """Divides the deletions into sets whose keys existed at the same time. The heaviest set is chosen first."""
+    if depth == 0 or len(deletions) < 2:
+        return _generations_in_order(deletions)
+    begun = _best_beginning(deletions)
+    heaviest = [deletion for deletion in deletions if deletion.existed_before(begun)]
+    speedup = _find_speedup(heaviest)
+    if speedup:
+        slower = [deletion for deletion in deletions if deletion.begun < speedup]
+        return [*_generations(slower, depth - 1), *_generations(deletions[len(slower) :], depth - 1)]
+    earlier = [deletion for deletion in deletions if deletion.begun < begun]
+    later = [deletion for deletion in deletions if deletion.created >= begun]
+    return [*_generations(earlier, depth - 1), heaviest, *_generations(later, depth - 1)]
+
+
+def _generations_in_order(deletions: Deletions) -> list[Deletions]:
+    """Begins a new set at each key that is newer than the present set."""
+    generations: list[Deletions] = []
+    for deletion in deletions:
+        if not generations or not deletion.existed_before(generations[-1][0].begun):
+            generations.append([])
+        generations[-1].append(deletion)
+    return generations
+
+
+def _best_beginning(deletions: Deletions) -> int:
     """Returns the last entry before which the most keys existed. A key weighs more, the longer it has existed."""
     changes = []
     for deletion in deletions:
-        weight = deletion.lifetime.bit_length()
+        weight = int(min(deletion.lifetime, SHORT_LIFE)).bit_length()
         changes += [(deletion.created, weight), (deletion.begun, -weight)]
     total = 0
     best = (0, 0)
@@ -63,99 +150,53 @@ def _best_beginning(deletions: list[Deletion]) -> int:
     return best[1]
 
 
-def _find_speedup(burst: Burst) -> int:
+def _find_speedup(deletions: Deletions) -> int:
     """Returns the entry at which a much faster series begins, or 0."""
-    gaps = [later.begun - earlier.begun for earlier, later in zip(burst, burst[1:])]
-    for start in range(1, len(burst) - SERIES + 1):
-        later_gap = max(1.0, (burst[start + SERIES - 1].begun - burst[start].begun) / (SERIES - 1))
+    gaps = [later.time - earlier.time for earlier, later in zip(deletions, deletions[1:])]
+    for start in range(1, len(deletions) - SERIES + 1):
+        later_gap = max(1.0, (deletions[start + SERIES - 1].time - deletions[start].time) / (SERIES - 1))
         limit = later_gap * (_SPEEDUP_AFTER_FEW if start < SERIES else _SPEEDUP_AFTER_SERIES)
-        if gaps[start - 1] > limit and _usual_gap(gaps[:start]) > limit:
-            return burst[start].begun
+        if gaps[start - 1] > limit and _usual_gap(gaps[max(0, start - _COMPARED_GAPS) : start]) > limit:
+            return deletions[start].begun
     return 0
 
 
-def _usual_gap(gaps: list[int]) -> float:
+def _usual_gap(gaps: list[float]) -> float:
     """Returns the mean of a few gaps. For a series it is the median, so that a pause between batches does not count."""
-    return sum(gaps) / len(gaps) if len(gaps) < SERIES else sorted(gaps)[len(gaps) // 2]
+    if len(gaps) < SERIES:
+        return sum(gaps) / len(gaps)
+    return sorted(gaps)[len(gaps) // 2]
 
 
-def _near_each_other(deletions: t.Iterable[Deletion]) -> list[Burst]:
-    parts: list[Burst] = []
-    for deletion in deletions:
-        if not parts or deletion.begun - parts[-1][-1].begun > NEAR:
-            parts.append([])
-        parts[-1].append(deletion)
-    return parts
+def _flag_routine(bursts: list[Burst], entries: list[int]) -> None:
+    """Flags the usual bursts of a client that keeps creating and deleting keys. `entries` has all deletions."""
+    repetitions = [burst for burst in bursts if burst.created > entries[0]]
+    repetitions = [burst for burst in repetitions if burst.longest_lifetime < math.inf]
+    if len(repetitions) < _REPETITIONS:
+        return
+    usual_size = sorted(burst.key_count for burst in repetitions)[-_REPETITIONS]
+    usual_lifetime = sorted(_outlived(burst, entries) for burst in repetitions)[-_REPETITIONS]
+    for burst in bursts:
+        # The lifetime in a queue is its length, which a burst can reach.
+        has_usual_size = burst.key_count <= _SIZE_TOLERANCE * max(usual_size, usual_lifetime)
+        burst.is_routine = has_usual_size and _outlived(burst, entries) < _LIFETIME_TOLERANCE * usual_lifetime
 
 
-class _Window:
-    """The deletions of one user and scope that are not yet in a group."""
+def _continues_queue(earlier: Burst, later: Burst) -> bool:
+    """Returns whether `later` deletes, at the same pace, the keys that were created during `earlier`.
 
-    def __init__(self, scope: Scope, ranking: Ranking) -> None:
-        self.deletions: list[Deletion] = []
-        self._scope = scope
-        self._ranking = ranking
-        # The earlier part of each burst that may continue, by its next deletion.
-        self._heads: dict[Deletion, Group] = {}
-
-    def add(self, deletion: Deletion) -> None:
-        if self.deletions and deletion.entry - self.deletions[-1].entry > _MAX_GAP:
-            self.flush()
-        elif len(self.deletions) >= _WINDOW:
-            self.flush(_WINDOW // 2)
-        self.deletions.append(deletion)
-
-    def flush(self, keep: int = 0) -> None:
-        """Ranks the bursts, except those that begin within the last `keep` deletions."""
-        deletions = sorted(self.deletions, key=lambda deletion: deletion.begun)
-        kept = set(deletions[len(deletions) - keep :])
-        heads = self._heads
-        self._heads = {}
-        for found in _bursts(deletions):
-            if found[0] in kept:
-                continue
-            head = heads.pop(found[0], None)
-            burst = [deletion for deletion in found if deletion.existed_before((head or found[0]).begun)]
-            if len(burst) > SERIES and burst[-SERIES] in kept:
-                self._heads[burst[-SERIES]] = group_of(self._scope, burst[:-SERIES], head)
-                kept.difference_update(burst[:-SERIES])
-            else:
-                self._rank(burst, head)
-                kept.difference_update(burst)
-        for head in heads.values():
-            self._ranking.add(head)
-        self.deletions = [deletion for deletion in self.deletions if deletion in kept]
-
-    def _rank(self, burst: Burst, head: Group | None) -> None:
-        if head or len(burst) >= SERIES:
-            self._ranking.add(group_of(self._scope, burst, head))
-            return
-        # A few deletions are listed only in their narrowest scope.
-        for part in _near_each_other(deletion for deletion in burst if deletion.scopes[0] == self._scope):
-            self._ranking.add(group_of(self._scope, part))
+    This recognizes a long queue, which has too few bursts to compare.
+    """
+    if not earlier.is_series or later.pace * _PACE_TOLERANCE < earlier.pace:
+        return False
+    last_entry = earlier.deletions[-1].entry
+    replacements = [deletion for deletion in later.deletions if earlier.begun < deletion.created < last_entry]
+    return later.longest_lifetime < math.inf and 2 * len(replacements) > len(later.deletions)
 
 
-class Bursts:
-    """Passes the bursts to the ranking. To limit its memory, it ends those of the least recently used scopes."""
-
-    def __init__(self, ranking: Ranking) -> None:
-        self._ranking = ranking
-        self._windows: OrderedDict[tuple[str, Scope], _Window] = OrderedDict()
-        self._buffered = 0
-
-    def add(self, scope: Scope, deletion: Deletion) -> None:
-        window = self._windows.pop((deletion.user, scope), None) or _Window(scope, self._ranking)
-        self._windows[deletion.user, scope] = window
-        self._buffered -= len(window.deletions)
-        window.add(deletion)
-        self._buffered += len(window.deletions)
-        self._reduce(_MAX_BUFFERED)
-
-    def close(self) -> None:
-        self._reduce(0)
-
-    def _reduce(self, limit: int) -> None:
-        while self._buffered > limit:
-            _name, window = self._windows.popitem(last=False)
-            self._buffered -= len(window.deletions)
-            window.flush()
+def _outlived(burst: Burst, entries: list[int]) -> float:
+    """Returns the longest lifetime of a key, counted in similar deletions so that other traffic does not matter."""
+    oldest = max(burst.deletions, key=lambda deletion: deletion.lifetime)
+    if oldest.lifetime == math.inf:
+        return math.inf
+    return bisect.bisect(entries, oldest.begun) - bisect.bisect(entries, oldest.created)

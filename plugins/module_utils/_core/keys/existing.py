@@ -12,7 +12,8 @@ import bisect
 import typing as t
 from collections import OrderedDict
 
-from .patterns import TO_THE_END
+from .patterns import TO_THE_END, Selection
+from .writes import Deletion, Write
 
 _MAX_SAMPLE = 20_000
 _MAX_RECENT = 10_000
@@ -28,11 +29,11 @@ class Recent(t.Generic[Key, Value]):
         self.items: OrderedDict[Key, Value] = OrderedDict()
         self._limit = limit
 
-    def store(self, key: Key, value: Value) -> Value | None:
-        """Returns the value that had to make room, if any."""
+    def store(self, key: Key, value: Value) -> None:
         self.items[key] = value
         self.items.move_to_end(key)
-        return self.items.popitem(last=False)[1] if len(self.items) > self._limit else None
+        if len(self.items) > self._limit:
+            self.items.popitem(last=False)
 
 
 class KeySample:
@@ -55,14 +56,84 @@ class KeySample:
             self.keys = list(filter(self._is_sampled, self.keys))
         return True
 
-    def delete(self, key: bytes, range_end: bytes = b"") -> int:
-        """Returns the estimated number of deleted keys."""
+    def delete(self, key: bytes, range_end: bytes = b"") -> list[bytes]:
+        """Returns the deleted keys of the sample. A single key outside it is assumed to have existed."""
         if not range_end and not self._is_sampled(key):
-            return 1
+            return [key]
         first = bisect.bisect_left(self.keys, key)
         end = len(self.keys) if range_end == TO_THE_END else bisect.bisect_left(self.keys, range_end or key + b"\0")
+        deleted = self.keys[first:end]
         del self.keys[first:end]
-        return max(0, end - first) * (self.scale if range_end else 1)
+        return deleted
 
     def _is_sampled(self, key: bytes) -> bool:
         return binascii.crc32(key) % self.scale == 0
+
+
+class ExistingKeys:
+    """Follows the writes, to tell which keys a request has deleted, and when those were written.
+
+    `selected` has only the keys of the selection, so that it is exact even in a large database.
+    """
+
+    def __init__(self, keys: KeySample, selected: KeySample, selection: Selection) -> None:
+        self._keys = keys
+        self._selected = selected
+        self._selection = selection
+        self._created: Recent[bytes, int] = Recent()
+        self._written: Recent[bytes, int] = Recent()
+        # The last deletion of each key or range.
+        self._deleted: Recent[tuple[bytes, bytes], Deletion] = Recent()
+
+    def put(self, write: Write) -> bool:
+        """Returns whether the put has created the key."""
+        is_missing = self._keys.put(write.key)
+        if is_missing is None:
+            is_missing = write.key not in self._created.items
+        is_new = (is_missing or self.was_deleted(write.key)) and not write.is_update
+        if is_new:
+            self._deleted.items.pop((write.key, b""), None)
+            self._created.store(write.key, write.entry)
+        if not write.is_terminating:
+            self._written.store(write.key, write.entry)
+        if self._selection.matches(write.key):
+            self._selected.put(write.key)
+        return is_new
+
+    def was_deleted(self, key: bytes) -> bool:
+        """Returns whether the key was not created again after its deletion. An update of it may have failed."""
+        return (key, b"") in self._deleted.items
+
+    def delete(self, write: Write) -> Deletion:
+        keys = self._keys.delete(write.key, write.range_end)
+        created = max((self._created.items.get(key, 0) for key in keys), default=0)
+        deletion = Deletion(
+            entry=write.entry,
+            user=write.user,
+            key=write.key,
+            range_end=write.range_end,
+            key_count=len(keys) * (self._keys.scale if write.range_end else 1),
+            is_selected=self._delete_selected(write),
+            # One transaction may put a key in one branch, and delete it in the other.
+            created=min(created, write.entry - 1),
+            written=max((self._written.items.get(key, 0) for key in keys), default=0),
+            begun=write.entry,
+            time=write.entry,
+            removal_time=write.entry,
+        )
+        earlier = self._deleted.items.get((write.key, write.range_end))
+        if not keys and earlier and earlier.user != write.user:
+            # The same request of the other user may have been denied.
+            deletion = deletion._replace(key_count=earlier.key_count, is_selected=earlier.is_selected)
+        elif earlier and not write.range_end and deletion.written < earlier.entry:
+            # The request is repeated, which the sample shows only for its own keys.
+            deletion = deletion._replace(key_count=0)
+        if deletion.key_count:
+            self._deleted.store((write.key, write.range_end), deletion)
+        return deletion
+
+    def _delete_selected(self, write: Write) -> bool:
+        """Returns whether the request may have deleted a selected key."""
+        if not self._selection.may_overlap(write.key, write.range_end):
+            return False
+        return bool(self._selected.delete(write.key, write.range_end)) or self._selected.scale > 1

@@ -3,168 +3,124 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Groups of deletions, and their ranking. A WAL has no times, so distances are counted in entries."""
+"""A group summarizes the deletions of one command, in constant memory."""
 
 from __future__ import annotations
 
 import math
 import typing as t
-from collections import Counter
 
-# From this many requests on, deletions are a series and not a coincidence.
-SERIES = 10
-# Of two nested groups of about the same size, the one with the narrower pattern comes first.
-_WIDER_PENALTY = 0.9
-# A wider group with fewer additional keys has only picked up routine deletions.
-_MIN_ADDITIONAL_KEYS = 3
-# A group is not listed beside one that contains it and is this many times larger.
-_CONTAINED_RATIO = 4
-# In entries. A few keys that have existed for less rank below a single older one.
-_SHORT_LIFE = 1000
-_MAX_PER_SCOPE = 3
+from ..records.keys import DeletionData, KeyCount
+from .bursts import SERIES, SHORT_LIFE, Burst
+from .coverage import Target, cover, prefix_pattern, target_of
+from .patterns import prefix_end, printable, range_text
+from .writes import Deletion
+
+# The factor for the score of deletions that are probably intended.
+UNREMARKABLE = 0.01
 _NAMED_KEYS = 3
-_KEPT = 100
-
-
-class Scope(t.NamedTuple):
-    """The keys with a prefix, or those of a Kubernetes namespace below that prefix."""
-
-    prefix: bytes
-    namespace: bytes = b""
-
-
-class Deletion(t.NamedTuple):
-    """One request.
-
-    created: the entry that created the key, or 0 if that is long ago. It is below `begun`.
-    begun: the entry that marked the key for deletion, or else `entry`.
-    scopes: those that contain the keys, the narrowest first.
-    """
-
-    entry: int
-    user: str
-    key: bytes
-    range_end: bytes
-    key_count: int
-    created: int
-    begun: int
-    scopes: tuple[Scope, ...]
-
-    def existed_before(self, entry: int) -> bool:
-        return self.created < entry <= self.begun
-
-    @property
-    def lifetime(self) -> int:
-        """The entries for which the key has existed, up to a limit."""
-        return min(self.entry - self.created, _SHORT_LIFE) if self.created else _SHORT_LIFE
-
-    @property
-    def is_short_lived(self) -> bool:
-        return self.lifetime < _SHORT_LIFE
 
 
 class Group(t.NamedTuple):
-    """`begun` is the first entry that belongs to it, or 0 if that precedes the backup. `keys` has the first few."""
-
-    scope: Scope
-    first: Deletion
+    # The first entry that belongs to it, or 0 if that precedes the backup.
     begun: int
-    last_entry: int = 0
-    requests: int = 0
-    key_count: int = 0
-    keys: tuple[bytes, ...] = ()
-    score: float = 0.0
-    # By how many levels the scope is wider than the narrowest one of its keys.
-    levels: int = 0
-    is_namespace: bool = False
+    last_entry: int
+    user: str
+    key_count: int
+    targets: tuple[Target, ...]
+    # Wide patterns with which a user can select the group.
+    areas: frozenset[str]
+    # The higher it is, the more the group looks like an accident.
+    score: float
+    is_selected: bool
+    # The keys that were written between `begun` and their deletion, and those whose deletion has not finished.
+    newer: KeyCount
+    pending: KeyCount
+    # What was deleted, where the patterns do not say it.
+    labels: tuple[str, ...] = ()
+    # The Kubernetes namespaces that have lost objects, and those that were deleted themselves.
+    namespaces: frozenset[str] = frozenset()
+    deleted_namespaces: frozenset[str] = frozenset()
 
-    def extended(self, deletion: Deletion) -> Group:
-        """Adds a deletion. The score is the key count, lowered if the requests are far apart, at its highest so far."""
-        requests = self.requests + 1
-        key_count = self.key_count + deletion.key_count
-        mean_gap = max(1.0, (deletion.entry - self.first.entry) / requests)
+    def continued_by(self, rest: Group) -> Group:
         return self._replace(
-            last_entry=max(self.last_entry, deletion.entry),
-            requests=requests,
-            key_count=key_count,
-            keys=(*self.keys, deletion.key)[:_NAMED_KEYS],
-            levels=max(self.levels, deletion.scopes.index(self.scope)),
-            score=max(self.score, key_count / math.sqrt(mean_gap)),
+            begun=min(self.begun, rest.begun),
+            last_entry=max(self.last_entry, rest.last_entry),
+            key_count=self.key_count + rest.key_count,
+            targets=cover(self.targets + rest.targets),
+            score=self.score + rest.score,
+            is_selected=self.is_selected or rest.is_selected,
+            newer=_add(self.newer, rest.newer),
+            pending=_add(self.pending, rest.pending),
+            labels=tuple(dict.fromkeys(self.labels + rest.labels)),
+            namespaces=self.namespaces | rest.namespaces,
+            deleted_namespaces=self.deleted_namespaces | rest.deleted_namespaces,
         )
 
-    @property
-    def names_all_keys(self) -> bool:
-        return not (self.scope.namespace or self.first.range_end) and self.requests == len(self.keys)
-
-    @property
-    def rank(self) -> tuple[float, int]:
-        """Of two equal groups the later one ranks higher, because the earlier one may have been denied."""
-        if self.is_namespace:
-            # Its deletion is never routine, even if it was almost empty.
-            return self.key_count + SERIES, self.last_entry
-        if self.requests < SERIES and self.first.is_short_lived:
-            return self.score / SERIES, self.last_entry
-        return self.score * _WIDER_PENALTY**self.levels, self.last_entry
-
-    def contains(self, other: Group) -> bool:
-        scopes = other.first.scopes
-        if other.is_namespace or self.scope not in scopes or not self.begun <= other.last_entry <= self.last_entry:
-            return False
-        if self.is_namespace:
-            return True
-        return self.first.user == other.first.user and scopes.index(other.scope) < scopes.index(self.scope)
+    def as_data(self) -> DeletionData:
+        return {
+            "until": self.begun - 1 if self.begun else None,
+            "last_index": self.last_entry,
+            "patterns": [target.pattern for target in self.targets],
+            "target": ", ".join(self.labels),
+            "user": printable(self.user.encode()),
+            "key_count": self.key_count,
+            "newer": self.newer,
+            "pending": self.pending,
+            "namespaces": sorted(self.namespaces),
+            "deleted_namespaces": sorted(self.deleted_namespaces),
+        }
 
 
-def group_of(scope: Scope, deletions: t.Sequence[Deletion], head: Group | None = None) -> Group:
-    """Returns the group of these deletions, which follow those in `head`."""
-    group = head or Group(scope, deletions[0], deletions[0].begun)
-    for deletion in deletions:
-        group = group.extended(deletion)
-    return group
+def summarize(burst: Burst) -> Group:
+    deletions = sorted(burst.deletions, key=lambda deletion: deletion.entry)
+    return Group(
+        begun=burst.begun,
+        last_entry=deletions[-1].entry,
+        user=deletions[0].user,
+        key_count=burst.key_count,
+        targets=cover(map(target_of, deletions)),
+        areas=frozenset(map(_area, deletions)),
+        score=_score(burst),
+        is_selected=any(deletion.is_selected for deletion in deletions),
+        newer=_count([deletion for deletion in deletions if deletion.written > burst.begun]),
+        pending=_count([deletion for deletion in deletions if deletion.is_pending]),
+        labels=_inexact_ranges(deletions),
+    )
 
 
-class Ranking:
-    """Keeps the highest ranked and the latest groups, in constant memory."""
-
-    def __init__(self, is_wanted: t.Callable[[Group], bool]) -> None:
-        self._is_wanted = is_wanted
-        self._groups: list[Group] = []
-
-    def add(self, group: Group) -> None:
-        if self._is_wanted(group):
-            self._groups.append(group)
-        if len(self._groups) > 10 * _KEPT:
-            self._groups = _select(self._groups, _KEPT, _KEPT)
-
-    def notable(self, highest: int, latest: int) -> list[Group]:
-        """Returns the highest ranked groups in that order, and then the latest ones."""
-        groups = _select(self._groups, _KEPT, _KEPT)
-        groups = [group for group in groups if not any(_adds_nothing(group, other) for other in groups)]
-        groups = [group for group in groups if not any(_absorbs(other, group) for other in groups)]
-        return _select(groups, highest, latest)
+def _score(burst: Burst) -> float:
+    """Returns the key count, lowered if the requests are far apart. A slow end does not lower it."""
+    score = 0.0
+    key_count = 0
+    for requests, deletion in enumerate(sorted(burst.deletions, key=lambda deletion: deletion.begun), 1):
+        key_count += deletion.key_count
+        mean_gap = max(1.0, (deletion.time - burst.start) / requests)
+        score = max(score, key_count / math.sqrt(mean_gap))
+    if burst.is_routine:
+        return score * UNREMARKABLE
+    if key_count < SERIES and burst.longest_lifetime < SHORT_LIFE:
+        return score / SERIES
+    return score
 
 
-def _adds_nothing(wider: Group, narrower: Group) -> bool:
-    is_alike = wider.key_count - narrower.key_count < _MIN_ADDITIONAL_KEYS
-    return is_alike and not wider.is_namespace and wider.contains(narrower)
+def _area(deletion: Deletion) -> str:
+    prefixes = [prefix for prefix in deletion.prefixes if prefix]
+    if not prefixes:
+        return target_of(deletion).pattern
+    return prefix_pattern(prefixes[-1])
 
 
-def _absorbs(wider: Group, narrower: Group) -> bool:
-    return wider.contains(narrower) and (wider.is_namespace or wider.score > _CONTAINED_RATIO * narrower.score)
+def _inexact_ranges(deletions: list[Deletion]) -> tuple[str, ...]:
+    """Describes the first ranges that no pattern expresses exactly."""
+    ranges = [deletion for deletion in deletions if deletion.range_end not in (b"", prefix_end(deletion.key))]
+    return tuple(_count(ranges)["names"])
 
 
-def _select(groups: t.Sequence[Group], highest: int, latest: int) -> list[Group]:
-    by_rank = _varied(sorted(groups, key=lambda group: group.rank, reverse=True))
-    by_entry = _varied(sorted(groups, key=lambda group: group.last_entry, reverse=True))
-    return list(dict.fromkeys([*by_rank[:highest], *by_entry[:latest]]))
+def _count(deletions: list[Deletion]) -> KeyCount:
+    names = [range_text(deletion.key, deletion.range_end) for deletion in deletions[:_NAMED_KEYS]]
+    return {"count": len(deletions), "names": names}
 
 
-def _varied(groups: t.Iterable[Group]) -> list[Group]:
-    """Keeps a job that regularly deletes the same keys from filling the list."""
-    seen: Counter[Scope] = Counter()
-    kept = []
-    for group in groups:
-        seen[group.scope] += 1
-        if seen[group.scope] <= _MAX_PER_SCOPE:
-            kept.append(group)
-    return kept
+def _add(first: KeyCount, second: KeyCount) -> KeyCount:
+    return {"count": first["count"] + second["count"], "names": (first["names"] + second["names"])[:_NAMED_KEYS]}

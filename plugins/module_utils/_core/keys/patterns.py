@@ -59,6 +59,19 @@ class Pattern:
         return key <= first or (len(self._parts) > 1 and key.startswith(first))
 
 
+class Selection:
+    """Any number of patterns. Without one, no key is selected."""
+
+    def __init__(self, patterns: t.Iterable[str]) -> None:
+        self.patterns = list(map(Pattern, patterns))
+
+    def matches(self, key: bytes) -> bool:
+        return any(pattern.matches(key) for pattern in self.patterns)
+
+    def may_overlap(self, key: bytes, range_end: bytes) -> bool:
+        return any(pattern.may_overlap(key, range_end) for pattern in self.patterns)
+
+
 def escaped(key: bytes) -> str:
     """Returns the pattern that matches only this key."""
     return _UNSAFE.sub(lambda match: rb"\x%02x" % match[0][0], key).decode()

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..records.keys import Outcomes
+from ..records.keys import KeyCount, Outcomes
 from ..refusals import refusal as codes
 from ..refusals import terms
 from ..refusals.advice import Text, advise, in_order
@@ -25,14 +25,21 @@ CREATE = "create"
 OVERWRITE = "overwrite"
 SAME = "same"
 DIFFERENT = "different"
+# It differs, because the cluster has marked the object for deletion.
+TERMINATING = "terminating"
 LEASE_GONE = "lease_gone"
 # A client has written it since the plan, so it is left alone.
 CHANGED_SINCE_PLAN = "changed_since_plan"
 # It was restored, and a client has already changed or deleted it.
 CHANGED_AGAIN = "changed_again"
 TOO_LARGE = "too_large"
+# Some seconds after the restore, a client has deleted it, which may be its job.
+GONE = "gone"
+# Likewise for a Kubernetes object that no controller brings back.
+OBJECT_LOST = "object_lost"
 
-_SHOWN_NAMES = 10
+SHOWN_NAMES = 10
+_NAMES_IN_SENTENCE = 3
 # The revision, the record's other fields and its element in a page.
 _RECORD_BYTES = 64
 # A page may stay half empty.
@@ -82,8 +89,23 @@ class Tally:
     def add(self, outcome: str, key: bytes) -> None:
         found = self.outcomes.setdefault(outcome, {"count": 0, "names": []})
         found["count"] += 1
-        if len(found["names"]) < _SHOWN_NAMES:
+        if len(found["names"]) < SHOWN_NAMES:
             found["names"].append(printable(key))
+
+
+def count_text(count: int) -> str:
+    return "1 key" if count == 1 else f"{count} keys"
+
+
+def first_names(found: KeyCount, limit: int) -> list[str]:
+    names = found["names"][:limit]
+    hidden = found["count"] - len(names)
+    return [*names, f"and {hidden} more"] if hidden else names
+
+
+def listed(found: KeyCount, limit: int = _NAMES_IN_SENTENCE) -> str:
+    """Returns the number of keys, with the first names in parentheses."""
+    return f"{count_text(found['count'])} ({', '.join(first_names(found, limit))})"
 
 
 def has_writes(outcomes: Outcomes) -> bool:

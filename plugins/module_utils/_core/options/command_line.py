@@ -40,6 +40,7 @@ _DEFAULTS = {"connection": "ssh", "become_method": "sudo", "tags": "all"}
 _REPLACED = ("restore_from", "restore_until", "restore_keys", "restore_again", "forget", "accept")
 _NEEDED = Use.IDENTITY | Use.QUERY | Use.LEASE | Use.CHANGE | Use.BACKUP | Use.RESTORE
 _MAY_HOLD_SECRETS = ("backup_offsite_command",)
+_RESTORE = re.compile(r"(quorum\.etcd\.|.*/quorum/etcd/playbooks/)restore(\.yml)?")
 # In NAME=VALUE, Ansible splits at spaces, and interprets quotes and backslashes.
 _PLAIN = re.compile(r"[A-Za-z0-9/_.:@+~*-]+")
 
@@ -54,7 +55,7 @@ def extra_variable(name: str, value: object) -> list[str]:
 def repeated(given: t.Mapping[str, t.Any], inline: t.Iterable[str], values: t.Mapping[str, t.Any]) -> CommandLine:
     """`given` has the parsed command line, `inline` the names in its `-e NAME=VALUE`, and `values` the role's."""
     arguments = [argument for name in _OPTIONS for argument in _option(name, given.get(name))]
-    arguments += given.get("args", ())
+    arguments += map(_for_keys, given.get("args", ()))
     for text in given.get("extra_vars", ()):
         if text.startswith("@"):
             arguments += ["-e", text]
@@ -69,6 +70,11 @@ def repeated(given: t.Mapping[str, t.Any], inline: t.Iterable[str], values: t.Ma
         elif variable.use & _NEEDED and variable.name not in _REPLACED and name in values:
             arguments += extra_variable(variable.name, values[name])
     return {"arguments": arguments, "omitted": omitted}
+
+
+def _for_keys(playbook: str) -> str:
+    """Replaces `restore` with `restore_keys`. A user's own playbook stays, because it may set variables."""
+    return "quorum.etcd.restore_keys" if _RESTORE.fullmatch(playbook) else playbook
 
 
 def _option(name: str, given: t.Any) -> t.Iterator[str]:

@@ -138,8 +138,8 @@ def key_patterns(value: t.Any) -> list[str]:
     patterns = list(value) if isinstance(value, (list, tuple)) else [value]
     if not patterns or not all(isinstance(pattern, str) and pattern.strip() for pattern in patterns):
         raise ConversionError(
-            'It must be a key pattern as text, such as "/orders/*", or a list of them. To restore the whole cluster '
-            "instead, do not define the variable."
+            'It must be a key pattern as text, such as "/orders/*", or a list of them. To list the deleted keys, '
+            "run quorum.etcd.restore_keys without the variable."
         )
     return patterns
 

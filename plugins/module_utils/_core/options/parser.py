@@ -7,7 +7,6 @@
 
 from __future__ import annotations
 
-import difflib
 import typing as t
 from dataclasses import dataclass, field
 
@@ -19,11 +18,6 @@ from .variables import PREFIX, VARIABLES, Kind
 
 TYPES: t.Mapping[str, types.Converter] = {name: one.convert for name, one in VARIABLES.items() if not one.secret}
 SECRETS = {name: one.secret for name, one in VARIABLES.items() if one.secret}
-_NEAR_MISS = 0.8
-# The role sets these for the user's play.
-_RESULTS = ("etcd_cluster_diagnosis", "etcd_cluster_backup_result")
-# An inventory can be shared with Kubespray.
-_OF_KUBESPRAY = ("etcd_cluster_setup", "etcd_cluster_is_healthy")
 
 
 class EvaluationError(Exception):
@@ -68,18 +62,3 @@ def parse(defined: t.Container[str], read: t.Callable[[str, t.Mapping[str, t.Any
 
 def _has_number(raw: t.Any) -> bool:
     return any(isinstance(item, (int, float)) for item in (raw if isinstance(raw, list) else [raw]))
-
-
-def unknown_variables(defined: t.Iterable[str]) -> list[str]:
-    """A warning for each unknown variable with the role's prefix, and for stray text in -e."""
-    known = {one.name: name for name, one in VARIABLES.items()}
-    warnings = []
-    for name in sorted(set(defined) - {*VARIABLES, *_RESULTS, *_OF_KUBESPRAY}):
-        if name == "_raw_params":
-            warnings.append("Ansible ignored the text after a space in --extra-vars. Quote it: -e \"name='a b'\".")
-        spelling = name.lower().replace("-", "_")
-        if spelling.startswith(PREFIX) and not spelling.startswith(f"{PREFIX}_"):
-            near = difflib.get_close_matches(spelling[len(PREFIX) :], known, n=1, cutoff=_NEAR_MISS)
-            hint = f"Did you mean {known[near[0]]}?" if near else "The role's README lists its variables."
-            warnings.append(f"{name} is not a variable of the role and is ignored. {hint}")
-    return warnings

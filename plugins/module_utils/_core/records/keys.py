@@ -12,17 +12,37 @@ import typing as t
 from .snapshots import HostFile
 
 
+class KeyCount(t.TypedDict):
+    count: int
+    names: list[str]
+
+
 class DeletionData(t.TypedDict):
     """A group of deletions. `until` is the entry before it, or None if it began before the backup."""
 
     until: int | None
     last_index: int
     patterns: list[str]
-    # The namespace, or a range that the patterns only approximate.
+    # Namespaces and definitions, or a range that the patterns only approximate.
     target: str
     user: str
     # An estimate.
     key_count: int
+    # The keys that were written after `until`, and those that still exist, marked for deletion.
+    newer: KeyCount
+    pending: KeyCount
+    # The Kubernetes namespaces that have lost objects, and those that were deleted themselves.
+    namespaces: list[str]
+    deleted_namespaces: list[str]
+
+
+class HiddenData(t.TypedDict):
+    """The groups that are not listed. `patterns` select the most notable ones."""
+
+    group_count: int
+    key_count: int
+    patterns: list[str]
+    has_more_patterns: bool
 
 
 class WriteData(t.TypedDict):
@@ -36,13 +56,20 @@ class SearchData(t.TypedDict):
     """`writes` has the first and the last of the writes to the selected keys."""
 
     deletions: list[DeletionData]
+    hidden: HiddenData
     writes: list[WriteData]
     write_count: int
+    # The holders of kube-controller-manager's lease while selected keys were deleted. An unknown one is "".
+    collectors: list[str]
 
 
-class KeyCount(t.TypedDict):
-    count: int
-    names: list[str]
+class OwnedData(t.TypedDict):
+    """The planned Kubernetes objects below one `--etcd-prefix` that may have owners."""
+
+    keys: KeyCount
+    # The holder of kube-controller-manager's lease in the cluster and in the source. An unknown one is "".
+    holder: str
+    source_holder: str
 
 
 # By the outcomes in keys/restore.py. Those without a key are omitted.
@@ -55,6 +82,8 @@ class KeyPlan(t.TypedDict):
     outcomes: Outcomes
     file: HostFile
     takes_backup: bool
+    # The holder of kube-controller-manager's lease in the source, by the `--etcd-prefix` in hexadecimal.
+    managers: dict[str, str]
 
 
 class WrittenKeys(t.TypedDict):

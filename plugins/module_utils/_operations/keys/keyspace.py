@@ -45,16 +45,21 @@ class Keyspace:
         self.retries = 0
         self.is_lease_gone = functools.lru_cache(_CACHED_LEASES)(self._is_lease_gone)
 
-    def batches(self, records: t.Iterable[Record]) -> t.Iterator[list[Record]]:
+    def batches(
+        self, records: t.Iterable[Record], is_attached: t.Callable[[Record], bool] = lambda _record: False
+    ) -> t.Iterator[list[Record]]:
+        """Divides the records. An attached one stays with its predecessor, as far as the limits allow."""
         batch: list[Record] = []
         size = 0
         for record in records:
-            if batch and (len(batch) >= self._max_keys or size + record.size > self._max_bytes):
-                yield batch
-                batch = []
-                size = 0
             batch.append(record)
             size += record.size
+            while len(batch) > 1 and (len(batch) > self._max_keys or size > self._max_bytes):
+                last = len(batch) - 1
+                end = next((index for index in range(last, 0, -1) if not is_attached(batch[index])), last)
+                yield batch[:end]
+                batch = batch[end:]
+                size = sum(kept.size for kept in batch)
         if batch:
             yield batch
 
@@ -80,6 +85,10 @@ class Keyspace:
             Live(found[key].mod_revision, found[key].value == value) if key in found else Live()
             for key, value, _lease, _revision in batch
         ]
+
+    def read(self, key: bytes) -> bytes | None:
+        found = self._txn(transactions.read_values([key])).found.get(key)
+        return found.value if found else None
 
     def put(self, batch: t.Sequence[Record]) -> int:
         """Returns the revision of the writes, or 0 if a guard has failed. The guards make a retry safe."""

@@ -11,52 +11,50 @@ import json
 import typing as t
 
 from ..._core.keys.existing import KeySample
-from ..._core.keys.kubernetes import Layout, namespace_of
+from ..._core.keys.patterns import Selection
 from ..._formats.bbolt.key_count import Version, visit_versions
-from ..._formats.kubernetes_objects import is_object, is_terminating
 from ..._formats.raft.origin import StoredPut
-from ..._formats.wire_format import decode
 from ..data.database_file import open_database
 from ..restore.history_check import Ending, read_ending
+from .kubernetes import Managers, SourceReader
 from .spool import create
 
 
 class Outline(t.NamedTuple):
-    """`roots` are Kubernetes' key prefixes, and `marked` the keys of the namespaces that are being deleted."""
+    """`marked` has the keys of the Kubernetes namespaces and definitions that are being deleted."""
 
     ending: Ending
     keys: KeySample
-    roots: list[bytes]
+    selected: KeySample
+    managers: Managers
     marked: list[bytes]
 
 
-def outline_of(snapshot: str) -> Outline:
+def outline_of(snapshot: str, patterns: t.Iterable[str] = ()) -> Outline:
     """Raises OSError."""
     keys = KeySample()
-    layout = Layout()
-    marked: set[bytes] = set()
+    selected = KeySample()
+    selection = Selection(patterns)
+    source = SourceReader()
 
     def add(version: Version) -> None:
-        marked.discard(version.key)
+        source.add(version)
         if version.is_deletion:
             keys.delete(version.key)
+            selected.delete(version.key)
             return
         keys.put(version.key)
-        if namespace_of(version.key):
-            value = decode("KeyValue", version.read()).get("value", b"")
-            if is_object(value):
-                layout.add_object(version.key)
-            if is_terminating(value):
-                marked.add(version.key)
+        if selection.matches(version.key):
+            selected.put(version.key)
 
     with open_database(snapshot) as (read_at, _size, _in_use):
         visit_versions(read_at, add)
-    return Outline(read_ending(snapshot), keys, sorted(layout.roots), sorted(marked))
+    return Outline(read_ending(snapshot), keys, selected, source.managers, sorted(source.marked))
 
 
 def save_outline(outline: Outline, path: str) -> None:
     """The file has a few values, so it is as private as the backup. Raises OSError."""
-    fields = {**outline._asdict(), "keys": outline.keys.keys, "scale": outline.keys.scale}
+    fields = {**outline._asdict(), "keys": vars(outline.keys), "selected": vars(outline.selected)}
     with create(path) as file:
         file.write(json.dumps(fields, default=bytes.hex).encode())
 
@@ -69,7 +67,12 @@ def load_outline(path: str) -> Outline:
     puts = [StoredPut(bytes.fromhex(key), bytes.fromhex(value), age) for key, value, age in encoded_puts]
     return Outline(
         Ending(raft_index, term, revision, puts),
-        KeySample(map(bytes.fromhex, fields["keys"]), fields["scale"]),
-        list(map(bytes.fromhex, fields["roots"])),
+        _load_sample(**fields["keys"]),
+        _load_sample(**fields["selected"]),
+        fields["managers"],
         list(map(bytes.fromhex, fields["marked"])),
     )
+
+
+def _load_sample(keys: list[str], scale: int) -> KeySample:
+    return KeySample(map(bytes.fromhex, keys), scale)

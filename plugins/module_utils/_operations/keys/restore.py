@@ -16,10 +16,13 @@ from ..._core.keys.patterns import printable
 from ..._core.keys.restore import Record, Tally
 from ..._core.records.keys import Outcomes
 from .keyspace import OVER_LIMIT, Keyspace
+from .kubernetes import PlanReview, has_owners
 from .spool import create, read_records, write_record
 
 
-def plan_writes(keyspace: Keyspace, selected: str, dest: str, may_overwrite: bool) -> tuple[Outcomes, int]:
+def plan_writes(
+    keyspace: Keyspace, selected: str, dest: str, may_overwrite: bool, review: PlanReview
+) -> tuple[Outcomes, int]:
     """Saves the records to write, each with its guard. Also returns their size. Changes nothing in the cluster."""
     tally = Tally()
     size = 0
@@ -27,7 +30,7 @@ def plan_writes(keyspace: Keyspace, selected: str, dest: str, may_overwrite: boo
         for batch in keyspace.batches(read_records(source)):
             for record, live in zip(batch, keyspace.compare(batch)):
                 is_lease_gone = not live.has_same_value and keyspace.is_lease_gone(record.lease)
-                outcome = rules.plan_key(live, is_lease_gone, may_overwrite)
+                outcome = review.add(record, rules.plan_key(live, is_lease_gone, may_overwrite))
                 tally.add(outcome, record.key)
                 if outcome in (rules.CREATE, rules.OVERWRITE):
                     write_record(plan, record._replace(mod_revision=live.mod_revision))
@@ -44,7 +47,7 @@ class Writer:
 
     def write(self, records: t.Iterable[Record], backup_revision: int | None = None) -> None:
         """Overwrites no value that is newer than the backup, if there is one. Raises Refused and EtcdError."""
-        for batch in self._keyspace.batches(self._backed_up(records, backup_revision)):
+        for batch in self._keyspace.batches(self._backed_up(records, backup_revision), is_attached=has_owners):
             remaining = batch
             while remaining:
                 remaining = self._attempt(remaining)

@@ -9,9 +9,13 @@ from __future__ import annotations
 
 import typing as t
 
-from ..._core.keys.accidents import Accidents, SelectedWrites, Write
+from ..._core.keys.accidents import Accidents, SelectedWrites
+from ..._core.keys.kubernetes.collector import Collectors
+from ..._core.keys.kubernetes.layout import MANAGER_LEASE
+from ..._core.keys.patterns import Selection
+from ..._core.keys.writes import Write
 from ..._core.records.keys import SearchData
-from ..._formats.kubernetes_objects import is_object, is_terminating
+from ..._formats.kubernetes_objects import is_object, is_terminating, lease_holder
 from ..._formats.raft.key_writes import LoggedWrite, WriteReader
 from ..data.raft_files import Unreadable, read_entries
 from ..restore.member_logs import Paths
@@ -19,16 +23,21 @@ from .outline import Outline
 
 
 def search_log(
-    outline: Outline, paths: Paths, last_index: int, committed: int, patterns: t.Sequence[str]
+    outline: Outline, paths: Paths, last_index: int, committed: int, patterns: t.Sequence[str], source_entry: int
 ) -> SearchData:
     """Reads the entries up to `committed`. Raises Unreadable if the WAL lacks one up to `last_index`."""
-    accidents = Accidents(outline.keys, outline.roots, outline.marked, patterns or ["*"])
+    holders = {bytes.fromhex(root): holder for root, holder in outline.managers.items()}
+    accidents = Accidents(outline.keys, holders, outline.marked, patterns, outline.selected)
+    collectors = Collectors(holders, Selection(patterns), source_entry)
     selected = SelectedWrites(patterns)
 
     def add(logged: LoggedWrite) -> None:
         write = _without_value(logged)
         accidents.add(write)
         selected.add(write)
+        collectors.add(write)
+        if logged.value and logged.key.endswith(MANAGER_LEASE):
+            collectors.holders[logged.key[: -len(MANAGER_LEASE)]] = lease_holder(logged.value)
 
     reader = WriteReader(outline.ending.raft_index, add)
     problem = ""
@@ -40,7 +49,14 @@ def search_log(
     if last < last_index:
         raise Unreadable(problem or f"the WAL has no entry after {last}")
     reader.release(min(last, committed))
-    return {"deletions": accidents.notable(), "writes": selected.shown(), "write_count": selected.count}
+    deletions, hidden = accidents.finish()
+    return {
+        "deletions": deletions,
+        "hidden": hidden,
+        "writes": selected.shown(),
+        "write_count": selected.count,
+        "collectors": sorted(collectors.found),
+    }
 
 
 def _without_value(logged: LoggedWrite) -> Write:

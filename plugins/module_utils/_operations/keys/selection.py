@@ -13,6 +13,7 @@ import typing as t
 from collections import deque
 from contextlib import closing
 
+from ..._core.keys.kubernetes.objects import WriteOrder
 from ..._core.keys.patterns import Pattern, patterns_text
 from ..._core.keys.restore import Record, no_keys_selected
 from ..._formats.bbolt.key_count import Version, visit_versions
@@ -21,24 +22,32 @@ from ..backup.snapshot import require_disk_space
 from ..cluster.exceptions import Refused
 from ..data.database_file import open_database
 from ..restore.writer import WAL_SEGMENT_BYTES
+from .kubernetes import Managers, SourceReader, metadata_of
 from .spool import Sorter, create, write_record
 
 _SPACE_CHECK_BYTES = 8 * 1024 * 1024
 
 
-def select_keys(database: str, patterns: t.Sequence[str], dest: str) -> list[str]:
-    """Writes the keys in the order of their creation, and returns warnings. Raises Refused and OSError.
+class Selected(t.NamedTuple):
+    warnings: list[str]
+    managers: Managers
+
+
+def select_keys(database: str, patterns: t.Sequence[str], dest: str) -> Selected:
+    """Writes the keys in the order of their creation, or of ownership. Raises Refused and OSError.
 
     A key often refers to older ones. A client that finds it without them may delete it as an orphan.
     """
     compiled = list(map(Pattern, patterns))
     unmatched = compiled
     directory = os.path.dirname(dest)
+    source = SourceReader()
+    order = WriteOrder()
     # In both sorters, `mod_revision` holds the revision that created the key. A deletion has none.
     by_key = Sorter(directory, lambda record: record.key)
-    by_creation = Sorter(directory, lambda record: record.mod_revision)
+    by_creation = Sorter(directory, lambda record: order.position(record.key, record.mod_revision))
     with closing(by_key), closing(by_creation):
-        _read_versions(database, compiled, by_key, dest)
+        _read_versions(database, compiled, by_key, dest, source, order)
         for key, versions in itertools.groupby(by_key.sorted(), lambda record: record.key):
             (last,) = deque(versions, maxlen=1)
             if last.mod_revision:
@@ -49,16 +58,20 @@ def select_keys(database: str, patterns: t.Sequence[str], dest: str) -> list[str
         with create(dest) as file:
             for record in by_creation.sorted():
                 write_record(file, record._replace(mod_revision=0))
+    warnings = []
     if unmatched:
-        return [f"No key in the source matches {patterns_text(pattern.text for pattern in unmatched)}."]
-    return []
+        warnings.append(f"No key in the source matches {patterns_text(pattern.text for pattern in unmatched)}.")
+    return Selected(warnings, source.managers)
 
 
-def _read_versions(database: str, patterns: t.Sequence[Pattern], sorter: Sorter, dest: str) -> None:
+def _read_versions(
+    database: str, patterns: t.Sequence[Pattern], sorter: Sorter, dest: str, source: SourceReader, order: WriteOrder
+) -> None:
     size = 0
 
     def add(version: Version) -> None:
         nonlocal size
+        source.add(version)
         if not any(pattern.matches(version.key) for pattern in patterns):
             return
         fields = decode("KeyValue", version.read())
@@ -69,6 +82,10 @@ def _read_versions(database: str, patterns: t.Sequence[Pattern], sorter: Sorter,
             # The sorting makes up to two more copies, and a member may use the same disk.
             require_disk_space(dest, 2 * size + 2 * WAL_SEGMENT_BYTES)
         sorter.add(record)
+        metadata = metadata_of(record.value)
+        parts = source.layout.parse(record.key) if metadata else None
+        if metadata and parts:
+            order.add(record.key, parts, metadata, created)
 
     with open_database(database) as (read_at, _size, _in_use):
         visit_versions(read_at, add)

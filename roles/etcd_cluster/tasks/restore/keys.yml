@@ -1,6 +1,6 @@
 ---
-# Copies keys from a snapshot into the running cluster. It needs quorum, but not every host.
-- name: Copy the selected keys
+# Copies keys from a snapshot into the running cluster, or lists the deletions. It needs quorum, but not every host.
+- name: Restore keys
   any_errors_fatal: true
   block:
     - name: Inspect the reachable hosts
@@ -20,24 +20,32 @@
       quorum.etcd.role_step: {name: replay.read_logs}
       register: etcd_cluster__logs
 
-    - name: Compare the selected keys with the cluster
-      quorum.etcd.role_step: {name: restore_keys.plan}
-      register: etcd_cluster__key_plan
-      diff: true
+    - name: List the deletions since the snapshot
+      quorum.etcd.role_step: {name: restore_keys.list_deletions}
       run_once: true
+      when: etcd_cluster__options.restore_keys is not defined
 
-    - name: Provide an etcd binary for rehearsals, if the host needs one
-      quorum.etcd.role_step: {name: restore.copy_binary}
-      when: etcd_cluster__key_plan.takes_backup
+    - name: Restore the selection
+      when: etcd_cluster__options.restore_keys is defined
+      block:
+        - name: Compare the selected keys with the cluster
+          quorum.etcd.role_step: {name: restore_keys.plan}
+          register: etcd_cluster__key_plan
+          diff: true
+          run_once: true
 
-    - name: Back up the values that will be overwritten
-      ansible.builtin.include_tasks: phases/backup.yml
-      when: etcd_cluster__key_plan.takes_backup
+        - name: Provide an etcd binary for rehearsals, if the host needs one
+          quorum.etcd.role_step: {name: restore.copy_binary}
+          when: etcd_cluster__key_plan.takes_backup
 
-    - name: Write the keys and read them back, if any differ
-      quorum.etcd.role_step: {name: restore_keys.write}
-      register: etcd_cluster__written_keys
-      run_once: true
+        - name: Back up the values that will be overwritten
+          ansible.builtin.include_tasks: phases/backup.yml
+          when: etcd_cluster__key_plan.takes_backup
+
+        - name: Write the planned keys, if any, and verify that they stay
+          quorum.etcd.role_step: {name: restore_keys.write}
+          register: etcd_cluster__written_keys
+          run_once: true
   always:
     - name: Delete the temporary snapshots, if any
       quorum.etcd.role_step: {name: snapshot_files.clean_up}

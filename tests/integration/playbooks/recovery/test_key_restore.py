@@ -30,7 +30,7 @@ PASSWORD = "the-root-secret"
 SECRETS = {VALUE: "a value", PASSWORD: "the root password", PEM_LABEL: "a private key"}
 QUOTA = 16 * 1024 * 1024
 ODD_PREFIX = "/odd\x1b[31m\a\n*'\"\\ {{ 6 * 7 }}$HOME/"
-BACKED_UP = ("/app/", "/host/", "/config/", "/selected/", "/minority/")
+BACKED_UP = ("/app/", "/host/", "/config/", "/selected/", "/minority/", "/typo/")
 TEMPORARY_FILES = "find /tmp /var/tmp /root -xdev -type f; find /tmp /var/tmp /run -name 'quorum-etcd-scratch-*'"
 FILES_WITH_VALUES = f"grep -rls {VALUE} /etc/etcd /run /var/backups /var/lib/*etcd /var/log --exclude-dir=member; true"
 
@@ -139,6 +139,7 @@ def test_the_printed_command_restores_a_prefix_and_keeps_later_writes(site, sour
     refused = site.failures("restore", "--check", "-vvv", *source)
     assert codes(refused) == {"would_replace_data"}
     command = undo_commands(site.output)[0]
+    assert "quorum.etcd.restore_keys" in command.split()
     checked = run_in_shell(site, f"{command} --check -vvv")
     assert reports_a_change(checked)
     assert revision(site) == start
@@ -174,7 +175,8 @@ def test_the_backup_of_a_host_is_a_source(site):
     write(site, {"/host/late": VALUE})
     expected = values(site, "/host/")
     delete(site, "/host/")
-    listing = play_in_shell(site, "restore", "--check", restore_from=path, forget="etcd")
+    listing = play_in_shell(site, "restore_keys", restore_from=path, forget="etcd")
+    assert not reports_a_change(listing)
     (command,) = {command for command in undo_commands(listing) if "/host/" in command}
     run_in_shell(site, command)
     assert values(site, "/host/") == expected
@@ -210,6 +212,15 @@ def test_an_empty_selection_is_never_a_whole_restore(site, source, selection):
     assert revision(site) == start
 
 
+@pytest.mark.follows("misspelled_variable")
+def test_a_misspelled_selection_is_never_a_whole_restore(site, source):
+    delete(site, "/typo/")
+    refused = site.failures("restore", *source, restore_key="/typo/*", forget="etcd")
+    assert codes(refused) == {"misspelled_variable"}
+    site.play("restore_keys", *source, restore_keys="/typo/*", forget="etcd", restore_again="1", wipe_stale_data=True)
+    assert values(site, "/typo/") == numbered("/typo/")
+
+
 @pytest.mark.follows("no_keys_selected")
 def test_a_prefix_needs_a_wildcard(site, source):
     delete(site, "/selected/")
@@ -243,7 +254,8 @@ def test_the_first_host_may_be_unreachable(site, source, monkeypatch):
     expected = values(site, "/minority/")
     delete(site, "/minority/")
     monkeypatch.setitem(site.hostvars, "n1", {**site.hostvars["n1"], **CLOSED_PORT})
-    listing = play_in_shell(site, "restore", "--check", *source, restore_keys="/minority/*")
+    assert undo_commands(play_in_shell(site, "restore_keys", *source))
+    listing = play_in_shell(site, "restore_keys", "--check", *source, restore_keys="/minority/*")
     (command,) = undo_commands(listing)
     run_in_shell(site, command)
     assert values(site, "/minority/") == expected

@@ -19,7 +19,8 @@ BLANK = ["", " ", "\n", None, False, {}, [], "[]", " [ ] ", [""], '[""]', [None]
 EVALUATED_TO_NOTHING = ["{{ '' }}", "{{ none }}", "{{ [] }}", "{{ lookup('env', 'QUORUM_ETCD_UNSET') }}"]
 UNEVALUABLE = ["{{ missing }}", ["/orders/*", "{{ missing }}"], "{{ unclosed", "{{ missing | default(omit) }}"]
 INVALID = [*BLANK, *EVALUATED_TO_NOTHING, *UNEVALUABLE]
-INVENTORIES = [{}, *({NAME: value} for value in (*VALID, *INVALID))]
+MISSPELLED = [{"etcd_cluster_restore_key": "/orders/*"}, {"restore_keys": "/orders/*"}]
+INVENTORIES = [{}, *MISSPELLED, *({NAME: value} for value in (*VALID, *INVALID))]
 # Ansible must load the collection before anything else imports it, which needs a new process.
 PARSE = """
 import json, sys
@@ -63,3 +64,8 @@ def test_a_selection_without_a_pattern_is_refused(result_of, value):
     result = result_of({NAME: value})
     refusal = result["refusal"]
     assert (result["desired"], refusal["code"], NAME in refusal["message"]) == (None, "invalid_variable", True)
+
+
+@pytest.mark.parametrize("inventory", MISSPELLED, ids=repr)
+def test_a_misspelled_selection_is_refused(result_of, inventory):
+    assert result_of(inventory)["refusal"]["code"] == "misspelled_variable"

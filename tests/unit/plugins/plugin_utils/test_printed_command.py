@@ -23,11 +23,11 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.options.variable
 from ansible_collections.quorum.etcd.plugins.module_utils._core.role.data.deletions import deletions_text
 from ansible_collections.quorum.etcd.plugins.plugin_utils._role_variables import RoleVariables
 
-from tests.unit.plugins.module_utils._core.role.data.test_deletions import DELETION, commands_in
+from tests.unit.plugins.module_utils._core.role.data.test_deletions import DELETION, commands_in, found
 from tests.unit.plugins.module_utils._core.role.runs import Run
 from tests.unit.plugins.plugin_utils._steps.variables.table import ROWS
 
-PLAYBOOK = "quorum.etcd.restore"
+PLAYBOOK = "quorum.etcd.restore_keys"
 UNDO = {f"{PREFIX}restore_from": "/a.db", f"{PREFIX}restore_until": "14", f"{PREFIX}restore_keys": ["/orders/*"]}
 AWKWARD_KEYS = [
     *(b"{{ 6 * 7 }}", b"{% raw %}", b"{# a #}", b"#jinja2:", b"$(echo a)", b"`echo a`", b"$HOME", b"~", b"~/a", b"!!"),
@@ -58,7 +58,7 @@ def started_with(*arguments):
 
 def plan_of(run, path="/a.db", **group):
     state = Run("restore", restore_from=path, command_line=run.command_line).context()
-    return deletions_text(state, [{**DELETION, **group}])
+    return deletions_text(state, found({**DELETION, **group}))
 
 
 def pasted(plan):
@@ -172,3 +172,10 @@ def test_a_file_is_repeated_by_name_and_overridden_as_before(tmp_path):
 def test_ssh_arguments_are_only_named(flag):
     run = started_with(PLAYBOOK, f"{flag}=-o ProxyCommand='sshpass -p hunter2 ssh bastion'")
     assert ("hunter2" in plan_of(run), run.command_line["omitted"]) == (False, [flag])
+
+
+@pytest.mark.parametrize(
+    "playbook", ["quorum.etcd.restore", "/c/ansible_collections/quorum/etcd/playbooks/restore.yml"]
+)
+def test_a_whole_restore_prints_the_commands_of_restore_keys(playbook):
+    assert started_with(playbook).command_line == started_with(PLAYBOOK).command_line

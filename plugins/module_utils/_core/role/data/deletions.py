@@ -10,56 +10,104 @@ from __future__ import annotations
 import shlex
 import typing as t
 
+from ...keys.kubernetes.collector import PREPARATION
+from ...keys.restore import count_text, listed
 from ...options.command_line import extra_variable
 from ...output.lines import table, wrap
-from ...records.keys import DeletionData, SearchData
+from ...records.keys import DeletionData, HiddenData, SearchData
 from ..run.state import Run
+
+_PATTERNS_IN_ROW = 3
 
 
 def search_text(run: Run, found: SearchData) -> str:
     """For a key restore. With a target entry, the user has already chosen a deletion."""
-    lists_groups = run.check_mode and found["deletions"] and not run.options["restore_until"]
-    groups = deletions_text(run, found["deletions"]) if lists_groups else ""
+    lists_groups = run.check_mode and not run.options["restore_until"]
+    groups = deletions_text(run, found) if lists_groups else ""
     return groups + _writes_text(found)
 
 
-def deletions_text(run: Run, groups: t.Sequence[DeletionData]) -> str:
-    if not groups:
-        return "\nThe WAL has no deletion since this backup. For an earlier one, use an older\nbackup.\n"
-    rows = [_row(number, group) for number, group in enumerate(groups, 1)]
-    lines = [
-        "",
-        "The most notable and the latest deletions since the backup (keys estimated):",
-        *table([("#", "Keys", "User", "Stop at", "Last entry", "Deleted"), *rows]),
-        '"Stop at" is the value of etcd_cluster_restore_until that precedes the group.',
-        "",
-        "To copy a group's keys into the running cluster and keep all later writes:",
-    ]
-    for number, group in enumerate(groups, 1):
-        lines += [f"    # {number}", f"    {_undo(run, group)}"]
+def deletions_text(run: Run, found: SearchData) -> str:
+    groups = found["deletions"]
+    subject = "deletions of the selected keys" if run.options.get("restore_keys") else "deletions"
+    if groups:
+        lines = [f"The {subject} since the backup, the most notable first:", *_group_lines(run, groups)]
+    else:
+        lines = wrap(f"The WAL has no {subject} since this backup. For an earlier one, use an older backup.")
+    lines += ["", *_hidden_lines(run, found["hidden"])]
+    lines += wrap("Keys that ended with their lease are not listed, and cannot be restored.")
     omitted = run.options["command_line"]["omitted"]
-    if omitted:
+    if groups and omitted:
         lines += wrap(
             f"Add these arguments of this run, which are not shown because they may hold secrets: {', '.join(omitted)}."
         )
-    return "\n".join([*lines, ""])
+    return "\n".join(["", *lines, ""])
+
+
+def _group_lines(run: Run, groups: t.Sequence[DeletionData]) -> t.Iterator[str]:
+    rows = [_row(number, group) for number, group in enumerate(groups, 1)]
+    yield from table([("#", "Keys", "User", "Stop at", "Last entry", "Deleted"), *rows])
+    yield '"Stop at" is the value of etcd_cluster_restore_until that precedes the group.'
+    yield ""
+    if any(group["namespaces"] for group in groups):
+        yield from wrap(PREPARATION)
+    yield "To copy a group's keys into the running cluster and keep all later writes:"
+    for number, group in enumerate(groups, 1):
+        yield f"    # {number}"
+        for note in _notes(group, groups):
+            yield from wrap(note, "    # ", "    # ")
+        if group["until"] is not None:
+            yield f"    {_command(run, group['patterns'], *extra_variable('restore_until', group['until']))}"
 
 
 def _row(number: int, group: DeletionData) -> tuple[str, ...]:
-    patterns = " ".join(group["patterns"])
+    deleted = " ".join(group["patterns"][:_PATTERNS_IN_ROW])
+    if len(group["patterns"]) > _PATTERNS_IN_ROW:
+        deleted += f" and {len(group['patterns']) - _PATTERNS_IN_ROW} more"
+    if group["target"]:
+        deleted += f" ({group['target']})"
     until = "-" if group["until"] is None else str(group["until"])
-    deleted = f"{patterns} ({group['target']})" if group["target"] else patterns
     return str(number), str(group["key_count"]), group["user"] or "-", until, str(group["last_index"]), deleted
 
 
-def _undo(run: Run, group: DeletionData) -> str:
+def _notes(group: DeletionData, groups: t.Sequence[DeletionData]) -> t.Iterator[str]:
+    """Says what the group's command does not bring back."""
     if group["until"] is None:
-        return "# This deletion began before the backup. List it with an older one."
-    patterns = group["patterns"]
+        yield "This deletion began before the backup. List it with an older one."
+        return
+    if group["pending"]["count"]:
+        yield (
+            f"Marked for deletion, and waiting for finalizers: {listed(group['pending'])}. To rescue such objects, add "
+            "-e etcd_cluster_accept=keys_differ."
+        )
+    if group["newer"]["count"]:
+        yield (
+            f'The last write to {listed(group["newer"])} came after "Stop at", and does not return. To find its entry, '
+            "select the key with --check."
+        )
+    for number, earlier in enumerate(groups, 1):
+        began_earlier = (earlier["until"] or 0) < group["until"]
+        if began_earlier and set(earlier["namespaces"]).intersection(group["deleted_namespaces"]):
+            yield f"Group {number} had already deleted objects in this namespace. For those, run its command next."
+
+
+def _hidden_lines(run: Run, hidden: HiddenData) -> t.Iterator[str]:
+    if not hidden["group_count"]:
+        return
+    summary = f"Hidden groups: {hidden['group_count']}, with {count_text(hidden['key_count'])}"
+    if run.options.get("restore_keys"):
+        yield from wrap(f"{summary}. To see them, select fewer keys.")
+        return
+    places = " ".join(hidden["patterns"]) + (" and elsewhere" if hidden["has_more_patterns"] else "")
+    yield from wrap(f"{summary} in {places}. To see them, select their keys in check mode:")
+    yield f"    {_command(run, hidden['patterns'][:1], '--check')}"
+
+
+def _command(run: Run, patterns: list[str], *options: str) -> str:
     arguments = [
         *run.options["command_line"]["arguments"],
         *extra_variable("restore_from", run.options["restore_from"]),
-        *extra_variable("restore_until", group["until"]),
+        *options,
         *extra_variable("restore_keys", patterns[0] if len(patterns) == 1 else patterns),
     ]
     return shlex.join(["ansible-playbook", *arguments])

@@ -10,9 +10,11 @@ from __future__ import annotations
 import typing as t
 
 from ...keys import restore as keys
+from ...keys.kubernetes import collector
 from ...keys.patterns import patterns_text
+from ...keys.restore import SHOWN_NAMES, count_text, first_names, listed
 from ...output.lines import wrap
-from ...records.keys import KeyCount, Outcomes
+from ...records.keys import Outcomes
 from ...records.snapshots import HostFile
 from ...refusals import refusal as codes
 from ...refusals.failure import VERIFICATION_FAILED, Failure
@@ -21,13 +23,14 @@ from ..run.group import can_connect, query_host
 from ..run.reachability import connected
 from ..run.state import Run
 
+WITHOUT_LIST = "Without a WAL, you can still copy keys from the backup itself: set\netcd_cluster_restore_keys.\n"
 _PLANNED = {
     keys.CREATE: "+ Create {}, missing in the cluster:",
     keys.OVERWRITE: "~ Overwrite {}, with another value in the cluster:",
     keys.DIFFERENT: "! Keep {}, with another value in the cluster:",
+    keys.TERMINATING: "! Keep {}, marked for deletion in the cluster:",
     keys.LEASE_GONE: "! Skip {} whose lease no longer exists:",
 }
-_NAMES_IN_SUMMARY = 3
 
 
 def check_same_selection(run: Run) -> t.Iterator[Refusal]:
@@ -65,10 +68,10 @@ def plan_text(run: Run, last_index: int | None, outcomes: Outcomes) -> str:
     for outcome, template in _PLANNED.items():
         if outcome in outcomes:
             found = outcomes[outcome]
-            lines.append(template.format(_count_text(found["count"])))
-            lines += [f"      {name}" for name in _names(found, len(found["names"]))]
+            lines.append(template.format(count_text(found["count"])))
+            lines += [f"      {name}" for name in first_names(found, len(found["names"]))]
     if keys.SAME in outcomes:
-        lines.append(f"= Keep {_count_text(outcomes[keys.SAME]['count'])}, with the same value in the cluster.")
+        lines.append(f"= Keep {count_text(outcomes[keys.SAME]['count'])}, with the same value in the cluster.")
     if takes_backup(run, outcomes):
         lines.append("The cluster is backed up first.")
     elif keys.OVERWRITE in outcomes:
@@ -81,62 +84,69 @@ def changes(run: Run) -> t.Iterator[str]:
     written = run.written_keys["outcomes"]
     for outcome, verb in ((keys.CREATE, "Created"), (keys.OVERWRITE, "Overwrote")):
         if outcome in written:
-            yield f"{verb} {_count_text(written[outcome]['count'])} from {_source_text(run)}."
+            yield f"{verb} {count_text(written[outcome]['count'])} from {_source_text(run)}."
 
 
 def planned_notes(run: Run) -> t.Iterator[str]:
     """For the summary, also in check mode: the selected keys that the plan leaves out."""
+    if not run.options.get("restore_keys"):
+        yield "No key was restored, because etcd_cluster_restore_keys is not set. Run the command of a listed group."
+        return
     planned = run.key_plan["outcomes"]
-    if keys.DIFFERENT in planned:
-        accepted = ",".join([*run.options["accept"], codes.KEYS_DIFFER])
+    accepted = ",".join([*run.options["accept"], codes.KEYS_DIFFER])
+    if keys.TERMINATING in planned:
         yield (
-            f"The cluster keeps another value for {_listed(planned[keys.DIFFERENT])}. Only if such a value is wrong, "
+            f"Kubernetes is still deleting {listed(planned[keys.TERMINATING])}. To keep such an object, add "
+            f"-e etcd_cluster_accept={accepted}."
+        )
+    if keys.DIFFERENT in planned:
+        yield (
+            f"The cluster keeps another value for {listed(planned[keys.DIFFERENT])}. Only if such a value is wrong, "
             f"select its key and add -e etcd_cluster_accept={accepted} to overwrite it."
         )
     if keys.LEASE_GONE in planned:
-        yield f"The lease is gone for {_listed(planned[keys.LEASE_GONE])}. Its client must write such a key again."
+        yield f"The lease is gone for {listed(planned[keys.LEASE_GONE])}. Its client must write such a key again."
 
 
 def written_notes(run: Run) -> t.Iterator[str]:
     """For the summary: what clients have done to the keys during the run."""
     written = run.written_keys["outcomes"]
     if keys.LEASE_GONE in written:
-        yield f"Skipped {_listed(written[keys.LEASE_GONE])}, whose lease has ended since the plan."
+        yield f"Skipped {listed(written[keys.LEASE_GONE])}, whose lease has ended since the plan."
     if keys.CHANGED_SINCE_PLAN in written:
-        yield f"Skipped {_listed(written[keys.CHANGED_SINCE_PLAN])}, which clients have written in the meantime."
+        yield f"Skipped {listed(written[keys.CHANGED_SINCE_PLAN])}, which clients have written in the meantime."
     if keys.CHANGED_AGAIN in written:
         yield (
-            f"After the restore, clients have changed or deleted {_listed(written[keys.CHANGED_AGAIN])}. The same "
+            f"After the restore, clients have changed or deleted {listed(written[keys.CHANGED_AGAIN])}. The same "
             "command with --check shows the present state."
+        )
+    if keys.GONE in written:
+        yield (
+            f"Gone again after some seconds: {listed(written[keys.GONE], SHOWN_NAMES)}. Unless their clients consume "
+            "or replace such keys, stop what deletes them, and run this again."
         )
 
 
 def interruption_text(written: Outcomes) -> str:
     count = sum(written[outcome]["count"] for outcome in (keys.CREATE, keys.OVERWRITE) if outcome in written)
-    return f"The restore has stopped after writing at least {_count_text(count)}. The same command writes the rest."
+    return f"The restore has stopped after writing at least {count_text(count)}. The same command writes the rest."
 
 
 def size_failure(written: Outcomes) -> Failure | None:
     if keys.TOO_LARGE not in written:
         return None
-    message = f"etcd has rejected {_listed(written[keys.TOO_LARGE])} as too large. The other planned writes are done"
+    message = f"etcd has rejected {listed(written[keys.TOO_LARGE])} as too large. The other planned writes are done"
     return Failure(VERIFICATION_FAILED, message, "Raise max-request-bytes on the members, and run this again.")
+
+
+def loss_failure(written: Outcomes) -> Failure | None:
+    if keys.OBJECT_LOST not in written:
+        return None
+    lost = listed(written[keys.OBJECT_LOST], SHOWN_NAMES)
+    message = f"after the restore, Kubernetes has deleted, replaced or begun to delete {lost}"
+    return Failure(VERIFICATION_FAILED, message, collector.AFTER_LOSS)
 
 
 def _source_text(run: Run) -> str:
     host = run.source["host"]
     return run.options["restore_from"] + (f" on {host}" if host else "")
-
-
-def _count_text(count: int) -> str:
-    return "1 key" if count == 1 else f"{count} keys"
-
-
-def _names(found: KeyCount, limit: int) -> list[str]:
-    names = found["names"][:limit]
-    hidden = found["count"] - len(names)
-    return [*names, f"and {hidden} more"] if hidden else names
-
-
-def _listed(found: KeyCount) -> str:
-    return f"{_count_text(found['count'])} ({', '.join(_names(found, _NAMES_IN_SUMMARY))})"

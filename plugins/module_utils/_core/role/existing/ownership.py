@@ -202,7 +202,7 @@ def _check_replaceable(options: Options) -> Refusal | None:
 
 
 def _refuse_distribution(instance: InstanceData, operation: Operation) -> Refusal:
-    supported = ", ".join(name for name, one in OPERATIONS.items() if one.on_distribution and not one.copies_keys)
+    supported = ", ".join(name for name, one in OPERATIONS.items() if one.on_distribution)
     return Refusal(
         codes.MANAGED_ELSEWHERE,
         f"{instance['distribution']} manages this etcd, so only {supported} and a restore of keys work on it",

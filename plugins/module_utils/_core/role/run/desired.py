@@ -82,10 +82,11 @@ def _reboot_seconds(options: Options, operation: ops.Operation) -> int:
 def _mode(options: Options, operation: ops.Operation, check_mode: bool, is_foreign: bool) -> Mode:
     """The differences between the entry points, which share their task files."""
     lacks_consent = operation.uses_survivor and not options["recover_from"]
+    only_lists = operation.copies_keys and not options.get("restore_keys")
     return {
         "entry_point": operation.name,
         "check_mode": check_mode,
-        "read_only": check_mode or operation.is_preview or lacks_consent,
+        "read_only": check_mode or operation.is_preview or lacks_consent or only_lists,
         "is_foreign": is_foreign,
         "manages_host": operation.deploys and not is_foreign,
         "manages_authentication": operation.enables_authentication and not is_foreign,

@@ -35,7 +35,7 @@ class Guard(enum.Flag):
 
 
 class Operation(t.NamedTuple):
-    """`name` is the entry point, except for the variant of `restore` that copies keys."""
+    """`name` is the entry point. With a selection of keys, `restore` runs the operation `restore_keys`."""
 
     name: str
     # The guards that do not stop it.
@@ -141,7 +141,7 @@ class Operation(t.NamedTuple):
 
     @property
     def playbook(self) -> str:
-        return {"main": "deploy", "restore_keys": "restore"}.get(self.name, self.name)
+        return "deploy" if self.name == "main" else self.name
 
 
 # For an operation that changes nothing and stores no backup.

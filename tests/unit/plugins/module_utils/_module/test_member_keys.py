@@ -18,6 +18,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.diges
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys.selection import select_keys
 
 from tests.support.accepted_codes import all_codes_but
+from tests.support.kubernetes_objects import ENCRYPTED, LEASE, built_in, custom, lease
 from tests.unit.plugins.module_utils._formats.database_tree import DatabaseTree, put_record
 from tests.unit.plugins.module_utils._module.host_tasks import (
     ENDPOINTS,
@@ -53,6 +54,7 @@ class Store:
         self.cluster = cluster
         self.keys = {}
         self.leases = {}
+        self.transactions = []
         self.live_leases = {LIVE_LEASE}
         self.max_operations = 128
         cluster.revision = 10
@@ -77,6 +79,7 @@ class Store:
         if any(put["lease"] not in (0, *self.live_leases) for put in puts):
             raise EtcdError(errors.LEASE_NOT_FOUND, "lease not found")
         if puts:
+            self.transactions.append([put["key"] for put in puts])
             self.cluster.change("", "put", lambda: [self.put(**put) for put in puts])
         read = {operation["request_range"]["key"] for operation in operations if "request_range" in operation}
         return TxnResult(succeeded, self.cluster.revision, {key: self.keys[key] for key in read & self.keys.keys()})
@@ -302,3 +305,107 @@ def test_keys_from_the_controller_are_planned_and_kept_on_request(tmp_path, stor
     assert names(result)["create"] == ["/app/missing"]
     assert result.get("staged") == (str(staging) if keep_staged else None)
     assert staging.exists() is keep_staged
+
+
+NAMESPACE = b"/registry/namespaces/shop"
+DEFINITION = b"/registry/apiextensions.k8s.io/customresourcedefinitions/databases.example.com"
+DATABASE = b"/registry/example.com/databases/shop/orders"
+SECRET = b"/registry/secrets/shop/orders"
+POD = b"/registry/pods/shop/orders-0"
+
+
+def save(backup, values):
+    records = [put_record(revision, key, value) for revision, (key, value) in enumerate(values.items(), 2)]
+    backup.write_bytes(DatabaseTree({"key": records, "meta": []}).content)
+
+
+@pytest.mark.parametrize(
+    ("value", "count"), [(built_in("s", "d"), 1), (custom("s", "d"), 1), (ENCRYPTED, 1), (built_in("s"), 0), (b"{", 0)]
+)
+def test_objects_that_may_have_owners_are_returned_with_the_holders_of_the_lease(tmp_path, store, backup, value, count):
+    save(backup, {SECRET: value, LEASE: lease("first")})
+    store.put(LEASE, lease("second"))
+    owned = {"keys": {"count": 1, "names": [SECRET.decode()]}, "holder": "second", "source_holder": "first"}
+    assert plan(tmp_path, patterns=["*/shop/*"])["owned"] == [owned] * count
+
+
+def test_an_object_that_was_only_changed_is_in_no_danger(tmp_path, store, backup):
+    save(backup, {SECRET: ENCRYPTED})
+    store.put(SECRET, ENCRYPTED + b"newer")
+    assert plan(tmp_path, patterns=["*"], accept=["keys_differ"])["owned"] == []
+
+
+@pytest.mark.option("managers")
+@pytest.mark.parametrize(("managers", "holder"), [({b"/prod/".hex(): "first"}, "first"), ({}, "")])
+def test_the_controller_passes_on_the_prefix_of_the_api_server(tmp_path, store, backup, managers, holder):
+    save(backup, {b"/prod/secrets/shop/a": ENCRYPTED})
+    store.put(LEASE.replace(b"/registry", b"/prod"), lease("first"))
+    select_keys(str(backup), ["*"], str(staging_in(tmp_path)))
+    (owned,) = plan(tmp_path, path=None, managers=managers)["owned"]
+    assert (owned["holder"], owned["source_holder"]) == (holder, holder)
+
+
+@pytest.mark.parametrize("container", [NAMESPACE, DEFINITION])
+@pytest.mark.parametrize(
+    ("pattern", "accept", "code"),
+    [
+        ("*", [], "deletion_in_progress"),
+        ("*", ["keys_differ"], None),
+        ("*/orders", all_codes_but("deletion_in_progress"), "deletion_in_progress"),
+        ("*/orders", ["deletion_in_progress"], None),
+    ],
+)
+def test_a_marked_container_must_be_overwritten(tmp_path, store, backup, container, pattern, accept, code):
+    save(backup, {container: custom("c"), DATABASE: custom("d")})
+    store.put(container, custom("c", is_marked=True))
+    assert restore(tmp_path, patterns=[pattern], accept=accept) == code
+    assert (DATABASE in store.keys) == (code is None)
+
+
+def test_a_source_with_the_mark_on_the_namespace_is_refused(tmp_path, store, backup):
+    save(backup, {NAMESPACE: built_in("n", is_marked=True), SECRET: built_in("s")})
+    assert restore(tmp_path, patterns=["*"]) == "deletion_in_progress"
+
+
+def test_a_marked_object_and_a_missing_namespace_are_reported(tmp_path, store, backup):
+    save(backup, {SECRET: built_in("s")})
+    store.put(SECRET, built_in("s", is_marked=True))
+    planned = plan(tmp_path, patterns=["*"])
+    assert names(planned) == {"terminating": [SECRET.decode()]}
+    assert "shop" in planned.warnings
+
+
+def test_an_owner_is_in_one_transaction_with_its_older_and_younger_dependents(tmp_path, store, backup):
+    claim = b"/registry/persistentvolumeclaims/shop/data"
+    others = {b"/registry/configmaps/shop/%d" % number: built_in(f"c{number}") for number in range(125)}
+    younger = {DATABASE: custom("d"), claim: built_in("v"), POD: built_in("p", "s"), NAMESPACE: built_in("n")}
+    save(backup, {SECRET: built_in("s", "d"), **others, **younger})
+    restore(tmp_path, patterns=["*"])
+    assert store.transactions == [[NAMESPACE, claim, *others], [DATABASE, SECRET, POD]]
+
+
+def test_objects_that_own_each_other_are_restored(tmp_path, store, backup):
+    save(backup, {SECRET: built_in("s", "d"), DATABASE: custom("d", "s")})
+    restore(tmp_path, patterns=["*"])
+    assert {SECRET, DATABASE} <= store.keys.keys()
+
+
+@pytest.mark.parametrize(
+    ("key", "saved", "later", "outcomes"),
+    [
+        (SECRET, built_in("s"), None, ["object_lost"]),
+        (SECRET, built_in("s"), built_in("s", is_marked=True), ["object_lost"]),
+        (SECRET, built_in("s"), built_in("another"), ["object_lost"]),
+        (SECRET, built_in("s"), built_in("s", "a new owner"), []),
+        (SECRET, ENCRYPTED, None, ["object_lost"]),
+        (SECRET, ENCRYPTED, ENCRYPTED + b"newer", []),
+        (POD, built_in("p"), None, ["gone"]),
+        (b"/jobs/1", b"saved", None, ["gone"]),
+        (b"/jobs/1", b"saved", b"newer", []),
+    ],
+)
+def test_keys_that_are_gone_some_seconds_later_are_named(tmp_path, store, backup, key, saved, later, outcomes):
+    save(backup, {key: saved})
+    plan(tmp_path, patterns=["*"])
+    store.cluster.clock.sleep = lambda _seconds: store.put(key, later) if later else store.keys.pop(key)
+    assert names(write(tmp_path)) == {outcome: [key.decode()] for outcome in ("create", *outcomes)}

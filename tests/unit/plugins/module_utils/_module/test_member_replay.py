@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.quorum.etcd.plugins.action.member_replay import ActionModule
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.point_in_time import Backup, choose
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.key_writes import LoggedWrite, WriteReader
 from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_input import (
     append_checksum,
@@ -21,10 +22,12 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.datab
 )
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host import image_binary
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.digest import file_digest
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys import search as key_search
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.keys.outline import outline_of, save_outline
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import compaction, point_in_time
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.data_dir_copy import editing
 
+from tests.support.kubernetes_objects import LEASE, lease
 from tests.support.trees import read_tree
 from tests.unit.plugins.module_utils._formats.database_tree import put_record
 from tests.unit.plugins.module_utils._module.host_tasks import (
@@ -224,3 +227,22 @@ def test_backup_from_the_controller_is_replayed_and_stays_on_the_host(tmp_path, 
     action = fake_action(ActionModule, lambda **given: apply(tmp_path, **given), options, tmpdir=staging.parent)
     assert action.execute({})["staged"] == str(staging)
     assert result_in(tmp_path) == (3, 4)
+
+
+@pytest.mark.option("source_entry")
+@pytest.mark.parametrize(("source_entry", "collectors"), [(0, ["first", "second"]), (4, ["second"]), (6, [])])
+def test_search_finds_who_held_the_lease_during_later_deletions(tmp_path, monkeypatch, source_entry, collectors):
+    writes = [
+        (LEASE, lease("first")),
+        (b"/registry/secrets/shop/a", None),
+        (LEASE, lease("second")),
+        (b"/registry/secrets/shop/b", None),
+    ]
+
+    def reader(start, visit):
+        for entry, (key, value) in enumerate(writes, 3):
+            visit(LoggedWrite(entry, "", key, b"", value, is_update=True))
+        return WriteReader(start, lambda _write: None)
+
+    monkeypatch.setattr(key_search, "WriteReader", reader)
+    assert search(tmp_path, source_entry=source_entry)["found"]["collectors"] == collectors

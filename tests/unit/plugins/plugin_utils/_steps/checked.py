@@ -35,6 +35,8 @@ TOLERATED = {
         ("etcd_authentication", "etcd_role", "etcd_user"),
     ),
     "hosts.select_address": ("getent",),
+    # Another host has the WAL too.
+    "restore_keys.list_deletions": ("member_replay",),
     # Only a failed connection matters.
     "controller.check": ("ping",),
     # Data that cannot be compared is kept.

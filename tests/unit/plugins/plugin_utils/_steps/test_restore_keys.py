@@ -9,6 +9,7 @@ import pytest
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _plaintext
 from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import protections
 
+from tests.support.accepted_codes import all_codes_but
 from tests.support.module_results import PLANNED_WRITES, REPLAYED, error, refused
 from tests.unit.plugins.module_utils._core.role.data.test_deletions import commands_in
 from tests.unit.plugins.module_utils._core.role.data.test_key_restore import outcomes
@@ -40,7 +41,9 @@ def plan(run, found=None, **by_host):
 
 
 def write(planned, answer=None, **options):
-    state = selecting(**options).context(key_plan={"outcomes": planned, "file": FILE, "takes_backup": False})
+    state = selecting(**options).context(
+        key_plan={"outcomes": planned, "file": FILE, "takes_backup": False, "managers": {}}
+    )
     return play("restore_keys.write", state, member_keys=answer or {})
 
 
@@ -197,3 +200,53 @@ def test_an_interruption_keeps_its_code_and_counts_the_written_keys():
 def test_a_key_that_is_too_large_fails_the_run():
     step = write(outcomes(create=2), {"outcomes": outcomes(create=1, too_large=1)})
     assert (step.outcome, "/too_large/0" in step.result["msg"]) == ("verification_failed", True)
+
+
+@pytest.mark.parametrize(("outcome", "code"), [("object_lost", "verification_failed"), ("gone", "ok")])
+def test_only_a_lost_kubernetes_object_fails_the_run(outcome, code):
+    assert write(outcomes(create=2), {"outcomes": outcomes(create=2, **{outcome: 1})}).outcome == code
+
+
+def listing(answer=None, **options):
+    run = with_logs(with_backup(Run("restore_keys", restore_from=ON_HOST, restore_keys=[], **options), "h3"))
+    assert run.context().desired["read_only"]
+    return play(
+        "restore_keys.list_deletions", run.context(), member_replay=answer or replays(), member_backups=serving()
+    )
+
+
+@pytest.mark.parametrize(("until", "warnings"), [("", 0), ("14", 1)])
+def test_without_a_selection_the_deletions_are_only_listed(until, warnings):
+    step = listing(restore_until=until, forget="etcd")
+    assert (step.outcome, step.result["changed"], step.labels) == ("ok", False, ["member_replay searched"])
+    assert (len(commands_in(step.shown[0])), len(step.warnings)) == (1, warnings)
+
+
+def test_a_list_that_cannot_be_made_fails_the_run():
+    assert listing(GAP).outcome == "wal_incomplete"
+
+
+@pytest.mark.parametrize(
+    ("holder", "collectors", "accept", "expected"),
+    [
+        ("first", None, [], ("would_be_garbage_collected", 0)),
+        ("first", None, all_codes_but("would_be_garbage_collected"), ("would_be_garbage_collected", 0)),
+        ("first", None, ["would_be_garbage_collected"], ("ok", 1)),
+        ("second", ["second"], [], ("would_be_garbage_collected", 0)),
+        ("second", ["first"], [], ("ok", 0)),
+        ("second", [], [], ("ok", 1)),
+        ("second", ["", "first"], [], ("ok", 1)),
+        ("", None, [], ("ok", 1)),
+    ],
+)
+def test_owned_objects_need_another_collector_than_that_of_their_deletion(holder, collectors, accept, expected):
+    owned = {"keys": {"count": 1, "names": ["/registry/pods/a/b"]}, "holder": holder, "source_holder": "first"}
+    step = play(
+        "restore_keys.plan",
+        selecting("h3", restore_until="14", accept=accept).context(),
+        member_keys={"outcomes": outcomes(create=1), "owned": [owned]},
+        member_backups=serving(),
+        **{"member_replay searched": {"found": {"collectors": collectors or []}}},
+    )
+    assert (step.outcome, len(step.warnings)) == expected
+    assert ("member_replay searched" in step.labels) == (collectors is not None)

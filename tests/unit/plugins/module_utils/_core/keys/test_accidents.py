@@ -9,10 +9,13 @@ import itertools
 import random
 
 import pytest
-from ansible_collections.quorum.etcd.plugins.module_utils._core.keys import bursts
-from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.accidents import Accidents, SelectedWrites, Write
-from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.existing import KeySample
-from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.patterns import Pattern
+from ansible_collections.quorum.etcd.plugins.module_utils._core.keys import window
+from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.accidents import Accidents, SelectedWrites
+from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.existing import KeySample, Recent
+from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.patterns import Pattern, Selection
+from ansible_collections.quorum.etcd.plugins.module_utils._core.keys.writes import Write
+
+from tests.support.kubernetes_objects import LEASE
 
 NAMESPACE = "/registry/namespaces/shop"
 SHOP = [NAMESPACE, "/registry/*/shop/*"]
@@ -31,8 +34,9 @@ class Log:
         sample = KeySample(scale=scale)
         for key in keys:
             sample.put(key.encode())
+        selected = sorted(filter(Selection(options.get("selection", ())).matches, map(str.encode, keys)))
         self.entry = 100
-        self._accidents = Accidents(sample, **options)
+        self._accidents = Accidents(sample, selected=KeySample(selected), **options)
         self._numbers = itertools.count()
 
     def put(self, *keys, **fields):
@@ -51,8 +55,11 @@ class Log:
             self.put(f"{prefix}job{number}")
             self.delete(f"{prefix}job{number - backlog}")
 
+    def finish(self):
+        return self._accidents.finish()
+
     def groups(self):
-        return [(group["patterns"], group["key_count"], group["until"]) for group in self._accidents.notable()]
+        return [(group["patterns"], group["key_count"], group["until"]) for group in self.finish()[0]]
 
 
 def named(template, count):
@@ -130,7 +137,8 @@ def test_a_burst_is_separated_from_slow_deletions_with_the_same_prefix(earlier):
 
 
 @pytest.mark.parametrize("routine", [0, 480, 995])
-def test_an_accident_is_one_group_wherever_a_window_ends(routine):
+def test_an_accident_is_one_group_wherever_a_window_ends(routine, monkeypatch):
+    monkeypatch.setattr(window, "_MAX_DELETIONS", 1000)
     keys = named("/app/{}", 2500)
     log = Log(keys)
     log.work("/app/", routine)
@@ -197,8 +205,10 @@ def test_one_old_key_ranks_above_routine_pairs_and_is_selected_exactly():
 def test_a_selection_finds_a_small_group_among_larger_ones():
     keys = [f"/{prefix}/{number}" for prefix in range(9) for number in range(20)]
     log = Log(["/config/a", "/other", *keys], selection=["/config/*", "/0/7"])
-    log.delete("/config/a", "/other", *keys)
-    assert log.groups() == [(["/0/*"], 20, 102), (["/config/a"], 1, 100)]
+    for command in (["/config/a"], ["/other"], keys[:20], keys[20:]):
+        log.delete(*command)
+        log.entry += 100
+    assert log.groups() == [(["/0/*"], 20, 302), (["/config/a"], 1, 100)]
 
 
 def test_a_range_counts_again_only_for_another_user_who_may_have_had_the_permission():
@@ -222,7 +232,7 @@ def test_a_series_of_prefixes_is_one_group_but_a_regular_job_does_not_fill_the_l
     for _run in range(12):
         log.put(*named("/app/cache/{}", 30))
         log.delete("/app/cache/", end="/app/cache0")
-    assert [group[:2] for group in log.groups()] == [*[(["/app/cache/*"], 30)] * 3, (["/users/*"], 20)]
+    assert [group[:2] for group in log.groups()] == [(["/users/*"], 20), *[(["/app/cache/*"], 30)] * 3]
 
 
 def delete_namespace(log, is_terminating=True, keys=(NAMESPACE, *CONTENTS)):
@@ -246,7 +256,7 @@ def test_a_namespace_is_one_group_that_stops_before_its_mark(is_encrypted, betwe
     if between == "nothing":
         log.entry += 100
     elif between == "update":
-        log.put(CONTENTS[0], is_update=True)
+        log.put(CONTENTS[3], is_update=True)
     else:
         log.delete(CONTENTS[0])
         log.put(CONTENTS[0])
@@ -301,16 +311,15 @@ def test_the_estimate_for_many_keys_is_close_and_the_sample_is_bounded():
     for number in range(50_000):
         keys.put(b"/%d/%d" % (number % 2, number))
     assert len(keys.keys) <= 20_000
-    assert keys.delete(b"/1/", b"/10") == pytest.approx(25_000, rel=0.05)
+    assert len(keys.delete(b"/1/", b"/10")) * keys.scale == pytest.approx(25_000, rel=0.05)
 
 
-def test_a_group_survives_more_scopes_than_are_kept_open(monkeypatch):
-    monkeypatch.setattr(bursts, "_MAX_BUFFERED", 100)
-    accident = named("/app/{}", 20)
-    routine = named("/{}/key", 1200)
-    log = Log(accident + routine)
-    log.delete(*accident, *routine)
-    assert log.groups()[0] == (["/app/*"], 20, 100)
+def test_a_script_that_empties_the_cluster_is_one_group(monkeypatch):
+    monkeypatch.setattr(window, "_MAX_DELETIONS", 1000)
+    keys = named("/app/{}", 20) + named("/{}/key", 1200)
+    log = Log(keys)
+    log.delete(*keys)
+    assert log.groups() == [(["*"], 1220, 100)]
 
 
 def test_the_first_and_the_last_writes_to_the_selected_keys_are_listed():
@@ -322,3 +331,107 @@ def test_the_first_and_the_last_writes_to_the_selected_keys_are_listed():
     shown = selected.shown()
     assert (selected.count, [write["index"] for write in shown]) == (51, [*range(10), *range(41, 51)])
     assert shown[-1] == {"index": 50, "action": "delete", "user": r"\x1b", "target": "prefix /"}
+
+
+def test_a_selection_lists_no_group_that_only_shares_its_prefix():
+    keys = named("/app/{}", 30) + named("/users/{}/name", 5)
+    log = Log(["/app/kept", *keys], selection=["/app/kept", "/users/*/mail"])
+    log.delete(*keys[:30])
+    log.delete("/users/", end="/users0")
+    assert log.groups() == []
+
+
+def test_a_selection_finds_its_key_in_a_range_even_outside_the_sample():
+    log = Log(["/app/a"], scale=2**20, selection=["/app/a"])
+    log.delete("/app/", end="/app0")
+    assert log.groups() == [(["/app/*"], 0, 100)]
+
+
+@pytest.mark.parametrize("count", [1, 40])
+def test_a_slow_job_is_no_part_of_an_accident(count):
+    sessions = named("/sessions/{}", 40)
+    orders = named("/orders/{}", count)
+    log = Log(sessions + orders, selection=["/orders/*"])
+    for session in sessions:
+        log.delete(session)
+        if session == sessions[20]:
+            until = log.entry
+            log.delete(*orders)
+        log.entry += 15
+    assert [group[1:] for group in log.groups()] == [(count, until)]
+
+
+def test_a_write_during_the_accident_is_reported():
+    keys = named("/app/{}", 20)
+    log = Log(keys)
+    log.delete(*keys[:10])
+    log.put(keys[15])
+    log.delete(*keys[10:])
+    (group,), _hidden = log.finish()
+    assert group["newer"] == {"count": 1, "names": [keys[15]]}
+
+
+def wait(log, seconds, entries_per_second=1):
+    """Another Kubernetes cluster renews its lease too, which must not speed up the clock."""
+    for _renewal in range(seconds // 2):
+        log.put(LEASE.decode(), LEASE.decode().replace("/registry", "/other"), is_update=True, is_terminating=False)
+        log.entry += 2 * entries_per_second
+
+
+@pytest.mark.parametrize("entries_per_second", [1, 1000])
+@pytest.mark.parametrize(("seconds", "count"), [(4, 1), (10, 2)])
+def test_time_and_not_load_separates_kubernetes_commands(seconds, count, entries_per_second):
+    log = Log(CONTENTS, roots=[b"/other/"])
+    wait(log, 2)
+    log.delete(CONTENTS[0])
+    wait(log, seconds, entries_per_second)
+    log.delete(CONTENTS[1])
+    assert len(log.groups()) == count
+
+
+def test_a_volume_follows_its_claim_after_the_grace_period_but_another_namespace_does_not():
+    claim = "/registry/persistentvolumeclaims/shop/data"
+    volume = "/registry/persistentvolumes/data"
+    unrelated = "/registry/secrets/ci/token"
+    log = Log([claim, volume, unrelated])
+    log.put(claim, is_update=True, is_terminating=True)
+    wait(log, 16)
+    log.delete(unrelated)
+    wait(log, 16)
+    log.delete(claim, volume)
+    assert sorted(group[0] for group in log.groups()) == [[claim, volume], [unrelated]]
+
+
+def test_a_slow_series_of_pods_is_no_consequence():
+    pods = named("/registry/pods/shop/{}", 12)
+    log = Log([CONTENTS[3], *pods])
+    log.delete(CONTENTS[3])
+    for pod in pods:
+        log.delete(pod)
+        wait(log, 8)
+    assert log.groups()[0] == ([CONTENTS[3]], 1, 100)
+
+
+def test_an_object_that_is_gone_is_not_pending():
+    log = Log(CONTENTS)
+    log.delete(CONTENTS[0])
+    log.put(*CONTENTS[:3], is_update=True, is_terminating=True)
+    log.delete("/registry/services/", end="/registry/services0")
+    assert [key for group in log.finish()[0] for key in group["pending"]["names"]] == [CONTENTS[2]]
+
+
+def test_an_old_update_of_an_encrypted_namespace_is_not_its_mark():
+    log = Log([NAMESPACE, *CONTENTS])
+    log.put(NAMESPACE, is_update=True)
+    wait(log, 100)
+    log.delete(CONTENTS[0])
+    wait(log, 100)
+    until = delete_namespace(log, None)
+    assert log.groups()[0] == (SHOP, 23, until)
+
+
+def test_only_the_keys_that_were_stored_last_are_remembered():
+    recent = Recent(limit=2)
+    for key in "abac":
+        recent.store(key, 1)
+    assert list(recent.items) == ["a", "c"]

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.quorum.etcd.plugins.module_utils._core.config.environment import environment_of
-from ansible_collections.quorum.etcd.plugins.module_utils._core.options import converters, parser
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options import converters, misspellings, parser
 
 URL = "https://10.0.0.1:2380"
 
@@ -126,23 +126,23 @@ def test_a_variable_is_read_with_the_values_parsed_before_it():
 
 @pytest.mark.parametrize("name", ["etcd_cluster_datadir", "ETCD_CLUSTER_DATA_DIR", "etcd_cluster_data-dir"])
 def test_a_near_miss_names_the_variable(name):
-    (warning,) = parser.unknown_variables([name])
+    (warning,) = misspellings.unknown_variables([name])
     assert "etcd_cluster_data_dir" in warning
 
 
 @pytest.mark.parametrize("name", ["etcd_cluster_password", "etcd_cluster_backup_cron"])
 def test_every_unknown_variable_with_the_prefix_gets_a_warning(name):
-    assert [one.split()[0] for one in parser.unknown_variables([name])] == [name]
+    assert [one.split()[0] for one in misspellings.unknown_variables([name])] == [name]
 
 
 def test_unrelated_variables_get_no_warning_but_stray_extra_vars_do():
     assert (
-        parser.unknown_variables(
+        misspellings.unknown_variables(
             [*parser.TYPES, "etcd_cluster__names", "etcd_cluster_setup", "etcd_cluster_diagnosis", "a"]
         )
         == []
     )
-    assert len(parser.unknown_variables(["_raw_params"])) == 1
+    assert len(misspellings.unknown_variables(["_raw_params"])) == 1
 
 
 def test_numbered_restores_are_distinct():

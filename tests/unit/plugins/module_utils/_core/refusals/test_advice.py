@@ -33,7 +33,7 @@ OPTIONS = set(re.findall(r"(?m)^  (\w+):$", DOCUMENTATION))
 ROLE_ONLY = re.compile(
     r"_core/(role|options|config|discovery|service|tls)/|_operations/(service|tls|clients)/|/member_\w+\.py"
     r"|client_files|ca_files|_module/release_archive|image_binary|job_status|health/unattended"
-    r"|diagnosis/(certificates|manual|outage|rejoin|repairs)|backup/point_in_time|keys/restore"
+    r"|diagnosis/(certificates|manual|outage|rejoin|repairs)|backup/point_in_time|keys/(restore|kubernetes/collector)"
 )
 # Code that validates a module's options, or that the role never reaches.
 MODULE_ONLY = re.compile(

@@ -50,7 +50,7 @@ def test_the_last_version_of_each_selected_key_is_saved_in_the_order_of_creation
     keys = [b"/%d/%d" % (number % 3, number) for number in range(40)]
     history = [(draw.choice(keys), draw.choice([None, b"", b"%d" % number])) for number in range(200)]
     existing = write_database(tmp_path / "db", history)
-    warnings = select_keys(str(tmp_path / "db"), ["/0/*", "/1/*", "/1*", "/missing"], str(tmp_path / "keys"))
+    warnings, _managers = select_keys(str(tmp_path / "db"), ["/0/*", "/1/*", "/1*", "/missing"], str(tmp_path / "keys"))
     with (tmp_path / "keys").open("rb") as file:
         assert list(spool.read_records(file)) == [record for record in existing if not record.key.startswith(b"/2")]
     assert len(warnings) == 1
@@ -77,8 +77,9 @@ def test_the_outline_has_the_marked_namespaces_and_survives_its_transfer(tmp_pat
     gone = b"/prod/namespaces/gone"
     marked = b"/prod/namespaces/shop"
     write_database(tmp_path / "db", [(gone, MARKED), (gone, None), (marked, MARKED), (b"\xff", b"\0")])
-    outline = outline_of(str(tmp_path / "db"))
+    outline = outline_of(str(tmp_path / "db"), ["/prod/*"])
     save_outline(outline, str(tmp_path / "outline"))
     loaded = load_outline(str(tmp_path / "outline"))
-    assert (loaded.marked, loaded.roots, loaded.keys.keys) == ([marked], [b"/prod/", b"/registry/"], [marked, b"\xff"])
+    assert (loaded.marked, loaded.selected.keys, loaded.keys.keys) == ([marked], [marked], [marked, b"\xff"])
+    assert sorted(map(bytes.fromhex, loaded.managers)) == [b"/prod/", b"/registry/"]
     assert loaded.ending == outline.ending

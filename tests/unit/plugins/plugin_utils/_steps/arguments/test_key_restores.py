@@ -40,6 +40,7 @@ def test_search_gets_the_selection_and_the_end_of_the_wal(holder, host, source):
         "suffix": "-kept",
         "last_index": 14,
         "committed": 20,
+        "source_entry": 14,
         "patterns": PATTERNS,
     }
 
@@ -72,7 +73,7 @@ def test_static_pod_replays_with_its_image():
 @pytest.mark.parametrize(
     ("holder", "until", "host", "source"),
     [
-        ("", "", "h1", {"src": ANY}),
+        ("", "", "h1", {"src": ANY, "managers": {b"/registry/".hex(): ""}}),
         ("", "14", "h1", {"path": REPLAYED, "patterns": PATTERNS}),
         ("h3", "", "h3", {"path": ON_HOST, "patterns": PATTERNS, "sha256": SHA256}),
         ("h3", "14", "h3", {"path": REPLAYED, "patterns": PATTERNS}),
@@ -95,12 +96,15 @@ def test_keys_are_planned_with_the_credentials_and_the_quota_of_the_writing_host
 @pytest.mark.parametrize(("takes_backup", "limit"), [(True, {"backup_revision": 77}), (False, {})])
 def test_writes_are_limited_to_the_values_in_the_backup_of_this_run(takes_backup, limit):
     file = {"host": "h3", "path": PLANNED_WRITES, "is_temporary": True}
-    planned = {"outcomes": outcomes(overwrite=1), "file": file, "takes_backup": takes_backup}
-    state = cluster("restore_keys").context("h2", key_plan=planned, backup_run={"snapshot": {"revision": 77}})
+    planned = {"outcomes": outcomes(overwrite=1), "file": file, "takes_backup": takes_backup, "managers": {"2f": "cp1"}}
+    state = cluster("restore_keys", **SELECTION).context(
+        "h2", key_plan=planned, backup_run={"snapshot": {"revision": 77}}
+    )
     assert arguments(record("restore_keys.write", state), "member_keys", "h3") == {
         **connection("h3"),
         **limit,
         "state": "written",
         "path": PLANNED_WRITES,
+        "managers": {"2f": "cp1"},
         "wait_timeout": 91,
     }

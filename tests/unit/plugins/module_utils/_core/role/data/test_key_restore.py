@@ -82,7 +82,7 @@ def test_the_summary_counts_the_written_keys_instead_of_the_planned_ones():
 @pytest.mark.parametrize(
     ("stage", "outcome"),
     [
-        *(("planned", outcome) for outcome in ("different", "lease_gone")),
+        *(("planned", outcome) for outcome in ("different", "terminating", "lease_gone")),
         *(("written", outcome) for outcome in ("lease_gone", "changed_since_plan", "changed_again")),
     ],
 )
@@ -104,3 +104,12 @@ def test_retention_cannot_delete_the_source():
     )
     for name in ("keep", "keep_days"):
         assert keys[name] == whole[name] != backup[name]
+
+
+def test_the_summary_names_ten_keys_that_are_gone_again():
+    assert "/gone/9" in str(summarized(copying(written=outcomes(create=20, gone=12)).context()))
+
+
+def test_a_list_ends_with_the_variable_that_it_lacks():
+    (note,) = preview_notes(copying(restore_keys=[]).context())
+    assert "etcd_cluster_restore_keys" in note

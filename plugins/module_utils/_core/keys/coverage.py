@@ -1,0 +1,65 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Chooses a few patterns that select many deleted keys."""
+
+from __future__ import annotations
+
+import typing as t
+from collections import defaultdict
+
+from .patterns import covering_prefix, escaped
+from .writes import Deletion
+
+# A prefix replaces more patterns than these: for its own keys, for all keys below it, and if it has no wider prefix.
+_MAX_KEYS = 3
+_MAX_BELOW_PREFIX = 8
+_MAX_BELOW_WIDEST = 50
+
+
+class Target(t.NamedTuple):
+    """A pattern, and the prefixes that may replace it, the longest first."""
+
+    pattern: str
+    prefixes: tuple[bytes, ...] = ()
+
+
+def prefix_pattern(prefix: bytes) -> str:
+    return f"{escaped(prefix)}*"
+
+
+def target_of(deletion: Deletion) -> Target:
+    if deletion.range_end:
+        return Target(prefix_pattern(covering_prefix(deletion.key, deletion.range_end)), deletion.prefixes)
+    return Target(escaped(deletion.key), deletion.prefixes)
+
+
+def cover(targets: t.Iterable[Target]) -> tuple[Target, ...]:
+    """Replaces the targets with their prefix wherever there are too many to name."""
+    chosen = {target.pattern: target for target in targets}
+    below: dict[bytes, list[Target]] = defaultdict(list)
+    for target in chosen.values():
+        for prefix in target.prefixes:
+            below[prefix].append(target)
+
+    for prefix in sorted(below, key=len, reverse=True):
+        remaining = [target for target in below[prefix] if target.pattern in chosen]
+        pattern = prefix_pattern(prefix)
+        parents = tuple(parent for parent in below[prefix][0].prefixes if len(parent) < len(prefix))
+        if pattern not in chosen and not _are_too_many(remaining, prefix, is_widest=not parents):
+            continue
+        for target in remaining:
+            chosen.pop(target.pattern, None)
+        chosen[pattern] = Target(pattern, parents)
+        for parent in parents:
+            below[parent].append(chosen[pattern])
+    return tuple(chosen.values())
+
+
+def _are_too_many(targets: list[Target], prefix: bytes, is_widest: bool) -> bool:
+    own_keys = [target for target in targets if target.prefixes[0] == prefix and not target.pattern.endswith("*")]
+    if prefix and len(own_keys) > _MAX_KEYS:
+        return True
+    return len(targets) > (_MAX_BELOW_WIDEST if is_widest else _MAX_BELOW_PREFIX)

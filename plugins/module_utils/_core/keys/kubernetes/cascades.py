@@ -1,0 +1,173 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Divides the deletions of Kubernetes objects into commands, each with what the controllers deleted because of it.
+
+Users do not matter here, because the requests of one command pass through several API servers.
+"""
+
+from __future__ import annotations
+
+import typing as t
+from collections import defaultdict
+
+from .. import bursts, commands
+from ..bursts import NEAR, SERIES, Burst
+from ..coverage import Target, cover, target_of
+from ..groups import UNREMARKABLE, Group, summarize
+from ..patterns import printable
+from ..writes import Deletion, Mark
+from .clock import SECOND
+from .layout import CLAIMS, NAMESPACES, Layout, ObjectKey
+
+_MAX_PAUSE = 10 * SECOND
+# Finalizers and grace periods delay a cascade. After this time, a deletion is more likely another command.
+_MAX_FINALIZATION = 120 * SECOND
+# Where the deletion of a resource causes others outside its namespace.
+_CONSEQUENCES = {
+    CLAIMS: (b"persistentvolumes/", b"volumeattachments/"),
+    b"services/specs/": (b"ipaddresses/",),
+    b"minions/": (b"kube-node-lease",),
+}
+
+
+class _Cascade:
+    """A command, with the places and the time in which it may cause further deletions."""
+
+    def __init__(self, burst: Burst, layout: Layout) -> None:
+        self.burst = burst
+        self.deadline = max(map(_finalization_end, burst.deletions)) + NEAR
+        objects = [layout.parts(deletion.key) for deletion in burst.deletions]
+        self.is_derived = all(parts.is_derived for parts in objects)
+        self._places = {parts.namespace or parts.resource for parts in objects}
+        self._affected = {place for parts in objects for place in _affected_places(parts)}
+
+    def explains(self, cascade: _Cascade) -> bool:
+        if not cascade._places <= self._affected:
+            return False
+        if cascade.burst.end > self.deadline + len(cascade.burst.deletions) * SECOND:
+            # The garbage collector is faster than that.
+            return False
+        if cascade.is_derived and cascade.burst.begun > self.burst.begun:
+            # Controllers replace such objects until their owners are gone too. The replacements need not return.
+            return True
+        return self.burst.coexisted_with(cascade.burst)
+
+    def absorb(self, cascade: _Cascade) -> None:
+        self.burst.absorb(cascade.burst)
+        if not cascade.is_derived:
+            self.deadline = max(self.deadline, cascade.deadline)
+            self._affected |= cascade._affected
+
+
+class Cascades:
+    def __init__(self, layout: Layout) -> None:
+        self._layout = layout
+
+    def divide(self, deletions: list[Deletion]) -> list[Burst]:
+        """Puts each deletion into one burst."""
+        routine = []
+        derived = []
+        primary = []
+        for burst in self._bursts(deletions):
+            if burst.is_routine:
+                routine.append(burst)
+            elif self._is_derived(burst):
+                derived.append(burst)
+            else:
+                primary.append(burst)
+        cascades = _join_consequences([_Cascade(burst, self._layout) for burst in commands.join(primary) + derived])
+        unexplained = commands.join([cascade.burst for cascade in cascades if cascade.is_derived])
+        return routine + unexplained + [cascade.burst for cascade in cascades if not cascade.is_derived]
+
+    def summarize(self, burst: Burst) -> Group:
+        """Returns the group, with the patterns of each deleted container instead of those of its objects."""
+        group = summarize(burst)
+        causes = filter(None, map(_cause, burst.deletions))
+        containers = {cause.key: self._layout.parts(cause.key) for cause in causes}
+        targets = [Target(pattern) for parts in containers.values() for pattern in self._layout.patterns(parts)]
+        namespaces = set()
+        for deletion in burst.deletions:
+            parts = self._layout.parts(deletion.key)
+            if parts.namespace and not parts.is_derived:
+                namespaces.add(parts.namespace)
+            if containers.keys().isdisjoint(parts.containers):
+                targets.append(target_of(deletion))
+
+        score = group.score
+        if containers:
+            # It is notable even if it was almost empty.
+            score = group.key_count + SERIES
+        elif self._is_derived(burst):
+            score *= UNREMARKABLE
+        deleted_namespaces = [parts.name for parts in containers.values() if parts.resource == NAMESPACES]
+        return group._replace(
+            targets=cover(targets),
+            score=score,
+            labels=tuple(parts.label for parts in containers.values()),
+            namespaces=frozenset(map(printable, namespaces)),
+            deleted_namespaces=frozenset(map(printable, deleted_namespaces)),
+        )
+
+    def _bursts(self, deletions: list[Deletion]) -> t.Iterator[Burst]:
+        """Yields a burst for each deleted container, and the bursts of each other resource in each namespace."""
+        by_cause = defaultdict(list)
+        by_prefix = defaultdict(list)
+        for deletion in deletions:
+            cause = _cause(deletion)
+            if cause is None:
+                by_prefix[deletion.prefixes[0]].append(deletion)
+            elif self._layout.parts(deletion.key).is_derived:
+                # An earlier part of the same command may have caused its creation.
+                by_cause[cause].append(deletion._replace(created=0, written=0).begun_by(cause))
+            else:
+                by_cause[cause].append(deletion.begun_by(cause))
+        yield from map(Burst, by_cause.values())
+        for similar in by_prefix.values():
+            yield from bursts.divide(similar, _MAX_PAUSE)
+
+    def _is_derived(self, burst: Burst) -> bool:
+        return all(self._layout.parts(deletion.key).is_derived for deletion in burst.deletions)
+
+
+def _join_consequences(cascades: list[_Cascade]) -> list[_Cascade]:
+    """Adds each cascade to the latest running one that explains it, and returns those that remain."""
+    remaining = []
+    running: list[_Cascade] = []
+    for cascade in sorted(cascades, key=_order):
+        start = cascade.burst.start
+        # `_order` delays some cascades by NEAR.
+        running = [earlier for earlier in running if start <= earlier.deadline + NEAR]
+        causes = [earlier for earlier in running if start <= earlier.deadline and earlier.explains(cascade)]
+        if causes:
+            causes[-1].absorb(cascade)
+            continue
+        remaining.append(cascade)
+        if not cascade.is_derived:
+            running.append(cascade)
+    return remaining
+
+
+def _order(cascade: _Cascade) -> tuple[float, bool]:
+    """Sorts derived objects after a command that begins just after them: `kubectl delete all` deletes Pods first."""
+    if cascade.is_derived:
+        return cascade.burst.start + NEAR, True
+    return cascade.burst.start, False
+
+
+def _cause(deletion: Deletion) -> Mark | None:
+    if deletion.cause and deletion.cause.is_certain:
+        return deletion.cause
+    return None
+
+
+def _finalization_end(deletion: Deletion) -> float:
+    if deletion.is_pending:
+        return deletion.time
+    return min(deletion.removal_time, deletion.time + _MAX_FINALIZATION)
+
+
+def _affected_places(parts: ObjectKey) -> tuple[bytes, ...]:
+    return (parts.namespace, *_CONSEQUENCES.get(parts.resource, ()))

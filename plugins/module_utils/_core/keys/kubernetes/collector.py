@@ -1,0 +1,137 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Whether Kubernetes would delete restored objects again.
+
+The garbage collector in kube-controller-manager remembers the UIDs of deleted owners until its process ends, and
+deletes their dependents without asking the API server (`absentOwnerCache` in pkg/controller/garbagecollector). Each
+process holds the manager's lease under a new identity.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...records.keys import OwnedData
+from ...refusals import refusal as codes
+from ...refusals import terms
+from ...refusals.advice import advise, in_order
+from ...refusals.refusal import Refusal
+from ..existing import Recent
+from ..patterns import Selection, escaped, printable
+from ..restore import listed
+from ..writes import Write
+from .layout import Layout, ObjectKey
+
+UNKNOWN = ""
+_RESTART = (
+    "Restart the active kube-controller-manager. With kubeadm, run `crictl stop $(crictl ps -q --name "
+    "kube-controller-manager)` on its host; deleting its Pod does not restart it. Otherwise restart its service."
+)
+_WAIT = "Wait until `kubectl -n kube-system get lease kube-controller-manager` shows a new holder, and run this again."
+PREPARATION = (
+    "Before you restore Kubernetes objects that have owners, restart kube-controller-manager. Otherwise its garbage "
+    "collector deletes them again."
+)
+AFTER_LOSS = (
+    "Restore the owners of these objects too, from an entry before any of them was marked for deletion, and pause any "
+    f"tool that deletes or creates them. Delete an object that has replaced one. {_RESTART} {_WAIT}"
+)
+
+
+class Collectors:
+    """Notes who held the lease while the selected keys of the source were deleted. `holders` is by root."""
+
+    def __init__(self, holders: t.Mapping[bytes, str], selection: Selection, source_entry: int) -> None:
+        self.holders = dict(holders)
+        self.found: set[str] = set()
+        self._layout = Layout(holders)
+        self._selection = selection
+        self._source_entry = source_entry
+        self._is_in_source: Recent[bytes, bool] = Recent()
+
+    def add(self, write: Write) -> None:
+        if write.entry <= self._source_entry or not self._selection.may_overlap(write.key, write.range_end):
+            return
+        is_creation = write.is_put and not write.is_update
+        is_in_source = self._is_in_source.items.get(write.key, not is_creation)
+        self._is_in_source.store(write.key, is_in_source)
+        if not is_in_source or (write.is_put and not write.is_terminating):
+            return
+        parts = self._layout.parse(write.key)
+        if write.range_end or parts is None:
+            self.found.update(filter(None, self.holders.values()))
+        elif not (parts.is_derived and self.found):
+            # Routine deletions of derived objects continue after any restart.
+            self.found.add(self.holders.get(parts.root, UNKNOWN))
+
+
+def needs_collectors(owned: OwnedData) -> bool:
+    """Returns whether the holder has changed since the source, which may have been before the deletion."""
+    return owned["holder"] not in (UNKNOWN, owned["source_holder"])
+
+
+def review(
+    owned: t.Sequence[OwnedData], collectors: t.Collection[str], accept: t.Container[str]
+) -> Refusal | list[str]:
+    """Refuses if the process that saw the deletion holds the lease. Returns warnings unless another one is proven."""
+    warnings = []
+    for objects in owned:
+        holder = objects["holder"]
+        if holder != UNKNOWN and holder in (objects["source_holder"], *collectors):
+            refusal = _not_restarted(objects)
+            if not refusal.is_accepted(accept):
+                return refusal
+            warnings.append(f"Accepted {refusal.code}: {refusal.message}.")
+        elif not collectors or UNKNOWN in (holder, *collectors):
+            warnings.append(
+                f"{listed(objects['keys'])} may have owners, and it is unknown whether kube-controller-manager has "
+                "restarted since the deletion. If it has not, its garbage collector may delete them again. In that "
+                "case, restart it and run this again."
+            )
+    return warnings
+
+
+def _not_restarted(owned: OwnedData) -> Refusal:
+    return Refusal(
+        codes.WOULD_BE_GARBAGE_COLLECTED,
+        f"{listed(owned['keys'])} may have owners, and kube-controller-manager has not restarted since the deletion: "
+        f"{printable(owned['holder'].encode())} still holds its lease. Its garbage collector remembers deleted "
+        "owners, and would delete their dependents again",
+        in_order(
+            f"{_RESTART} {_WAIT}",
+            advise(
+                "Only if it is stopped, or no owner was deleted, use {}.",
+                terms.accept(codes.WOULD_BE_GARBAGE_COLLECTED),
+            ),
+        ),
+    )
+
+
+def still_terminating(key: bytes, container: ObjectKey, is_selected: bool) -> Refusal:
+    """Returns the refusal for a container that the plan would leave marked for deletion."""
+    selection = "" if is_selected else f"add {escaped(key)} to etcd_cluster_restore_keys, and "
+    return Refusal(
+        codes.DELETION_IN_PROGRESS,
+        f"the {container.label} is marked for deletion, so Kubernetes would delete its restored objects again",
+        advise(
+            "Wait until it is gone. If it is stuck on finalizers, leave those in place. Instead, {}use {}, which "
+            "overwrites the marked objects and any other selected key that has changed.",
+            selection,
+            terms.accept(codes.KEYS_DIFFER),
+        ),
+    )
+
+
+def terminating_in_source(container: ObjectKey) -> Refusal:
+    return Refusal(
+        codes.DELETION_IN_PROGRESS,
+        f"the source has the {container.label} as marked for deletion, so Kubernetes would delete it again",
+        'Use the "Stop at" entry of its deletion or an older backup, or leave it out of the selection.',
+    )
+
+
+def missing_namespace(container: ObjectKey) -> str:
+    return f"The {container.label} does not exist and is not selected. Restore it too, or its objects will not work."

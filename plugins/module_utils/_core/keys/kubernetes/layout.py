@@ -1,0 +1,140 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Kubernetes' key layout.
+
+An object is at ROOT/RESOURCE/NAMESPACE/NAME, or at ROOT/RESOURCE/NAME. RESOURCE has two parts for Services and for
+custom resources. Namespaces and CustomResourceDefinitions are containers: their deletion removes the objects in them.
+"""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from ..existing import Recent
+from ..patterns import escaped, printable
+
+NAMESPACES = b"namespaces/"
+DEFINITIONS = b"apiextensions.k8s.io/customresourcedefinitions/"
+CLAIMS = b"persistentvolumeclaims/"
+# Below a root. The active kube-controller-manager renews it every two seconds.
+MANAGER_LEASE = b"leases/kube-system/kube-controller-manager"
+
+# Controllers create, replace and delete these as a matter of routine.
+_DERIVED_RESOURCES = frozenset(
+    (
+        b"certificatesigningrequests/",
+        b"controllerrevisions/",
+        b"endpointslices/",
+        b"events/",
+        b"ipaddresses/",
+        b"jobs/",
+        b"leases/",
+        b"masterleases/",
+        b"pods/",
+        b"replicasets/",
+        b"services/endpoints/",
+        b"volumeattachments/",
+    )
+)
+_DERIVED_OBJECTS = ((b"serviceaccounts/", b"default"), (b"configmaps/", b"kube-root-ca.crt"))
+_DEFAULT_ROOT = b"/registry/"
+_NAMESPACE_KEY = re.compile(rb"(.*/)namespaces/[a-z0-9-]+")
+_OBJECT = re.compile(rb"((?:services/|[^/.]*\.[^/]*/)?[^/]+/)(?:([^/]+)/)?([^/]+)")
+_MAX_ROOTS = 100
+
+
+class ObjectKey(t.NamedTuple):
+    """The parts of a key. `root` and `resource` end with a slash, and `namespace` may be empty."""
+
+    root: bytes
+    resource: bytes
+    namespace: bytes
+    name: bytes
+
+    @property
+    def is_container(self) -> bool:
+        return self.resource in (NAMESPACES, DEFINITIONS) and not self.namespace
+
+    @property
+    def is_derived(self) -> bool:
+        """Whether a controller usually manages the object."""
+        return self.resource in _DERIVED_RESOURCES or (self.resource, self.name) in _DERIVED_OBJECTS
+
+    @property
+    def prefixes(self) -> tuple[bytes, ...]:
+        """The prefixes of the resource in this namespace, and in all namespaces."""
+        everywhere = self.root + self.resource
+        if not self.namespace:
+            return (everywhere,)
+        return everywhere + self.namespace + b"/", everywhere
+
+    @property
+    def containers(self) -> list[bytes]:
+        """The keys of the containers whose deletion would remove the object, including its own."""
+        if self.is_container:
+            return [self.root + self.resource + self.name]
+        keys = []
+        if self.namespace:
+            keys.append(self.root + NAMESPACES + self.namespace)
+        group, _slash, plural = self.resource[:-1].partition(b"/")
+        if b"." in group:
+            keys.append(self.root + DEFINITIONS + plural + b"." + group)
+        return keys
+
+    @property
+    def label(self) -> str:
+        """The kind and the name of a container."""
+        kind = "namespace" if self.resource == NAMESPACES else "CustomResourceDefinition"
+        return f"{kind} {printable(self.name)}"
+
+
+def may_be_container(key: bytes) -> bool:
+    return NAMESPACES in key or DEFINITIONS in key
+
+
+class Layout:
+    """Learns the API servers' `--etcd-prefix` and the resources from the keys."""
+
+    def __init__(self, roots: t.Iterable[bytes] = ()) -> None:
+        self.roots = {_DEFAULT_ROOT, *roots}
+        self._resources: Recent[tuple[bytes, bytes], None] = Recent()
+
+    def add_object(self, key: bytes) -> None:
+        """Learns the root from a key whose value is a Kubernetes object, if that is a namespace."""
+        match = NAMESPACES in key and _NAMESPACE_KEY.fullmatch(key)
+        if match and len(self.roots) < _MAX_ROOTS and not self._root_of(key):
+            self.roots.add(match[1])
+
+    def parse(self, key: bytes) -> ObjectKey | None:
+        """Returns the parts of an object's key, or None for another key."""
+        root = self._root_of(key)
+        match = root and _OBJECT.fullmatch(key, len(root))
+        if not match:
+            return None
+        self._resources.store((root, match[1]), None)
+        return ObjectKey(root, match[1], match[2] or b"", match[3])
+
+    def parts(self, key: bytes) -> ObjectKey:
+        """Returns the parts of a key that is known to be that of an object."""
+        return t.cast(ObjectKey, self.parse(key))
+
+    def patterns(self, container: ObjectKey) -> list[str]:
+        """Returns the patterns for a container and its objects."""
+        root = escaped(container.root)
+        name = escaped(container.name)
+        own = f"{root}{escaped(container.resource)}{name}"
+        if container.resource == DEFINITIONS:
+            plural, _dot, group = name.partition(".")
+            return [own, f"{root}{group}/{plural}/*"]
+        resources = sorted(escaped(resource) for parent, resource in self._resources.items if parent == container.root)
+        if any(resource.endswith(f"/{name}/") for resource in resources):
+            # A wildcard would select the resource of that name in all namespaces.
+            return [own, *(f"{root}{resource}{name}/*" for resource in resources)]
+        return [own, f"{root}*/{name}/*"]
+
+    def _root_of(self, key: bytes) -> bytes:
+        return max(filter(key.startswith, self.roots), default=b"")

@@ -1,0 +1,78 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The order in which restored Kubernetes objects are written, and whether they have stayed."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .layout import CLAIMS, ObjectKey
+
+# Bounds the memory. Further objects keep the order of their creation.
+_MAX_OBJECTS = 100_000
+# Owner references can form a cycle.
+_MAX_OWNER_DEPTH = 6
+_CONTAINERS_FIRST = -2
+_CLAIMS_NEXT = -1
+
+
+class Metadata(t.NamedTuple):
+    """`owners` has UIDs. Nothing else is known about an encrypted object."""
+
+    uid: str = ""
+    owners: tuple[str, ...] = ()
+    is_terminating: bool = False
+    is_encrypted: bool = False
+
+    @property
+    def may_have_owners(self) -> bool:
+        return self.is_encrypted or bool(self.owners)
+
+
+class WriteOrder:
+    """Sorts by creation, except where a controller would act on an incomplete state.
+
+    The garbage collector deletes a dependent that precedes its owner, which may be the younger of the two. An owner
+    replaces a dependent that is late. So dependents follow their owners directly.
+    """
+
+    def __init__(self) -> None:
+        self._uids: dict[bytes, str] = {}
+        # The position without regard to owners, and the owners, by UID.
+        self._objects: dict[str, tuple[int, tuple[str, ...]]] = {}
+
+    def add(self, key: bytes, parts: ObjectKey, metadata: Metadata, create_revision: int) -> None:
+        if metadata.is_encrypted or len(self._objects) >= _MAX_OBJECTS:
+            return
+        position = create_revision
+        if parts.is_container:
+            position = _CONTAINERS_FIRST
+        elif parts.resource == CLAIMS:
+            # A StatefulSet would create an empty claim with the same name, even one that it does not own.
+            position = _CLAIMS_NEXT
+        self._uids[key] = metadata.uid
+        self._objects[metadata.uid] = (position, metadata.owners)
+
+    def position(self, key: bytes, create_revision: int) -> tuple[int, str, int]:
+        """Returns the sort key: the position and the UID of the topmost owner, and the distance from it."""
+        if key not in self._uids:
+            return create_revision, "", 0
+        return self._position_of(self._uids[key], _MAX_OWNER_DEPTH)
+
+    def _position_of(self, uid: str, remaining_depth: int) -> tuple[int, str, int]:
+        position, owners = self._objects[uid]
+        restored_owners = [owner for owner in owners if owner in self._objects]
+        if not restored_owners or remaining_depth == 0:
+            return position, uid, 0
+        position, topmost, depth = max(self._position_of(owner, remaining_depth - 1) for owner in restored_owners)
+        return position, topmost, depth + 1
+
+
+def has_stayed(restored: Metadata, live: Metadata | None) -> bool:
+    """Returns whether the object is neither missing, marked for deletion, nor replaced by another of its name."""
+    if live is None or live.is_terminating:
+        return False
+    return restored.is_encrypted or live.is_encrypted or live.uid == restored.uid

@@ -1,0 +1,87 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Chooses the groups that are listed, and counts the others."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+from ..records.keys import HiddenData
+from .groups import Group
+
+_SHOWN_HIGHEST = 5
+_SHOWN_LATEST = 3
+_SHOWN_PER_PATTERN = 3
+_SHOWN_WITH_SELECTION = 100
+_SHOWN_AREAS = 10
+_MAX_GROUPS = 1000
+_MAX_AREAS = 1000
+
+
+class Ranking:
+    """Keeps the highest ranked and the latest groups. With a selection, only groups with selected keys count."""
+
+    def __init__(self, has_selection: bool) -> None:
+        self._has_selection = has_selection
+        self._groups: list[Group] = []
+        self._hidden_groups = 0
+        self._hidden_keys = 0
+        # The highest score of a hidden group in each area.
+        self._hidden_areas: dict[str, float] = {}
+
+    def add(self, group: Group) -> None:
+        if self._has_selection and not group.is_selected:
+            return
+        self._groups.append(group)
+        if len(self._groups) > _MAX_GROUPS:
+            self._hide_surplus()
+
+    def result(self) -> tuple[list[Group], HiddenData]:
+        """Returns the highest ranked groups in that order and then the latest ones, and a summary of the others."""
+        self._hide_surplus()
+        areas = list(self._hidden_areas)
+        hidden: HiddenData = {
+            "group_count": self._hidden_groups,
+            "key_count": self._hidden_keys,
+            "patterns": areas[:_SHOWN_AREAS],
+            "has_more_patterns": len(areas) > _SHOWN_AREAS,
+        }
+        return self._groups, hidden
+
+    def _hide_surplus(self) -> None:
+        shown = self._shown()
+        shown_ids = set(map(id, shown))
+        areas = self._hidden_areas
+        for group in self._groups:
+            if id(group) in shown_ids:
+                continue
+            self._hidden_groups += 1
+            self._hidden_keys += group.key_count
+            for area in sorted(group.areas):
+                areas[area] = max(areas.get(area, 0), group.score)
+        self._hidden_areas = dict(sorted(areas.items(), key=lambda area: -area[1])[:_MAX_AREAS])
+        self._groups = shown
+
+    def _shown(self) -> list[Group]:
+        # Of two equal groups the later one ranks higher, because the earlier one may have been denied.
+        by_entry = sorted(self._groups, key=lambda group: -group.last_entry)
+        by_score = sorted(by_entry, key=lambda group: -group.score)
+        if self._has_selection:
+            return by_score[:_SHOWN_WITH_SELECTION]
+        highest = _without_repetitions(by_score)[:_SHOWN_HIGHEST]
+        return highest + [group for group in by_entry[:_SHOWN_LATEST] if group not in highest]
+
+
+def _without_repetitions(groups: list[Group]) -> list[Group]:
+    """Keeps a job that regularly deletes the same keys from filling the list."""
+    seen: Counter[str] = Counter()
+    kept = []
+    for group in groups:
+        pattern = group.targets[0].pattern
+        seen[pattern] += 1
+        if seen[pattern] <= _SHOWN_PER_PATTERN:
+            kept.append(group)
+    return kept

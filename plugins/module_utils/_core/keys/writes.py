@@ -1,0 +1,79 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The writes in a WAL, without their values."""
+
+from __future__ import annotations
+
+import math
+import typing as t
+from dataclasses import dataclass
+
+
+class Write(t.NamedTuple):
+    """A put or a deletion.
+
+    is_update: the request requires the key to exist.
+    is_object, is_terminating: whether the value is a Kubernetes object, and is marked for deletion. None is unknown.
+    """
+
+    entry: int
+    user: str
+    key: bytes
+    range_end: bytes = b""
+    is_put: bool = False
+    is_update: bool = False
+    is_object: bool = False
+    is_terminating: bool | None = None
+
+
+@dataclass(eq=False)
+class Mark:
+    """A put that asks a client to delete a key and its contents. Unless `is_certain`, it may be any other update.
+
+    `entry` is 0 if it precedes the backup.
+    """
+
+    key: bytes
+    entry: int
+    time: float
+    is_certain: bool
+
+
+class Deletion(t.NamedTuple):
+    """A request that deletes a key or a range. A WAL has no clock, so times are counted in entries by default."""
+
+    entry: int
+    user: str
+    key: bytes
+    range_end: bytes
+    key_count: int
+    is_selected: bool
+    # The last entries that created and that wrote one of the keys, or 0 if that is long ago.
+    created: int
+    written: int
+    # The entry that marked the key for deletion, or else `entry`. It is above `created`.
+    begun: int
+    # The times of `begun` and of `entry`.
+    time: float
+    removal_time: float
+    # The prefixes that a pattern for several deletions may have, the longest first.
+    prefixes: tuple[bytes, ...] = ()
+    # The mark on another key that has caused this deletion.
+    cause: Mark | None = None
+    # The key is marked for deletion, but still exists.
+    is_pending: bool = False
+
+    def existed_before(self, entry: int) -> bool:
+        return self.created < entry <= self.begun
+
+    def begun_by(self, mark: Mark) -> Deletion:
+        """Returns the deletion with the entry and the time of the mark as its beginning."""
+        return self._replace(begun=mark.entry, time=mark.time, created=min(self.created, mark.entry - 1))
+
+    @property
+    def lifetime(self) -> float:
+        """The number of entries for which the key has existed."""
+        return self.begun - self.created if self.created > 0 else math.inf

@@ -1,0 +1,92 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Recognizes the role variable that an unknown name was meant to be."""
+
+from __future__ import annotations
+
+import difflib
+import re
+import typing as t
+
+from .variables import PREFIX, VARIABLES
+
+# Ansible keeps the text of --extra-vars that is no assignment in this variable.
+STRAY_TEXT = "_raw_params"
+_NEAR_MISS = 0.8
+_NEAR_PREFIX = 0.7
+_ONE_SLIP = 0.95
+_PREFIX_WORDS = ("quorum", "etcd", "cluster", "etcdcluster")
+# What users may call a variable from memory.
+_SYNONYMS = {
+    **dict.fromkeys(("keys", "keys_restore", "restore_prefix", "restore_pattern", "restore_only"), "restore_keys"),
+    **dict.fromkeys(("until", "restore_to"), "restore_until"),
+}
+_NAMES = {**{variable.name: variable.name for variable in VARIABLES.values()}, **_SYNONYMS}
+# Without the role's prefix, any other name is likely to belong to another role, as `etcd_group` does.
+_DISTINCTIVE = ("restore_keys", "restore_until")
+# The role sets these for the user's play.
+_RESULTS = ("etcd_cluster_diagnosis", "etcd_cluster_backup_result")
+# An inventory can be shared with Kubespray.
+_OF_KUBESPRAY = ("etcd_cluster_setup", "etcd_cluster_is_healthy")
+
+
+def unknown_variables(defined: t.Iterable[str]) -> list[str]:
+    """Returns a warning for each unknown variable with the role's prefix, and for stray text in -e."""
+    warnings = []
+    for name in _unknown(defined):
+        if name == STRAY_TEXT:
+            warnings.append("Ansible ignored the text after a space in --extra-vars. Quote it: -e \"name='a b'\".")
+        if _has_prefix(name):
+            meant = _nearest(_without_prefix(name))
+            hint = f"Did you mean {PREFIX}{meant}?" if meant else "The role's README lists its variables."
+            warnings.append(f"{name} is not a variable of the role and is ignored. {hint}")
+    return warnings
+
+
+def misspellings(defined: t.Iterable[str], extra: t.Container[str], stray_text: str) -> dict[str, str]:
+    """Returns an unknown name for each variable that it resembles. `extra` has the names of the extra variables."""
+    found = {}
+    for name in _unknown(defined):
+        if name in extra or _has_prefix(name) or _is_distinctive(name):
+            found[_nearest(_without_prefix(name))] = name
+    for word in re.findall(r"[\w-]+", stray_text):
+        # The text may be the rest of a password, so it is not repeated.
+        found[_nearest(_without_prefix(word))] = "Text without = in --extra-vars"
+    found.pop("", None)
+    return found
+
+
+def _unknown(defined: t.Iterable[str]) -> list[str]:
+    return sorted(set(defined) - {*VARIABLES, *_RESULTS, *_OF_KUBESPRAY})
+
+
+def _has_prefix(name: str) -> bool:
+    spelling = name.lower().replace("-", "_")
+    return spelling.startswith(PREFIX) and not spelling.startswith(f"{PREFIX}_")
+
+
+def _is_distinctive(name: str) -> bool:
+    words = _without_prefix(name)
+    has_another_prefix = "_restore" in words
+    return not has_another_prefix and bool(difflib.get_close_matches(words, _DISTINCTIVE, cutoff=_NEAR_MISS))
+
+
+def _without_prefix(name: str) -> str:
+    """Removes the prefix, even a partial or misspelled one."""
+    # A slip at an underscore changes the division into words.
+    whole = difflib.get_close_matches(name, [PREFIX + known for known in _DISTINCTIVE], n=1, cutoff=_ONE_SLIP)
+    if whole:
+        return whole[0][len(PREFIX) :]
+    words = re.findall(r"[a-z0-9]+", name.lower())
+    while words and difflib.get_close_matches(words[0], _PREFIX_WORDS, cutoff=_NEAR_PREFIX):
+        del words[0]
+    return "_".join(words)
+
+
+def _nearest(words: str) -> str:
+    """Returns the most similar variable without its prefix, or "" if none is similar."""
+    near = difflib.get_close_matches(words, _NAMES, n=1, cutoff=_NEAR_MISS)
+    return _NAMES[near[0]] if near else ""

@@ -1,0 +1,72 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Keeps a misspelled variable from widening a run that discards data."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ...options.variables import PREFIX
+from ...records.options import Options
+from ...refusals import refusal as codes
+from ...refusals import terms
+from ...refusals.advice import advise
+from ...refusals.refusal import Refusal
+from ..run.operations import operation_of
+
+
+def limits_of(options: Options) -> dict[str, str]:
+    """Returns the variables that would limit what the run discards, each with what happens without it."""
+    operation = operation_of(options)
+    limits = {}
+    if operation.restores_file:
+        limits["restore_keys"] = "replace the whole cluster"
+        limits["restore_until"] = "lose writes that a replay can keep"
+    if _discards_member_data(options):
+        limits["group"] = f"act on the hosts of the group {options.get('group')}"
+    if _deletes_backups(options):
+        limits["backup_keep"] = "delete the backups beyond the present retention"
+        limits["backup_keep_days"] = "delete the backups beyond the present retention"
+    if operation.maintains:
+        limits["compact"] = "be free to compact the history"
+    return limits
+
+
+def check_spelling(options: Options, misspelled: t.Mapping[str, str]) -> t.Iterator[Refusal]:
+    """`misspelled` has the unknown name that resembles each variable."""
+    if codes.MISSPELLED_VARIABLE in options.get("accept", ()):
+        return
+    for name, effect in limits_of(options).items():
+        # An extra variable may be meant to override the inventory, so it does not matter whether `name` is set.
+        if name not in misspelled:
+            continue
+        correction = advise("Set {} instead", PREFIX + name)
+        if name == "restore_keys":
+            correction += advise(", and use {}, which cannot replace a cluster", terms.playbook("restore_keys"))
+        yield Refusal(
+            codes.MISSPELLED_VARIABLE,
+            f"{misspelled[name]} is not a variable of the role, but resembles {PREFIX}{name}. Without that, the run "
+            f"would {effect}",
+            advise(
+                "{}. Only if it belongs to another role, use {}.", correction, terms.accept(codes.MISSPELLED_VARIABLE)
+            ),
+        )
+
+
+def _discards_member_data(options: Options) -> bool:
+    operation = operation_of(options)
+    if operation.reconciles:
+        return bool(options.get("wipe_stale_data") or options.get("remove_unlisted") or options.get("forget"))
+    return operation.restores or operation.removes_cluster or operation.removes_member or operation.replaces_member
+
+
+def _deletes_backups(options: Options) -> bool:
+    operation = operation_of(options)
+    if operation.only_backs_up:
+        return not options.get("rehearse_from")
+    if operation.restores_file or (operation.rotates_certificates and not options.get("rotate_ca")):
+        return False
+    return operation.backs_up_before and bool(options.get("backup_before_change"))

@@ -1,0 +1,134 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Reads what a key restore must know about Kubernetes, from the source and from the cluster."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._core.keys import restore as rules
+from ..._core.keys.kubernetes import collector
+from ..._core.keys.kubernetes.layout import MANAGER_LEASE, NAMESPACES, Layout, may_be_container
+from ..._core.keys.kubernetes.objects import Metadata
+from ..._core.keys.restore import Record, Tally
+from ..._core.records.keys import OwnedData
+from ..._core.refusals.refusal import Refusal
+from ..._formats import kubernetes_objects
+from ..._formats.bbolt.key_count import Version
+from ..._formats.wire_format import decode
+
+# The holder of kube-controller-manager's lease, by the root in hexadecimal.
+Managers = t.Dict[str, str]
+# Returns the value of a key in the cluster.
+Read = t.Callable[[bytes], t.Optional[bytes]]
+
+
+def metadata_of(value: bytes | None) -> Metadata | None:
+    """Returns None unless the value is a Kubernetes object."""
+    if value is None:
+        return None
+    if kubernetes_objects.is_encrypted(value):
+        return Metadata(is_encrypted=True)
+    fields = kubernetes_objects.read_metadata(value)
+    return Metadata(*fields) if fields else None
+
+
+def has_owners(record: Record) -> bool:
+    metadata = metadata_of(record.value)
+    return bool(metadata and metadata.owners)
+
+
+def layout_of(managers: Managers) -> Layout:
+    return Layout(map(bytes.fromhex, managers))
+
+
+class SourceReader:
+    """Finds the roots, the marked containers and the holders of the lease among the records of a database."""
+
+    def __init__(self) -> None:
+        self.layout = Layout()
+        self.marked: set[bytes] = set()
+        self._holders: dict[bytes, str] = {}
+
+    @property
+    def managers(self) -> Managers:
+        return {root.hex(): self._holders.get(root + MANAGER_LEASE, collector.UNKNOWN) for root in self.layout.roots}
+
+    def add(self, version: Version) -> None:
+        is_lease = version.key.endswith(MANAGER_LEASE)
+        if not (is_lease or may_be_container(version.key)):
+            return
+        value = decode("KeyValue", version.read()).get("value", b"")
+        if is_lease:
+            self._holders[version.key] = kubernetes_objects.lease_holder(value)
+        if kubernetes_objects.is_object(value):
+            self.layout.add_object(version.key)
+        if kubernetes_objects.is_terminating(value):
+            self.marked.add(version.key)
+        else:
+            self.marked.discard(version.key)
+
+
+class PlanReview:
+    """Finds the planned objects that Kubernetes may delete again."""
+
+    def __init__(self, read: Read, managers: Managers) -> None:
+        self._read = read
+        self._managers = managers
+        self._layout = layout_of(managers)
+        # By root.
+        self._owned = Tally()
+        # The containers of the objects to restore.
+        self._needed: set[bytes] = set()
+        # The selected containers: their state in the source, and what becomes of them.
+        self._selected: dict[bytes, tuple[Metadata, str]] = {}
+
+    def add(self, record: Record, outcome: str) -> str:
+        """Returns the outcome, which is more specific for an object that stays marked for deletion."""
+        metadata = metadata_of(record.value)
+        if metadata is None:
+            return outcome
+        parts = self._layout.parse(record.key)
+        if parts and parts.is_container:
+            self._selected[record.key] = (metadata, outcome)
+        is_marked = outcome in (rules.DIFFERENT, rules.OVERWRITE) and self._is_marked(record.key)
+        if outcome != rules.CREATE and not is_marked:
+            return outcome
+        if parts:
+            self._needed.update(parts.containers)
+        if outcome == rules.DIFFERENT:
+            return rules.TERMINATING
+        if metadata.may_have_owners:
+            self._owned.add(parts.root.hex() if parts else "", record.key)
+        return outcome
+
+    def check_containers(self) -> Refusal | None:
+        """Requires that no container of a restored object is marked for deletion afterwards."""
+        for key in sorted(self._needed):
+            in_source, outcome = self._selected.get(key, (Metadata(), ""))
+            if in_source.is_terminating and outcome != rules.DIFFERENT:
+                return collector.terminating_in_source(self._layout.parts(key))
+            if outcome != rules.OVERWRITE and self._is_marked(key):
+                return collector.still_terminating(key, self._layout.parts(key), key in self._selected)
+        return None
+
+    def warnings(self) -> t.Iterator[str]:
+        for key in sorted(self._needed - self._selected.keys()):
+            container = self._layout.parts(key)
+            if container.resource == NAMESPACES and self._read(key) is None:
+                yield collector.missing_namespace(container)
+
+    def owned(self) -> t.Iterator[OwnedData]:
+        for root, keys in self._owned.outcomes.items():
+            lease = self._read(bytes.fromhex(root) + MANAGER_LEASE) if root else None
+            yield {
+                "keys": keys,
+                "holder": kubernetes_objects.lease_holder(lease or b""),
+                "source_holder": self._managers.get(root, collector.UNKNOWN),
+            }
+
+    def _is_marked(self, key: bytes) -> bool:
+        return bool(kubernetes_objects.is_terminating(self._read(key) or b""))

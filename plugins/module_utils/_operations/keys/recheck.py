@@ -1,0 +1,49 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Reads the restored keys again, after their clients have had time to react."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..._core.keys import restore as rules
+from ..._core.keys.kubernetes.layout import Layout
+from ..._core.keys.kubernetes.objects import has_stayed
+from ..._core.keys.restore import Live, Record, Tally
+from .keyspace import Keyspace
+from .kubernetes import metadata_of
+
+_SECONDS_FOR_KEYS = 3
+# The garbage collector can take 15 seconds.
+_SECONDS_FOR_OBJECTS = 20
+
+
+def settling_seconds(records: t.Iterable[Record]) -> int:
+    if any(metadata_of(record.value) for record in records):
+        return _SECONDS_FOR_OBJECTS
+    return _SECONDS_FOR_KEYS
+
+
+def count_gone(keyspace: Keyspace, records: t.Iterable[Record], layout: Layout, tally: Tally) -> None:
+    """Adds the planned keys that the cluster no longer has to the tally. Raises Refused and EtcdError."""
+    for batch in keyspace.batches(records):
+        for record, live in zip(batch, keyspace.compare(batch)):
+            if not _is_gone(keyspace, record, live):
+                continue
+            parts = layout.parse(record.key)
+            is_expendable = metadata_of(record.value) is None or (parts and parts.is_derived)
+            tally.add(rules.GONE if is_expendable else rules.OBJECT_LOST, record.key)
+
+
+def _is_gone(keyspace: Keyspace, record: Record, live: Live) -> bool:
+    if not live.mod_revision:
+        # A key is meant to end with its lease.
+        return not keyspace.is_lease_gone(record.lease)
+    restored = metadata_of(record.value)
+    if restored is None:
+        return False
+    value = record.value if live.has_same_value else keyspace.read(record.key)
+    return not has_stayed(restored, metadata_of(value))

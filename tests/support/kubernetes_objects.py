@@ -1,0 +1,29 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Kubernetes objects as the API server stores them, with only the fields that a key restore reads."""
+
+import json
+
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
+
+LEASE = b"/registry/leases/kube-system/kube-controller-manager"
+ENCRYPTED = b"k8s:enc:aescbc:v1:test:ciphertext"
+
+
+def built_in(uid, *owners, is_marked=False):
+    metadata = {"uid": uid, "ownerReferences": [{"uid": owner} for owner in owners]}
+    if is_marked:
+        metadata["deletionTimestamp"] = b"\x08\x01"
+    return b"k8s\0" + encode("KubernetesEnvelope", {"raw": {"metadata": metadata}})
+
+
+def custom(uid, *owners, is_marked=False):
+    metadata = {"uid": uid, "ownerReferences": [{"uid": owner} for owner in owners]}
+    if is_marked:
+        metadata["deletionTimestamp"] = "2026-01-01T00:00:00Z"
+    return json.dumps({"metadata": metadata}).encode()
+
+
+def lease(holder):
+    return b"k8s\0" + encode("KubernetesLeaseEnvelope", {"raw": {"spec": {"holderIdentity": holder}}})
