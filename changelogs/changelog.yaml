@@ -1116,12 +1116,19 @@ releases:
       - '**Copies of the earlier join and removal plays can succeed without their
         result.** On a re-imaged host, ``join.yml`` started etcd and succeeded while
         the member was down. Add the checks of the current plays.'
+      - '**Kubernetes could delete restored keys again after a successful run.** If
+        you have restored objects whose owners were deleted too, verify that they
+        exist. Such a restore now needs a restart of kube-controller-manager, refuses
+        a namespace that is still being deleted, and fails if an object is gone after
+        20 seconds.'
       - A Molecule scenario in the checkout now runs its ``prepare.yml``, ``side_effect.yml``
         and ``cleanup.yml``. With the driver ``molecule-etcd``, add these steps to
         your ``test_sequence``.
       - A host that Ansible has dropped from the play and that is still unreachable
         causes ``host_unreachable``, not ``needs_all_hosts``. A clock that is past
         the expiry of a valid certificate causes ``certificate_unusable``.
+      - A run that discards data is refused with ``misspelled_variable`` if an unknown
+        variable resembles one that would limit it.
       - An accepted code no longer overrides another refusal. ``another_learner``
         also overrode ``member_unstarted``, and ``learner_not_ready`` also overrode
         ``learner_not_live``. Accept both codes if you mean both.
@@ -1156,6 +1163,9 @@ releases:
         replaces.
       - etcd_cluster role - ``deploy`` refuses with ``binary_unavailable`` if the
         packages are installed but their etcd does not run.
+      - etcd_cluster role - a key restore no longer succeeds while Kubernetes deletes
+        the objects again. The new refusals are ``would_be_garbage_collected`` and
+        ``deletion_in_progress``.
       - etcd_cluster role - a lost host that Ansible has dropped from the play, for
         example while it gathered facts, is refused with ``host_unreachable`` and
         the steps that ``deploy`` prints. The former advice left its member in the
@@ -1182,6 +1192,9 @@ releases:
         sets both a flag and its variable. etcd exits at such a start.
       - etcd_cluster role - the etcd binaries no longer have 0 bytes after a power
         loss that follows their installation.
+      - etcd_cluster role - the list of deletions has one group for each command,
+        including a deleted CustomResourceDefinition, and counts the groups that it
+        hides. With a selection, it has exactly the groups with selected keys.
       - etcd_cluster role - the snapshots that an upgrade takes for one member no
         longer hide ``raft_files_unread`` for another.
       - etcd_cluster role - the summary says whether a timer was installed, updated,
@@ -1222,6 +1235,13 @@ releases:
       - etcd_cluster role - ``status`` and ``check`` report a binary that cannot be
         executed as ``binary_unusable``, with the repair for its cause. Before, it
         was ``invalid_settings``, ``wrong_ownership`` or ``cause_unknown``.
+      - etcd_cluster role - a key restore reads the keys again after some seconds,
+        and names those that are gone.
+      - etcd_cluster role - a run that discards data is refused with ``misspelled_variable``
+        if an unknown variable resembles one that would limit it.
+      - etcd_cluster role - add the playbook and entry point ``restore_keys``, which
+        cannot replace a cluster. Without a selection, it lists the deletions since
+        a backup.
       - etcd_cluster role - refuse an older ansible-core with ``ansible_unsupported``,
         and a host's Python older than 3.8 with ``python_unsupported``, instead of
         failing with a Python error.
@@ -1255,5 +1275,6 @@ releases:
     - older-ansible.yml
     - ordinary-molecule.yml
     - power-loss.yml
+    - restore-keys-playbook.yml
     - stale-copies.yml
     release_date: '2027-01-01'

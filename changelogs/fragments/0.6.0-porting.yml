@@ -4,6 +4,11 @@ breaking_changes:
   - '**Copies of the earlier join and removal plays can succeed without their result.** On a re-imaged
     host, ``join.yml`` started etcd and succeeded while the member was down. Add the checks of the current
     plays.'
+  - '**Kubernetes could delete restored keys again after a successful run.** If you have restored objects
+    whose owners were deleted too, verify that they exist. Such a restore now needs a restart of kube-controller-manager,
+    refuses a namespace that is still being deleted, and fails if an object is gone after 20 seconds.'
+  - A run that discards data is refused with ``misspelled_variable`` if an unknown variable resembles
+    one that would limit it.
   - An accepted code no longer overrides another refusal. ``another_learner`` also overrode ``member_unstarted``,
     and ``learner_not_ready`` also overrode ``learner_not_live``. Accept both codes if you mean both.
   - With ``data_lost`` accepted, an upgrade or downgrade skipped the comparison of hosts and members.
