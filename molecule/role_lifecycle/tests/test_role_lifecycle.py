@@ -23,9 +23,14 @@ def test_the_restore_increased_the_revision(node):
     assert node.status()["header"]["revision"] > 1_000_000_000
 
 
-def test_no_play_warns():
+def test_no_play_warns(node):
     """The dead member is no cause for a warning, because the plan of `replace` removes it."""
     log = os.environ.get("ANSIBLE_LOG_PATH") or f"{os.environ['MOLECULE_EPHEMERAL_DIRECTORY']}/ansible.log"
     _earlier, first_play, converge = Path(log).read_text().rpartition("PLAY [Deploy the first members]")
     assert first_play
-    assert ansible_warnings.printed(converge) == []
+    warnings = ansible_warnings.printed(converge)
+    version = node.status()["version"]
+    if version.startswith("3.4."):
+        # A join warns about the known bugs of this version.
+        warnings = [warning for warning in warnings if version not in warning]
+    assert warnings == []

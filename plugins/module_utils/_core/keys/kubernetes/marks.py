@@ -21,8 +21,8 @@ from ..writes import Deletion, Mark, Write
 from .clock import SECOND, Clock
 from .layout import MANAGER_LEASE, Layout, ObjectKey
 
-# They rarely have finalizers, so their last update is no mark.
-_DELETED_AT_ONCE = (b"secrets/", b"configmaps/")
+# They have no status and rarely a finalizer, so an update is a change of their data.
+_DATA_ONLY = (b"secrets/", b"configmaps/")
 # The time in which a controller begins to empty a marked container.
 _MAX_DELAY = 60 * SECOND
 
@@ -78,9 +78,6 @@ class Marks:
         mark = self._object_mark(deletion.key, now)
         if mark:
             deletion = deletion.begun_by(mark)
-        if parts.is_derived or parts.is_container:
-            # Controllers update these during the deletion.
-            deletion = deletion._replace(written=deletion.created)
 
         causes = []
         for container in self._marked_containers(parts, now):
@@ -90,9 +87,13 @@ class Marks:
                 container.mark.is_certain = True
             if container.mark.entry <= deletion.begun:
                 causes.append(container.mark)
+        cause = max(causes, key=lambda mark: (mark.is_certain, mark.entry), default=None)
+        if parts.is_derived or (cause and cause.is_certain and parts.resource not in _DATA_ONLY):
+            # Controllers update its status during the deletion, which is no loss.
+            deletion = deletion._replace(written=deletion.created)
         if not deletion.is_pending:
             self._unmark(deletion.key)
-        return deletion._replace(cause=max(causes, key=lambda cause: (cause.is_certain, cause.entry), default=None))
+        return deletion._replace(cause=cause)
 
     def forget(self, key: bytes, range_end: bytes) -> None:
         """Forgets the marked objects in a range that was deleted without the API server."""
@@ -139,7 +140,7 @@ class Marks:
 def _may_be_marked(write: Write, parts: ObjectKey, is_new: bool) -> bool:
     if write.is_terminating is not None:
         return write.is_terminating
-    return write.is_update and not is_new and parts.resource not in _DELETED_AT_ONCE
+    return write.is_update and not is_new and parts.resource not in _DATA_ONLY
 
 
 def _is_status_update(container: _Container, now: float) -> bool:

@@ -88,7 +88,7 @@ def _notes(group: DeletionData, groups: t.Sequence[DeletionData]) -> t.Iterator[
     for number, earlier in enumerate(groups, 1):
         began_earlier = (earlier["until"] or 0) < group["until"]
         if began_earlier and set(earlier["namespaces"]).intersection(group["deleted_namespaces"]):
-            yield f"Group {number} had already deleted objects in this namespace. For those, run its command next."
+            yield f"Group {number} had already deleted objects in this namespace. If you need them, restore it next."
 
 
 def _hidden_lines(run: Run, hidden: HiddenData) -> t.Iterator[str]:

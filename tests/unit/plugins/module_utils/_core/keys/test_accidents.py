@@ -435,3 +435,12 @@ def test_only_the_keys_that_were_stored_last_are_remembered():
     for key in "abac":
         recent.store(key, 1)
     assert list(recent.items) == ["a", "c"]
+
+
+def test_a_status_update_in_a_marked_namespace_is_no_lost_write():
+    log = Log([NAMESPACE, *CONTENTS])
+    log.put(NAMESPACE, is_update=True, is_terminating=True)
+    log.put(CONTENTS[0], CONTENTS[3], is_update=True, is_terminating=False)
+    log.delete(*CONTENTS, NAMESPACE)
+    (group,), _hidden = log.finish()
+    assert group["newer"]["names"] == [CONTENTS[3]]
