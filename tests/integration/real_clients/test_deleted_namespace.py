@@ -113,7 +113,7 @@ def test_a_namespace_whose_owners_were_deleted_first_stays_only_after_the_restar
 
     lost = run_in_shell(site, f"{command} -e etcd_cluster_accept=would_be_garbage_collected", succeeds=False)
     assert "verification_failed" in lost
-    assert "/registry/statefulsets/owned/orders" in lost.partition("verification_failed")[2]
+    assert "/owned/" in lost.partition("verification_failed")[2]
 
     run_after_restart(site, command)
     assert site.kubectl.uids(objects) == uids

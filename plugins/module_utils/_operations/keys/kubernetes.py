@@ -36,9 +36,9 @@ def metadata_of(value: bytes | None) -> Metadata | None:
     return Metadata(*fields) if fields else None
 
 
-def has_owners(record: Record) -> bool:
+def may_have_owners(record: Record) -> bool:
     metadata = metadata_of(record.value)
-    return bool(metadata and metadata.owners)
+    return bool(metadata and metadata.may_have_owners)
 
 
 def layout_of(managers: Managers) -> Layout:

@@ -46,4 +46,4 @@ def _is_gone(keyspace: Keyspace, record: Record, live: Live) -> bool:
     if restored is None:
         return False
     value = record.value if live.has_same_value else keyspace.read(record.key)
-    return not has_stayed(restored, metadata_of(value))
+    return not has_stayed(record.key, restored, metadata_of(value))

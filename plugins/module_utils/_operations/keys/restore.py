@@ -16,7 +16,7 @@ from ..._core.keys.patterns import printable
 from ..._core.keys.restore import Record, Tally
 from ..._core.records.keys import Outcomes
 from .keyspace import OVER_LIMIT, Keyspace
-from .kubernetes import PlanReview, has_owners
+from .kubernetes import PlanReview, may_have_owners
 from .spool import create, read_records, write_record
 
 
@@ -47,7 +47,7 @@ class Writer:
 
     def write(self, records: t.Iterable[Record], backup_revision: int | None = None) -> None:
         """Overwrites no value that is newer than the backup, if there is one. Raises Refused and EtcdError."""
-        for batch in self._keyspace.batches(self._backed_up(records, backup_revision), is_attached=has_owners):
+        for batch in self._keyspace.batches(self._backed_up(records, backup_revision), is_attached=may_have_owners):
             remaining = batch
             while remaining:
                 remaining = self._attempt(remaining)

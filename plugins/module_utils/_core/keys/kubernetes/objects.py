@@ -17,6 +17,10 @@ _MAX_OBJECTS = 100_000
 _MAX_OWNER_DEPTH = 6
 _CONTAINERS_FIRST = -2
 _CLAIMS_NEXT = -1
+# An earlier restore gives many keys one revision. An encrypted object then follows those that may own it.
+_AFTER_EVERY_UID = "~"
+# The API server registers one itself when a CustomResourceDefinition returns.
+_API_SERVICES = b"apiregistration.k8s.io/apiservices/"
 
 
 class Metadata(t.NamedTuple):
@@ -59,7 +63,7 @@ class WriteOrder:
     def position(self, key: bytes, create_revision: int) -> tuple[int, str, int]:
         """Returns the sort key: the position and the UID of the topmost owner, and the distance from it."""
         if key not in self._uids:
-            return create_revision, "", 0
+            return create_revision, _AFTER_EVERY_UID, 0
         return self._position_of(self._uids[key], _MAX_OWNER_DEPTH)
 
     def _position_of(self, uid: str, remaining_depth: int) -> tuple[int, str, int]:
@@ -71,8 +75,10 @@ class WriteOrder:
         return position, topmost, depth + 1
 
 
-def has_stayed(restored: Metadata, live: Metadata | None) -> bool:
+def has_stayed(key: bytes, restored: Metadata, live: Metadata | None) -> bool:
     """Returns whether the object is neither missing, marked for deletion, nor replaced by another of its name."""
     if live is None or live.is_terminating:
         return False
+    if _API_SERVICES in key:
+        return True
     return restored.is_encrypted or live.is_encrypted or live.uid == restored.uid

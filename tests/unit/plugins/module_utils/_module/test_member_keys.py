@@ -311,6 +311,7 @@ NAMESPACE = b"/registry/namespaces/shop"
 DEFINITION = b"/registry/apiextensions.k8s.io/customresourcedefinitions/databases.example.com"
 DATABASE = b"/registry/example.com/databases/shop/orders"
 SECRET = b"/registry/secrets/shop/orders"
+API_SERVICE = b"/registry/apiregistration.k8s.io/apiservices/v1.example.com"
 POD = b"/registry/pods/shop/orders-0"
 
 
@@ -399,6 +400,8 @@ def test_objects_that_own_each_other_are_restored(tmp_path, store, backup):
         (SECRET, built_in("s"), built_in("s", "a new owner"), []),
         (SECRET, ENCRYPTED, None, ["object_lost"]),
         (SECRET, ENCRYPTED, ENCRYPTED + b"newer", []),
+        (API_SERVICE, custom("a"), custom("another"), []),
+        (API_SERVICE, custom("a"), None, ["object_lost"]),
         (POD, built_in("p"), None, ["gone"]),
         (b"/jobs/1", b"saved", None, ["gone"]),
         (b"/jobs/1", b"saved", b"newer", []),
