@@ -1172,6 +1172,8 @@ releases:
         cluster. ``recover`` continues without such a host.
       - etcd_cluster role - a refusal names ``--limit`` or ``serial`` only if the
         run uses it.
+      - etcd_cluster role - a removed member of etcd 3.4 that is started again is
+        diagnosed as ``member_removed``.
       - etcd_cluster role - accepting ``data_lost`` no longer skips the comparison
         of hosts and members before an upgrade or a downgrade.
       - etcd_cluster role - do not report ``vote_lost`` for a healthy member after
@@ -1275,6 +1277,7 @@ releases:
     - older-ansible.yml
     - ordinary-molecule.yml
     - power-loss.yml
+    - removed-member-log.yml
     - restore-keys-playbook.yml
     - stale-copies.yml
-    release_date: '2027-01-01'
+    release_date: '2027-01-02'

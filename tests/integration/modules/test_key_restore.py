@@ -130,7 +130,7 @@ def test_no_write_since_the_plan_or_the_backup_is_overwritten(cluster, tmp_path)
     put(cluster, b"key4", b"since the plan")
 
     written = write(cluster, file, backup_revision=backup_revision)
-    assert counts(written) == {"overwrite": 1, "create": 1, "changed_since_plan": 4}
+    assert counts(written) == {"overwrite": 1, "create": 1, "changed_since_plan": 4, "gone": 1}
     assert {key: value for key, (value, _lease) in stored(cluster).items()} == {
         b"key0": b"since the plan",
         b"key2": SECRET.encode(),
@@ -230,7 +230,7 @@ def test_clients_may_change_keys_before_the_read_back_and_a_killed_run_is_finish
         write(cluster, plan(cluster, backup)[1])
     assert set(stored(cluster)) == {b"key%d" % number for number in range(128)}
     after_first_write(monkeypatch, interfere)
-    assert counts(write(cluster, plan(cluster, backup)[1])) == {"create": 12, "changed_again": 2}
+    assert counts(write(cluster, plan(cluster, backup)[1])) == {"create": 12, "changed_again": 2, "gone": 1}
     assert len(stored(cluster)) == 139
 
 

@@ -43,6 +43,7 @@ _NEW_ATTEMPT = re.compile(rf"Starting .*\.\.\.$|{_NOT_STARTED}")
 _STARTED = "Started "
 _STOP = re.compile(r"Stopping .*\.\.\.$")
 _FROM_SYSTEMD = re.compile(r"\S+\.service:|Start(ing|ed) |Stopp(ing|ed) ")
+_MAIN_EXIT = "Main process exited"
 _ERROR_EXIT = "Main process exited, code=exited, status=1/"
 # The most specific reason comes first.
 _SYSTEMD_REASONS = (
@@ -150,7 +151,8 @@ def _last_attempts(lines: t.Sequence[Line]) -> tuple[list[_Entry], list[_Entry]]
         if fatal is None and entry.is_fatal:
             fatal = entry
         if _EXIT.match(entry.text):
-            is_starting = False
+            # After an exit with 0 during ExecStartPost, systemd still reports that attempt as started.
+            is_starting = is_starting and _MAIN_EXIT not in entry.text
             is_supervised = False
     return previous, latest
 

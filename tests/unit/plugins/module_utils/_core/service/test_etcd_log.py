@@ -81,3 +81,12 @@ def test_last_warning_is_used_without_a_fatal_line():
 def test_rejected_connection_is_not_a_cause():
     lines = ['{"level":"warn","caller":"embed/config_logging.go:1","msg":"rejected connection","error":"EOF"}']
     assert (failure_cause(lines), last_rejection(lines)) == ("", "rejected connection: EOF")
+
+
+@pytest.mark.parametrize("ending", ["Deactivated successfully.", "Succeeded."])
+def test_a_start_that_is_reported_after_the_exit_is_no_new_attempt(ending):
+    """A removed member of etcd 3.4 reports that it is ready, and exits with 0."""
+    removed = "the member has been permanently removed from the cluster"
+    lines = ["Starting etcd.service...", removed, f"etcd.service: {ending}", "Started etcd.service."]
+    assert failure_cause(lines) == removed
+    assert failure_cause([*lines, "Started etcd.service."]) == ""
