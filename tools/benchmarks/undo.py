@@ -73,13 +73,13 @@ class Accident:
         gateway.put(AFTERWARDS, VALUE, restore.TIMEOUT)
 
     def list_deletions(self) -> Outcome:
-        timing = self._site.play("restore_keys", restore_from=str(self.backup))
+        timing = self._site.play("restore", "--check", restore_from=str(self.backup), forget="etcd")
         is_offered = self._until in re.findall(r"etcd_cluster_restore_until=(\d+)", timing.output)
         return Outcome(timing, is_offered and self._has({**self._later, AFTERWARDS: VALUE}, is_new=False))
 
     def restore_keys(self) -> Outcome:
         options = {"restore_from": str(self.backup), "restore_until": self._until, "restore_keys": f"{DELETED}*"}
-        timing = self._site.play("restore_keys", **options)
+        timing = self._site.play("restore", **options)
         return Outcome(timing, self._has({**self._deleted, **self._later, AFTERWARDS: VALUE}, is_new=False))
 
     def restore_whole(self) -> Outcome:
@@ -109,7 +109,7 @@ class Row(NamedTuple):
 
 
 ROWS = (
-    Row(backup_rows.UNDO_CHECK, "listing the deletions", Accident.list_deletions, 0.7),
+    Row(backup_rows.UNDO_CHECK, "--check that lists the deletions", Accident.list_deletions, 0.7),
     Row(backup_rows.UNDO_KEYS, f"{DELETED_KEYS} keys, with a replay", Accident.restore_keys, 1.2),
     Row(backup_rows.UNDO_WHOLE, "whole restore, with a replay", Accident.restore_whole, 2.3),
 )

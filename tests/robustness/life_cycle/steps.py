@@ -244,7 +244,7 @@ def restore_keys(life: Life, backup: str, differing: str = "keep", may_refuse: s
         restored.update(keys.original)
     keys.damage()
     earlier_backups = len(life.backups)
-    command = Command("restore", variables, "check" in mode, kill=int(mode["kill"]) if "kill" in mode else None)
+    command = Command("restore_keys", variables, "check" in mode, kill=int(mode["kill"]) if "kill" in mode else None)
     with keys.being_written():
         outcome = life.run(command)
         if outcome.was_killed:

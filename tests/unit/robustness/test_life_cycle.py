@@ -202,7 +202,9 @@ def test_a_key_restore_may_not_touch_a_member(change, violations):
     assert len(list(oracle.key_restore_leaves_members(run))) == violations
 
 
-def test_every_playbook_has_a_step():
+def test_every_playbook_has_a_step(monkeypatch):
+    monkeypatch.setattr(steps, "source_of_present_keys", lambda _life, _backup: {})
+    monkeypatch.setattr(steps, "ContestedKeys", mock.MagicMock())
     life = mock.MagicMock(is_calm=False)
     life.run.return_value.plan = ""
     options = defaultdict(lambda: "0", by="itself")
