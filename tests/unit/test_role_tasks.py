@@ -226,3 +226,9 @@ def test_restore_keys_has_only_the_tasks_of_a_key_restore_whatever_the_variables
 def test_no_variable_of_the_role_counts_as_a_misspelling():
     registered = [task["register"] for task in TASKS if "register" in task]
     assert misspellings.misspellings([*INTERNAL, *STATE, *registered, *parser.TYPES], parser.TYPES, "") == {}
+
+
+@pytest.mark.parametrize("name", [name for name in FILES if "always:" in (ROLE / "tasks" / name).read_text()])
+def test_no_cleanup_begins_with_an_import_which_old_versions_of_ansible_would_skip(name):
+    (block,) = [task for task in load_yaml((ROLE / "tasks" / name).read_text()) if "always" in task]
+    assert block["always"][0].keys().isdisjoint(["ansible.builtin.import_tasks", "block"])

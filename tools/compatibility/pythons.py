@@ -51,7 +51,8 @@ distributions ship them, and because they manage hosts with Python 3.8. Older ve
 
 Before 2.17, a failure looks different in two ways. The other hosts report that they have stopped because of it. And if
 a host becomes unreachable during a change, Ansible ends the play without the role's cleanup, as if the run were killed.
-The next run resumes it.
+The next run resumes it. If only the final verification fails on a host, the run fails, but the other hosts continue
+with the rest of the play.
 
 """
 

@@ -84,7 +84,7 @@
       when: not etcd_cluster__desired.check_mode and etcd_cluster__plan.needs_completion
   always:
     - name: Release the lease
-      ansible.builtin.import_tasks: phases/release.yml
+      ansible.builtin.include_tasks: phases/release.yml
 
 - name: Show the summary
   ansible.builtin.import_tasks: phases/summary.yml

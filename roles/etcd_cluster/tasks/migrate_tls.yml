@@ -42,7 +42,7 @@
       when: etcd_cluster__plan.needs_completion
   always:
     - name: Release the lease
-      ansible.builtin.import_tasks: phases/release.yml
+      ansible.builtin.include_tasks: phases/release.yml
 
 - name: Show the summary
   ansible.builtin.import_tasks: phases/summary.yml

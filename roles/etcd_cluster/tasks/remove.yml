@@ -70,7 +70,7 @@
       run_once: true
   always:
     - name: Release the lease
-      ansible.builtin.import_tasks: phases/release.yml
+      ansible.builtin.include_tasks: phases/release.yml
 
 - name: Show the summary
   ansible.builtin.import_tasks: phases/summary.yml

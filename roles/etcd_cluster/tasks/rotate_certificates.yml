@@ -77,7 +77,7 @@
       quorum.etcd.role_step: {name: change.verify_tls}
   always:
     - name: Release the lease
-      ansible.builtin.import_tasks: phases/release.yml
+      ansible.builtin.include_tasks: phases/release.yml
 
 - name: Show the summary
   ansible.builtin.import_tasks: phases/summary.yml

@@ -52,7 +52,7 @@
       register: etcd_cluster__uninstalled
   always:
     - name: Release the lease
-      ansible.builtin.import_tasks: phases/release.yml
+      ansible.builtin.include_tasks: phases/release.yml
 
 - name: Show the summary
   ansible.builtin.import_tasks: phases/summary.yml

@@ -33,4 +33,4 @@
       when: etcd_cluster__plan.needs_completion
   always:
     - name: Release the lease
-      ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/release.yml"
+      ansible.builtin.include_tasks: phases/release.yml

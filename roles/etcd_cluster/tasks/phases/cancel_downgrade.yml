@@ -13,4 +13,4 @@
       run_once: true
   always:
     - name: Release the lease
-      ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/release.yml"
+      ansible.builtin.include_tasks: phases/release.yml

@@ -45,4 +45,4 @@
       register: etcd_cluster__history
   always:
     - name: Release the lease
-      ansible.builtin.import_tasks: "{{ role_path }}/tasks/phases/release.yml"
+      ansible.builtin.include_tasks: phases/release.yml
