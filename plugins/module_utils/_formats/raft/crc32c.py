@@ -15,7 +15,9 @@ _ALL_ONES = 0xFFFFFFFF
 # The polynomial divides x^209 + x^144 + x^54 + x^39 + x^14 + 1, also with every exponent multiplied by a power of two.
 _DEGREE = 209
 _DISTANCES = tuple(_DEGREE - exponent for exponent in (144, 54, 39, 14, 0))
-_FOLD_ABOVE_BYTES = 4096
+_FOLD_ABOVE_BYTES = 65536
+_SHORTEN_ABOVE_BYTES = 128
+_SHORTENED_BITS = 320
 
 
 def crc32c(content: bytes, crc: int = 0) -> int:
@@ -24,6 +26,9 @@ def crc32c(content: bytes, crc: int = 0) -> int:
     crc ^= _ALL_ONES
     while len(content) > _FOLD_ABOVE_BYTES:
         content, crc = _fold(content, crc), 0
+    if len(content) > _SHORTEN_ABOVE_BYTES:
+        content = _shorten(content, crc)
+        crc = 0
     for byte in content:
         crc = table[(crc ^ byte) & 0xFF] ^ crc >> 8
     return crc ^ _ALL_ONES
@@ -53,6 +58,22 @@ def _fold(content: bytes, register: int) -> bytes:
         for distance in _DISTANCES:
             blocks[number + distance] ^= blocks[number]
     return b"".join(block.to_bytes(size, "little") for block in blocks[-_DEGREE:]) + content[end:]
+
+
+def _shorten(content: bytes, register: int) -> bytes:
+    """Does the same division as `_fold` on a single integer, which is faster for the size of a typical WAL entry."""
+    number = int.from_bytes(content, "little") ^ register
+    bits = 8 * len(content)
+    while bits > _SHORTENED_BITS:
+        # At least one byte must precede the remainder.
+        scale = 1 << ((bits - 8) // _DEGREE).bit_length() - 1
+        removed = min(_DISTANCES[0] * scale, bits - _DEGREE * scale) // 8 * 8
+        head = number & (1 << removed) - 1
+        number >>= removed
+        for distance in _DISTANCES:
+            number ^= head << distance * scale - removed
+        bits -= removed
+    return number.to_bytes(bits // 8, "little")
 
 
 @lru_cache(maxsize=1)

@@ -63,11 +63,11 @@ def test_the_checksum_is_that_of_rfc_3720():
     assert crc32c(b"6789", crc32c(b"12345")) == 0xE3069283
 
 
-@pytest.mark.parametrize("size", [4096, 4097, 6688, 50_001, 300_000])
+@pytest.mark.parametrize("size", [129, 209, 210, 418, 1353, 6688, 65_536, 65_537, 300_000])
 def test_long_content_has_the_checksum_of_its_short_pieces(size):
     content, expected = random.Random(size).randbytes(size), 0xDEADBEEF
-    for at in range(0, size, 1000):
-        expected = crc32c(content[at : at + 1000], expected)
+    for at in range(0, size, 100):
+        expected = crc32c(content[at : at + 100], expected)
     assert crc32c(content, 0xDEADBEEF) == expected
 
 
