@@ -7,7 +7,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: member_replay
-short_description: "Internal: Apply a member's WAL to a copy of a backup"
+short_description: "Internal: Apply increments and a member's WAL to a copy of a backup"
 version_added: 0.4.0
 description:
   - This module is private to the role P(quorum.etcd.etcd_cluster#role), and can change in any release.
@@ -20,10 +20,13 @@ options:
   state:
     description:
       - V(described) describes the WALs.
-      - V(searched) compares one with a backup, and finds the later deletions.
+      - V(collected) verifies the increments beside a backup, and bundles them in a temporary file.
+      - V(received) verifies the bundle O(src).
+      - V(compared) compares a WAL with a backup.
+      - V(searched) also finds the later deletions.
       - V(applied) applies one to a copy of the backup.
     type: str
-    choices: [described, searched, applied]
+    choices: [described, collected, received, compared, searched, applied]
     default: described
     version_added: 0.5.0
   data_dir:
@@ -62,6 +65,19 @@ options:
     description: The suffix of the directories to use, if a restore has set them aside.
     type: str
     default: ""
+  uses_wal:
+    description: Whether to read the member's WAL, after any O(archived) writes.
+    type: bool
+    default: true
+    version_added: 0.6.0
+  archived:
+    description: The path of a bundle on the host, and the index and digest of its last write.
+    type: dict
+    version_added: 0.6.0
+  request:
+    description: The backup and the target for V(collected).
+    type: dict
+    version_added: 0.6.0
   last_index:
     description: The last entry to apply.
     type: int
@@ -100,6 +116,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+archive:
+  description: The entries and the period that the increments cover, and any gap.
+  type: dict
+  returned: when O(state=collected)
+  sample: {count: 12, last_index: 1210, gap: ""}
 difference:
   description: The evidence that the member has another history than the backup. Empty without any.
   type: str

@@ -20,7 +20,24 @@ NOTHING_FOUND = {
     "writes": [],
     "write_count": 0,
     "collectors": [],
+    "times": {},
 }
+BUNDLE = "/staging/increments/etcd-backup.db"
+ARCHIVE = {
+    "sha256": "b" * 64,
+    "is_related": True,
+    "count": 2,
+    "last_index": 15,
+    "last_digest": "d15",
+    "begins_at": 1000,
+    "ends_at": 2000,
+    "clock_stepped_back": False,
+    "moment": None,
+    "gap": "",
+    "known_index": 15,
+    "later_backup": "",
+}
+_COMPARED = {"changed": False, "difference": "", "gap": "", "history": {"compacted": 0, "records": [], "creation": ""}}
 PLANNED_WRITES = "/staging/keys/etcd-backup.db"
 _CHANGED = {"changed": True}
 # For Ansible's modules, for host_copy, which wraps one, and for those that the recorded playbooks do not call.
@@ -54,13 +71,10 @@ WRITTEN = {
     "member_keys written": {"changed": True, "outcomes": {}},
     "member_replay": {"changed": False, "logs": []},
     "member_replay applied": {"changed": False, "staged": REPLAYED},
-    "member_replay searched": {
-        "changed": False,
-        "difference": "",
-        "gap": "",
-        "history": {"compacted": 0, "records": [], "creation": ""},
-        "found": NOTHING_FOUND,
-    },
+    "member_replay collected": {"changed": False, "archive": ARCHIVE, "staged": BUNDLE},
+    "member_replay received": {"changed": False, "staged": BUNDLE},
+    "member_replay compared": {**_COMPARED, "found": None},
+    "member_replay searched": {**_COMPARED, "found": NOTHING_FOUND},
     "member_binaries": {"changed": True, "binaries": ["etcd", "etcdctl"], "version": "3.6.16"},
     "member_image_binary": {"changed": True, "diff": {}},
     "release_archive": {"changed": True, "path": "/cache/etcd.tar.gz", "checksum": "sha256:00"},

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Style rules that ruff lacks, for the code and tests of etcd_member, which contributors read first."""
+"""Style rules that ruff lacks, for the code and tests of etcd_member, and for the WAL archive."""
 
 from __future__ import annotations
 
@@ -15,6 +15,8 @@ PATTERNS = (
     "plugins/modules/etcd_member.py",
     "plugins/module_utils/_module/etcd_member.py",
     "plugins/module_utils/*/member/**/*.py",
+    "plugins/module_utils/*/archive/*.py",
+    "plugins/module_utils/_module/scheduled_archive.py",
     "tests/unit/plugins/module_utils/*/member/**/*.py",
     "tests/integration/modules/test_member_*.py",
 )

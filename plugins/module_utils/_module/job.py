@@ -35,6 +35,10 @@ class Interrupted(Exception):
     """A signal has ended the job."""
 
 
+class JobError(Exception):
+    """The message has the cause and the next step."""
+
+
 def read_settings(path: str) -> Settings:
     with open(path, encoding="utf-8") as file:
         return t.cast(Settings, json.loads("".join(line for line in file if not line.startswith("#"))))
@@ -53,8 +57,16 @@ class Job:
         """Returns the lines for the log."""
         raise NotImplementedError
 
+    def exclusive(self) -> t.ContextManager[None]:
+        """Returns a lock for the whole run. systemd already starts no second instance of the same unit."""
+        return contextlib.nullcontext()
+
     def run(self) -> int:
         """Returns the exit code."""
+        with self.exclusive():
+            return self._run()
+
+    def _run(self) -> int:
         output = ""
         with contextlib.suppress(Refused):
             self.previous = read_last_run(self.settings["directory"])
@@ -107,12 +119,17 @@ def job_connection(given: t.Mapping[str, t.Any]) -> t.Iterator[Connection]:
     with contextlib.ExitStack() as stack:
         if given.get("client_key") == "-":
             key = stack.enter_context(os.fdopen(os.memfd_create("key"), "wb", buffering=0))
+            if sys.stdin.buffer.seekable():
+                # A job may connect more than once.
+                sys.stdin.buffer.seek(0)
             key.write(sys.stdin.buffer.read())
             options["client_key"] = f"/proc/self/fd/{key.fileno()}"
         yield Connection(**options)
 
 
 def error_text(error: Exception) -> str:
+    if isinstance(error, JobError):
+        return str(error)
     if isinstance(error, Refused):
         return f"{error.refusal.message}. {wording(error.refusal.next_step, PLAYBOOK)}"
     if isinstance(error, EtcdError):

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""member_replay: describes the WALs on a host, searches one, and applies one to a copy of a backup."""
+"""member_replay: finds the increments and WALs on a host, searches them, and applies them to a copy of a backup."""
 
 from __future__ import annotations
 
@@ -13,15 +13,19 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from .._operations.backup.staging import copy_privately, make_room
+from .._core.archive.selection import Wanted
+from .._formats.bbolt.key_history import HistorySample
+from .._operations.archive import collect
+from .._operations.backup.staging import copy_privately, make_room, remove_abandoned
 from .._operations.backup.verification import path_error, require_unchanged
 from .._operations.data.raft_files import Unreadable
 from .._operations.host.image_binary import temporary_binary
-from .._operations.keys.outline import load_outline, outline_of
+from .._operations.keys.outline import Outline, load_outline, outline_of
 from .._operations.keys.search import search_log
 from .._operations.restore.history_check import log_difference, sample_database, sample_difference
 from .._operations.restore.member_logs import Paths, describe_logs, opened
 from .._operations.restore.point_in_time import Request, replay_backup
+from .._operations.restore.replay_source import Archived, Source, archive_difference
 from .commands import runner_of
 from .results import Result, run_module
 
@@ -29,11 +33,18 @@ from .results import Result, run_module
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
-            "state": {"type": "str", "choices": ["described", "searched", "applied"], "default": "described"},
+            "state": {
+                "type": "str",
+                "choices": ["described", "collected", "received", "compared", "searched", "applied"],
+                "default": "described",
+            },
             "data_dir": {"type": "path", "required": True},
             "wal_dir": {"type": "path"},
             "with_earlier": {"type": "bool", "default": False},
             "suffix": {"type": "str", "default": ""},
+            "uses_wal": {"type": "bool", "default": True},
+            "archived": {"type": "dict"},
+            "request": {"type": "dict"},
             "path": {"type": "path"},
             "sha256": {"type": "str"},
             "last_index": {"type": "int"},
@@ -67,26 +78,47 @@ def _run(module: AnsibleModule) -> Result:
         if params["staging_size"]:
             make_room(params["staging"], params["staging_size"])
             return {}
+        if params["state"] == "collected":
+            return _collect(params["request"], params["staging"])
+        if params["state"] == "received":
+            require_unchanged(params["staging"], params["sha256"], "the copy of the increments")
+            return {}
+        archived = Archived(**params["archived"]) if params["archived"] else None
         with opened(data_dir, wal_dir, params["suffix"]) as paths:
-            return _search(params, paths) if params["state"] == "searched" else _apply(module, paths)
+            source = Source(paths if params["uses_wal"] else None, archived)
+            return _apply(module, source) if params["state"] == "applied" else _search(params, source)
     except OSError as error:
         raise path_error(data_dir, error) from error
 
 
-def _search(params: t.Mapping[str, t.Any], paths: Paths) -> Result:
-    """If the controller has the backup, it compares that with the returned `history`."""
-    backup = params["path"]
-    outline = outline_of(backup, params["patterns"]) if backup else load_outline(params["staging"])
+def _collect(request: t.Mapping[str, t.Any], staging: str) -> Result:
+    remove_abandoned(staging)
+    parsed = collect.Request(**request)._replace(wanted=Wanted(**request["wanted"]))
+    archive, warnings = collect.collect(parsed, staging, identity=None)
+    return {"archive": archive, "warnings": warnings}
+
+
+def _compare(backup: str | None, outline: Outline, paths: Paths | None) -> Result:
+    """Looks for another history. If the controller has the backup, it compares that with the returned `history`."""
+    if paths is None:
+        return {"difference": "", "history": HistorySample()._asdict()}
     history = sample_database(paths, outline.ending.revision)
     difference = log_difference(outline.ending, paths)
     if backup and not difference:
         difference = sample_difference(backup, history)
-    result: Result = {"difference": difference, "history": history._asdict(), "gap": "", "found": None}
+    return {"difference": difference, "history": history._asdict()}
+
+
+def _search(params: t.Mapping[str, t.Any], source: Source) -> Result:
+    backup = params["path"]
+    outline = outline_of(backup, params["patterns"]) if backup else load_outline(params["staging"])
+    result: Result = {**_compare(backup, outline, source.paths), "gap": "", "found": None}
     try:
-        if not difference:
+        result["difference"] = result["difference"] or archive_difference(source)
+        if params["state"] == "searched" and not result["difference"]:
             result["found"] = search_log(
                 outline,
-                paths,
+                source,
                 last_index=params["last_index"],
                 committed=params["committed"],
                 patterns=params["patterns"],
@@ -97,7 +129,7 @@ def _search(params: t.Mapping[str, t.Any], paths: Paths) -> Result:
     return result
 
 
-def _apply(module: AnsibleModule, paths: Paths) -> Result:
+def _apply(module: AnsibleModule, source: Source) -> Result:
     params = module.params
     staging = params["staging"]
     if params["path"]:
@@ -108,4 +140,4 @@ def _apply(module: AnsibleModule, paths: Paths) -> Result:
         program = params["program"]
         if params["image"]:
             program = stack.enter_context(temporary_binary(runner_of(module), params["image"], params["data_dir"]))
-        return {"warnings": replay_backup(staging, Request(paths, params["last_index"], program, params["only_keys"]))}
+        return {"warnings": replay_backup(staging, Request(source, params["last_index"], program, params["only_keys"]))}

@@ -14,9 +14,10 @@ import typing as t
 from .._core.backup.backups import backup_seconds, offsite_seconds
 from .._core.backup.snapshots import Retention, Snapshot
 from .._core.state.sizes import SLOWEST_BYTES_PER_SECOND
+from .._operations.archive.directory import ENCRYPTED, locked, remove_orphans
 from .._operations.backup.backups import rehearsal_status, remove_outdated, staging_path, store_snapshot
 from .._operations.backup.encrypted import store_encrypted
-from .._operations.backup.offsite import copy_offsite
+from .._operations.backup.offsite import copy_offsite, keeps_copies
 from .._operations.backup.snapshot import take_snapshot
 from .._operations.backup.snapshot_records import snapshot_data
 from .._operations.cluster.endpoint_pool import EndpointPool
@@ -34,10 +35,13 @@ _DEFAULTS = {
     "offsite_timeout": 0,
     "recipients": (),
 }
-_ENCRYPTED = "encrypted"
 
 
 class Backup(Job):
+    def exclusive(self) -> t.ContextManager[None]:
+        # The archive takes backups too.
+        return locked(self.settings["directory"])
+
     def work(self) -> str:
         self.settings = {**_DEFAULTS, **self.settings}
         snapshot = self._take()
@@ -45,6 +49,8 @@ class Backup(Job):
         self.result.update(self._rehearse(snapshot))
         self.result["offsite_error"] = self._copy_offsite(snapshot)
         self._prune(snapshot)
+        # The archive has yet to copy the writes since this backup from the increments of the previous one.
+        remove_orphans(self.settings["directory"], spared_backup=(self.previous.get("newest") or {}).get("path", ""))
         return "{path}: {size} bytes, revision {revision}\n".format(**self.result["newest"])
 
     def _prune(self, snapshot: Snapshot) -> None:
@@ -57,8 +63,8 @@ class Backup(Job):
         command, timeout = self.settings["offsite_command"], self.settings["offsite_timeout"]
         if not (command and self.settings["recipients"]):
             return copy_offsite(command, snapshot, timeout)
-        directory = os.path.join(self.settings["directory"], _ENCRYPTED)
-        is_mirrored = any("{directory}" in one for one in command)
+        directory = os.path.join(self.settings["directory"], ENCRYPTED)
+        is_mirrored = keeps_copies(command)
         try:
             if not is_mirrored:
                 shutil.rmtree(directory, ignore_errors=True)

@@ -9,17 +9,21 @@ from __future__ import annotations
 
 import typing as t
 
-from .._core.service.jobs import BACKUP, MAINTAIN, METRICS
+from .._core.service.jobs import ARCHIVE, BACKUP, MAINTAIN, METRICS
 from .job import Job, read_settings
 
 
 def _job(name: str) -> type[Job]:
-    """The metrics job runs every minute, and compiles all that it imports."""
+    """Imports only the class of this job, because the metrics and the archive compile their imports every minute."""
     # pylint: disable=import-outside-toplevel
     if name == METRICS:
         from .scheduled_metrics import Metrics
 
         return Metrics
+    if name == ARCHIVE:
+        from .scheduled_archive import Archive
+
+        return Archive
     from .scheduled_backup import Backup
     from .scheduled_maintenance import Maintenance
 

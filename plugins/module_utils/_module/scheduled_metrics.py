@@ -15,7 +15,7 @@ import typing as t
 
 from .._client.errors import EtcdError
 from .._core.output.textfile import HostState, textfile_text
-from .._core.service.jobs import BACKUP, MAINTAIN
+from .._core.service.jobs import ARCHIVE, BACKUP, MAINTAIN
 from .._core.state.quorum import alarms_of
 from .._formats.pki.x509 import InvalidCertificate, read_certificates
 from .._operations.cluster.endpoint_pool import EndpointPool
@@ -72,7 +72,8 @@ def _successes(jobs: t.Mapping[str, Settings]) -> dict[str, float]:
     backup = jobs.get(BACKUP, {})
     texts = {BACKUP: (backup.get("newest") or {}).get("taken_at"), "rehearsal": backup.get("rehearsed", {}).get("at")}
     times = {name: text and calendar.timegm(time.strptime(text, "%Y-%m-%dT%H:%M:%SZ")) for name, text in texts.items()}
-    times[MAINTAIN] = jobs.get(MAINTAIN, {}).get("succeeded_at")
+    for name in (ARCHIVE, MAINTAIN):
+        times[name] = jobs.get(name, {}).get("succeeded_at")
     return {name: seconds for name, seconds in times.items() if seconds}
 
 

@@ -63,9 +63,11 @@ def _account(step: Step, work: pending.Installation) -> list[Call]:
 
 
 @writes(EACH_HOST)
-def host(step: Step) -> Result:
+def host(step: Step, with_directories: bool = True) -> Result:
     """Installs etcd, and returns the updated inspection."""
     run, work, source = step.run, pending.installation(step.run), step.run.options.get("install_from")
+    if not with_directories:
+        work = work._replace(create_directories=False)
     is_due = work.resume or work.create_account or work.create_directories or work.binaries
     step.when(is_due, "this host lacks its account, directories or binaries", keep=run.observed)
     if work.resume:

@@ -25,7 +25,7 @@ from .._step import Call, End, Step
 def checks(run: Run) -> list[Call]:
     """What the jobs that are due need from the host."""
     due, options = jobs.to_install(run), run.options
-    calls = [Call("member_preflight", {"calendar": job["calendar"]}) for job in due]
+    calls = [Call("member_preflight", {"calendar": job["calendar"]}) for job in due if not job["interval"]]
     is_uploading = any(job["name"] == BACKUP for job in due) and options["backup_host_offsite_command"]
     if is_uploading and options["backup_recipients"]:
         args = {"state": "checked", "recipients": options["backup_recipients"], "host": run.host}

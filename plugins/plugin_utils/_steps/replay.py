@@ -16,7 +16,7 @@ from ...module_utils._formats.raft.bootstrap_files import BUMP
 from .._action import Result
 from .._scope import EACH_HOST, QUERY_HOST, reads
 from .._step import Call, End, Step
-from . import plan, restore_source, wal
+from . import increments, plan, restore_source, wal
 from .change import data_paths
 
 
@@ -54,11 +54,16 @@ def apply(step: Step) -> Result:
             return without_file
         if earlier_restores.is_begun(run, cluster_id):
             return _resume(step, sha256, cluster_id)
-    choice = replay.choose(run)
+    waiting = run.source.get("bundle")
+    bundle = waiting or increments.collected(step)
+    choice = replay.choose(run, bundle)
     if isinstance(choice, Refusal):
         step.when(run.options["restore_until"], "a WAL continues the backup", keep=backup)
         step.refuse(choice)
     if run.options["restore_until"] and not run.check_mode:
+        if bundle and not waiting and not replay.has_binary(run, choice):
+            # The tasks install etcd, and run this step again.
+            return {**backup, "bundle": bundle}
         return _replayed(step, choice, "")
     searched = wal.search(step, choice)
     if isinstance(searched, wal.Unusable):

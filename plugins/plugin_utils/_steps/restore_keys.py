@@ -19,13 +19,13 @@ from ...module_utils._operations.keys.selection import select_keys
 from .._action import Result
 from .._scope import KEYS_HOST, QUERY_HOST, reads, writes
 from .._step import End, Step
-from . import protections, snapshot_files, wal
+from . import increments, protections, snapshot_files, wal
 
 
 @reads(QUERY_HOST)
 def list_deletions(step: Step) -> Result:
     run = step.run
-    found = _search(step, replay.choose(run))
+    found = _search(step, replay.choose(run, increments.collected(step)))
     if isinstance(found, wal.Unusable):
         step.show(key_restore.WITHOUT_LIST)
         raise End(found.result)
@@ -38,7 +38,8 @@ def list_deletions(step: Step) -> Result:
 @reads(QUERY_HOST)
 def plan(step: Step) -> Result:
     run = step.run
-    choice = replay.choose(run)
+    bundle = increments.collected(step)
+    choice = replay.choose(run, bundle)
     source = run.snapshot_contents["on_host"]
     last_index = None
     found = None
@@ -49,9 +50,13 @@ def plan(step: Step) -> Result:
     if run.options["restore_until"]:
         if isinstance(choice, Refusal):
             step.refuse(choice)
+        if bundle:
+            step.show(replay.archive_text(run, choice))
         source = wal.replay(step, choice)[1]
         last_index = choice.last_index
     has_other_history = isinstance(found, wal.Unusable) and found.has_other_history
+    if bundle and not has_other_history:
+        has_other_history = wal.has_other_history(step)
     planned, owned = _compare(step, source, has_other_history)
     if found is None and any(map(collector.needs_collectors, owned)):
         found = _search(step, choice)

@@ -14,6 +14,7 @@ from pathlib import Path
 from ...module_utils._core.records.snapshots import FoundFile, HostFile, Listing
 from ...module_utils._core.role.data import restore_source
 from ...module_utils._core.role.run.state import Run
+from ...module_utils._operations.archive.directory import has_increments
 from ...module_utils._operations.backup.age import is_encrypted
 from ...module_utils._operations.backup.catalog import is_replayed, listing
 from ...module_utils._operations.backup.encrypted import decrypted
@@ -61,6 +62,9 @@ def verify(step: Step) -> Result:
     located = locate(step, step.run)
     path = os.path.abspath(step.run.options["restore_from"])
     origin: Result = {"host": located[0] if located else "", "is_encrypted": False, "replay": None}
+    origin["has_increments"] = located[1].get("has_increments") if located else has_increments(path)
+    if origin["has_increments"] and not (step.run.options["restore_until"] or step.run.operation.copies_keys):
+        step.warn(restore_source.UNUSED_INCREMENTS)
     file = path
     try:
         if located:

@@ -3,26 +3,28 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Searches or replays the first WAL that continues a backup. Only temporary files are written."""
+"""Searches or replays the increments and the first WAL that continue a backup. Only temporary files are written."""
 
 from __future__ import annotations
 
 import contextlib
+import functools
 import typing as t
 
 from ...module_utils._core.backup import point_in_time
-from ...module_utils._core.backup.point_in_time import Candidate, Choice
+from ...module_utils._core.backup.point_in_time import END, Candidate, Choice
 from ...module_utils._core.output.report import refusal_result
 from ...module_utils._core.records.keys import SearchData
 from ...module_utils._core.records.snapshots import HostFile
 from ...module_utils._core.refusals.refusal import WAL_MISMATCH, Refusal
+from ...module_utils._core.role.data.replay import choose_logs, for_replay
 from ...module_utils._core.role.run.host_prerequisites import missing_binary
 from ...module_utils._formats.bbolt.key_history import HistorySample
 from ...module_utils._operations.keys.outline import outline_of, save_outline
 from ...module_utils._operations.restore.history_check import sample_difference
 from .._action import Result
 from .._step import Call, End, Step
-from . import snapshot_files
+from . import increments, snapshot_files
 from .change import data_paths
 
 
@@ -43,9 +45,18 @@ def search(step: Step, choice: Choice) -> tuple[Candidate, SearchData] | Unusabl
     return used if isinstance(used, Unusable) else (used[0], used[1]["found"])
 
 
+def has_other_history(step: Step) -> bool:
+    """Compares the backup with the members' data, which a replay of increments alone does not read."""
+    choice = choose_logs(step.run, END)
+    if isinstance(choice, Refusal):
+        return False
+    used = _first_usable(step, choice, functools.partial(_search, state="compared"))
+    return isinstance(used, Unusable) and used.has_other_history
+
+
 def replay(step: Step, choice: Choice) -> tuple[Candidate, HostFile]:
     """Leaves the result on the host of the WAL. Ends the step if no WAL is usable."""
-    used = _first_usable(step, choice, _replay)
+    used = _first_usable(step, for_replay(choice), _replay)
     if isinstance(used, Unusable):
         raise End(used.result)
     candidate, result = used
@@ -67,6 +78,9 @@ def _first_usable(
                 "last_index": choice.last_index,
                 "path": snapshot_files.path_on(run, candidate.host) or None,
             }
+            if choice.bundle:
+                args["archived"] = increments.archived_on(step, choice.bundle, candidate.host)
+                args["uses_wal"] = candidate.uses_wal
             if not args["path"]:
                 on_controller = on_controller or stack.enter_context(snapshot_files.on_controller(step))
                 args["src"] = on_controller
@@ -77,13 +91,13 @@ def _first_usable(
     return _explain(step, choice, failures)
 
 
-def _search(step: Step, candidate: Candidate, args: Result) -> Result:
+def _search(step: Step, candidate: Candidate, args: Result, state: str = "searched") -> Result:
     options = step.run.options
     backup = args.get("src")
     if backup:
         args["src"] = snapshot_files.new_file()
         save_outline(outline_of(backup, options.get("restore_keys", ())), args["src"])
-    args.update(state="searched", committed=candidate.committed, patterns=options.get("restore_keys"))
+    args.update(state=state, committed=candidate.committed, patterns=options.get("restore_keys"))
     if options["restore_until"] and options.get("restore_keys"):
         args["source_entry"] = args["last_index"]
     result = step.call(Call("member_replay", args, required=False, host=candidate.host))

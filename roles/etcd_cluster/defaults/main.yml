@@ -132,6 +132,7 @@ etcd_cluster_backup_dir: "{{ etcd_cluster__beside_inventory ~ '/etcd-backups/' ~
   if etcd_cluster__inventory_dirs | length == 1 else '' }}"
 etcd_cluster_backup_before_change: true
 etcd_cluster_backup_schedule: ""
+etcd_cluster_backup_wal_interval: 0
 etcd_cluster_backup_host_dir: "/var/backups/{{ etcd_cluster_service }}"
 etcd_cluster_backup_keep: 7
 etcd_cluster_backup_keep_days: 0

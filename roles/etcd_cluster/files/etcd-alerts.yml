@@ -178,6 +178,14 @@ groups:
           summary: "etcd {{ $labels.cluster }}: the last {{ $labels.task }} task on {{ $labels.member }} failed"
           description: >-
             Run quorum.etcd.check for the cause.
+      - alert: EtcdArchiveIncomplete
+        expr: quorum_etcd_archive_behind + quorum_etcd_archive_gap > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "etcd {{ $labels.cluster }}: the WAL archive on {{ $labels.member }} is behind or has a gap"
+          description: >-
+            A restore from this host's files would lose recent writes. Run quorum.etcd.check for the cause.
       - alert: EtcdMaintenanceFailed
         expr: quorum_etcd_task_failed{task="maintain"} == 1
         for: 5m

@@ -436,6 +436,14 @@ argument_specs:
             schedule. See C(man systemd.time).
         type: str
         default: ""
+      etcd_cluster_backup_wal_interval:
+        description:
+          - Seconds between the increments of the WAL archive, at least V(10). V(0) turns the archive off.
+          - Each host saves its newly committed writes beside its scheduled backups, with the same encryption and
+            off-site command. Requires O(etcd_cluster_backup_schedule).
+        type: int
+        default: 0
+        version_added: 0.6.0
       etcd_cluster_backup_host_dir:
         description:
           - Directory for scheduled backups. Do not share it between hosts.
@@ -769,7 +777,9 @@ argument_specs:
         default: ""
       etcd_cluster_restore_until: &restore_until
         description:
-          - The last Raft index to apply to the snapshot from a member's WAL, or V(end) for every committed write.
+          - The last Raft index to apply to the snapshot, a time, or V(end) for every committed write.
+          - The writes come from the increments beside the snapshot and from a member's WAL. A time needs increments and
+            a zone, as in V(2027-01-02T09:30:00Z).
           - C(quorum.etcd.restore_keys) lists the deletions since the snapshot, each with the entry before it.
         type: raw
         default: ""

@@ -28,6 +28,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.service im
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.service.staged_files import Change
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _plaintext
 
+from tests.support.age_keys import new_key
 from tests.support.disks import StrictDisk
 from tests.support.trees import locked, write_tree
 from tests.unit.plugins.module_utils._module import test_etcd_backup as backup_tests
@@ -51,6 +52,7 @@ from tests.unit.plugins.module_utils._module.test_member_certificates import iss
 from tests.unit.plugins.module_utils._module.test_member_change import Member
 from tests.unit.plugins.module_utils._module.test_member_service import control
 from tests.unit.plugins.module_utils._module.test_release_archive import DIGEST, MIRROR
+from tests.unit.plugins.module_utils._operations.archive.scripted_host import ScriptedHost
 from tests.unit.plugins.module_utils._operations.backup.test_retention import store
 from tests.unit.plugins.module_utils._operations.data.test_member_data import DATA
 from tests.unit.plugins.module_utils._operations.lease.test_lease_file import ME
@@ -440,6 +442,19 @@ def test_scheduled_backup(disk, tmp_path, monkeypatch):
     (tmp_path / "backup.conf").write_text(json.dumps(settings))
     with disk.loses_nothing():
         assert run_job([str(tmp_path / "backup.conf")]) == 0
+
+
+@pytest.mark.parametrize("is_encrypted", [False, True])
+def test_increments(disk, tmp_path, monkeypatch, is_encrypted):
+    recipients = [new_key(tmp_path / "identity.txt").recipient] if is_encrypted else []
+    host = ScriptedHost(disk.root, monkeypatch, keep=1, recipients=recipients, offsite_command=["true", "{directory}"])
+    for value in "cd":
+        host.back_up()
+        host.write(value)
+        config = host.config("archive")
+        with disk.loses_nothing():
+            assert run_job([config]) == 0
+    assert len(list(host.backups.rglob("*.increment*"))) == 1 + is_encrypted
 
 
 def test_cas(disk):

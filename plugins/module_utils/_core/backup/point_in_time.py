@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..records.snapshots import LogData
+from ..records.snapshots import Bundle, LogData
 from ..refusals import refusal as codes
 from ..refusals.advice import joined
 from ..refusals.refusal import Refusal
@@ -21,6 +21,18 @@ from ..state.quorum import Quorum
 
 END = "end"
 _WITHOUT_REPLAY = "To restore the backup as it is, unset etcd_cluster_restore_until."
+# The log of a candidate that reads only increments.
+NO_LOG: LogData = {
+    "directory": "",
+    "suffix": "",
+    "cluster_id": None,
+    "member_id": None,
+    "voters": [],
+    "last_term": 0,
+    "last_index": 0,
+    "commit": 0,
+    "in_use": False,
+}
 
 
 class Backup(t.NamedTuple):
@@ -32,11 +44,19 @@ class Backup(t.NamedTuple):
 
 
 class Candidate(t.NamedTuple):
-    """A WAL, whose entries up to `committed` are known to be committed."""
+    """A host with the entries up to `committed`, which are known to be committed. It reads any increments first."""
 
     host: str
     log: LogData
     committed: int
+
+    @property
+    def uses_wal(self) -> bool:
+        return self.log != NO_LOG
+
+    @property
+    def label(self) -> str:
+        return f"WAL on {self.host}" if self.uses_wal else "archive"
 
 
 class Choice(t.NamedTuple):
@@ -45,10 +65,16 @@ class Choice(t.NamedTuple):
     last_index: int
     candidates: list[Candidate]
     behind: list[Candidate]
+    bundle: Bundle | None = None
 
 
-def choose(backup: Backup, logs: t.Sequence[tuple[str, LogData]], until: str, again: bool) -> Choice | Refusal:
-    """`logs` has the host of each. Data that a restore has set aside is used only to restore `again`."""
+def choose(
+    backup: Backup, logs: t.Sequence[tuple[str, LogData]], until: str, again: bool, archived: t.Sequence[Candidate] = ()
+) -> Choice | Refusal:
+    """`logs` has the host of each. Data that a restore has set aside is used only to restore `again`.
+
+    `archived` has a candidate for each host that can read the increments.
+    """
     if until != END and int(until) < backup.raft_index:
         message = f"etcd_cluster_restore_until is {until}, but the backup already ends with entry {backup.raft_index}"
         return Refusal(
@@ -58,9 +84,13 @@ def choose(backup: Backup, logs: t.Sequence[tuple[str, LogData]], until: str, ag
         )
     related = [(host, log) for host, log in logs if _is_of(backup, log)]
     usable = [(host, log) for host, log in related if again or not log["suffix"]]
-    if not usable:
+    # Without the WAL that a restore has set aside, `end` would lose its last writes.
+    is_archived = archived and (not related or (until != END and int(until) <= archived[0].committed))
+    if not (usable or is_archived):
         return _no_log(backup, logs, related)
     found = [Candidate(host, log, _committed(log, [one for _host, one in usable])) for host, log in usable]
+    if archived:
+        found = [candidate for candidate in found if candidate.committed > archived[0].committed] + list(archived)
     found.sort(key=lambda one: -one.committed)
     last_index = max(backup.raft_index, found[0].committed) if until == END else int(until)
     candidates = [one for one in found if max(backup.raft_index, one.committed) >= last_index]
@@ -106,7 +136,11 @@ def _no_log(backup: Backup, logs: t.Sequence[tuple[str, LogData]], kept: t.Seque
         return Refusal(
             codes.WAL_MISMATCH, message, f"Set etcd_cluster_restore_from to a backup of that cluster. {_WITHOUT_REPLAY}"
         )
-    return Refusal(codes.WAL_INCOMPLETE, message, f"Add a host with its data to the group. {_WITHOUT_REPLAY}")
+    return Refusal(
+        codes.WAL_INCOMPLETE,
+        message,
+        f"Add a host with its data to the group, or put its increments beside the backup. {_WITHOUT_REPLAY}",
+    )
 
 
 def _not_committed(index: int, committed: int) -> Refusal:
@@ -137,5 +171,5 @@ def none_usable(refusals: t.Sequence[tuple[str, Refusal]], choice: Choice, start
     steps = list(dict.fromkeys(one.next_step for _host, one in refusals))
     for one in [one for one in choice.behind if one.committed > start][:1]:
         until = f"-e etcd_cluster_restore_until={one.committed}"
-        steps.insert(0, f"The WAL on {one.host} ends earlier. To lose the later writes, use {until}.")
+        steps.insert(0, f"The {one.label} ends earlier. To lose the later writes, use {until}.")
     return Refusal(refusals[0][1].code, message, joined(" ", steps))

@@ -7,6 +7,7 @@
 
 from __future__ import annotations
 
+from ..archive.health import has_archive
 from ..backup.backups import continuing, newest_of
 from ..backup.point_in_time import END
 from ..records.evidence import KnownMember
@@ -99,6 +100,9 @@ def _restoration(roster: Roster) -> Text:
     if newest and continuing(newest, seen.wals):
         replay = terms.playbook("restore", restore_from=newest.path, restore_until=END)
         restore = advise("restore the newest backup with the later writes ({})", replay)
+    elif any(map(has_archive, seen.results)):
+        replay = terms.playbook("restore", restore_from="FILE", restore_until=END)
+        restore = advise("restore a scheduled backup with its increments ({})", replay)
     else:
         restore = advise("restore a backup ({})", terms.RESTORE)
     if seen.unreachable:

@@ -3,13 +3,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""What `check` and the metrics report about the scheduled maintenance and the metrics export."""
+"""What `check` and the metrics report about the WAL archive, the scheduled maintenance and the metrics export."""
 
 from __future__ import annotations
 
 import typing as t
 
-from ..service.jobs import KINDS, METRICS
+from ..archive.health import archive_finding
+from ..service.jobs import ARCHIVE, KINDS, METRICS
 from ..state.finding import Finding
 
 Status = t.Mapping[str, t.Any]
@@ -30,7 +31,13 @@ def job_concerns(found: Status) -> t.Iterator[Finding]:
         member = found["host"]["name"]
         subject = f"{KINDS[name].title} on {member}"
         again = f"To repeat it, run systemctl start {status['unit']} on its host."
-        if status["error"]:
+        if name == ARCHIVE and not found["host"]["running"]:
+            # It has nothing to save, and a stopped member is reported separately.
+            continue
+        of_archive = archive_finding(member, status) if name == ARCHIVE else None
+        if of_archive:
+            yield of_archive
+        elif status["error"]:
             yield Finding("job_failed", f"The last {subject} failed: {status['error']}", again, member)
         # The maintenance timer stops with its member, and a stopped member is reported separately.
         elif not status["active"] and (found["host"]["running"] or name == METRICS):

@@ -11,6 +11,7 @@ import ipaddress
 import re
 import typing as t
 
+from ..archive.limits import MAX_INTERVAL_SECONDS, MIN_INTERVAL_SECONDS
 from ..config.environment import is_one_line
 from ..config.spelling import nearest
 from ..refusals.refusal import ACCEPTABLE, CODES
@@ -59,6 +60,12 @@ plain_name = matching(r"[^\s,=\"'\\%$]+", "a name without spaces, commas, quotes
 
 def between(minimum: int, maximum: int, expected: str) -> Check:
     return lambda value: "" if minimum <= value <= maximum else expected
+
+
+def wal_interval(seconds: int) -> str:
+    if seconds == 0 or MIN_INTERVAL_SECONDS <= seconds <= MAX_INTERVAL_SECONDS:
+        return ""
+    return f"It must be from {MIN_INTERVAL_SECONDS} to {MAX_INTERVAL_SECONDS} seconds, or 0 to turn the archive off."
 
 
 def _sentence(problem: str) -> str:

@@ -17,6 +17,7 @@ import typing as t
 
 from ..config.spelling import nearest
 from ..state.sizes import parse_size
+from ..state.times import MissingZone, unix_time, utc_text
 
 Converter = t.Callable[[t.Any], t.Any]
 
@@ -124,11 +125,21 @@ def equivalent_restore_labels(label: str) -> tuple[str, ...]:
 
 
 def log_position(value: t.Any) -> str:
-    """A Raft index without leading zeros, `end`, or an empty string."""
+    """Returns a Raft index without leading zeros, `end`, a time in UTC, or an empty string."""
     word = optional_text(value).lower()
-    if not re.fullmatch("|end|[0-9]{1,20}", word):
-        raise ConversionError("It must be a Raft index or end. With end and --check, the plan lists the deletions.")
-    return str(int(word)) if word.isdigit() else word
+    if word in ("", "end"):
+        return word
+    if re.fullmatch("[0-9]{1,20}", word):
+        return str(int(word))
+    try:
+        return utc_text(unix_time(word))
+    except MissingZone:
+        raise ConversionError("The time has no zone. Add Z for UTC, or an offset such as +01:00.") from None
+    except ValueError:
+        raise ConversionError(
+            "It must be a Raft index, end, or a time with a zone, such as 2027-01-02T09:30:00Z. With end and --check, "
+            "the plan lists the deletions."
+        ) from None
 
 
 def key_patterns(value: t.Any) -> list[str]:

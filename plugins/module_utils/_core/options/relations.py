@@ -115,6 +115,15 @@ def _copies_plaintext(recipients: t.Sequence[str], schedule: str, command: t.Seq
     )
 
 
+def _archives_without_backups(interval: int, schedule: str) -> str:
+    if schedule or not interval:
+        return ""
+    return (
+        "etcd_cluster_backup_wal_interval needs scheduled backups, which its increments continue. Set "
+        "etcd_cluster_backup_schedule, for example to daily, or set the interval to 0."
+    )
+
+
 _URLS = tuple(name for name, one in VARIABLES.items() if one.needs_item and one.flag.endswith("-urls"))
 _OTHER_DISK = "Use a separate backup directory, preferably on another disk."
 RELATIONS = (
@@ -133,6 +142,7 @@ RELATIONS = (
         tuple(f"etcd_cluster_backup_{name}" for name in ("recipients", "schedule", "host_offsite_command")),
         _copies_plaintext,
     ),
+    Relation(("etcd_cluster_backup_wal_interval", "etcd_cluster_backup_schedule"), _archives_without_backups),
     Relation(("etcd_cluster_certificate_days", "etcd_cluster_ca_days"), _outlives_its_ca),
     Relation(("etcd_cluster_host_client_cert", "etcd_cluster_host_client_key"), _half_a_pair),
     Relation(

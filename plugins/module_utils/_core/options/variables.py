@@ -182,6 +182,7 @@ _DECLARED = (
     Variable("forget", optional_text, use=Use.RESTORE, per_run=True),
     Variable("recover_from", optional_text, use=Use.RESTORE, kind=Kind.NAME, per_run=True),
     Variable("backup_schedule", optional_text, checks.calendar, Use.SCHEDULE),
+    Variable("backup_wal_interval", integer, checks.wal_interval, Use.SCHEDULE),
     Variable("maintain_schedule", optional_text, checks.calendar, Use.MAINTAIN_SCHEDULE),
     Variable("textfile_dir", optional_text, optional(checks.directory), Use.METRICS),
     Variable("host_ca_cert", optional_text, optional(checks.host_file), Use.QUERY),

@@ -10,6 +10,7 @@ from __future__ import annotations
 import textwrap
 import typing as t
 
+from ..archive.health import archive_summary
 from ..backup.backups import backup_summary
 from ..diagnosis.observation import Observation
 from ..refusals import refusal as codes
@@ -48,7 +49,7 @@ def status_text(seen: Observation, findings: t.Sequence[Finding]) -> str:
         failures = {finding.code for finding in findings if finding.severity == FAILURE}
         if seen.hosts and cluster["healthy"] and failures - _ABOUT_VARIABLES:
             state[0] += ", but NEEDS ATTENTION"
-    backups = backup_summary(seen.backups, seen.wals)
+    backups = backup_summary(seen.backups, seen.wals) + archive_summary(seen.results)
     problems = [line for one in findings for line in _finding(one, seen.context)]
     return "\n\n".join("\n".join(part) for part in (state, backups, problems) if part) + "\n"
 
@@ -58,7 +59,7 @@ def check_text(seen: Observation, findings: t.Iterable[Finding]) -> str:
     for one in findings:
         lines.append(f"{one.severity.upper()}: {one.text(seen.context)}")
         lines += [f"  {one.code}: {'; '.join(one.evidence)}"] if one.evidence else []
-    return "\n".join([*(lines or ["All is well."]), *backup_summary(seen.backups)])
+    return "\n".join([*(lines or ["All is well."]), *backup_summary(seen.backups), *archive_summary(seen.results)])
 
 
 def _finding(one: Finding, context: str) -> list[str]:

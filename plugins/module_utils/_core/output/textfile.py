@@ -9,8 +9,9 @@ from __future__ import annotations
 
 import typing as t
 
+from ..archive.health import complete_until
 from ..health.job_findings import Status, is_overdue
-from ..service.jobs import BACKUP
+from ..service.jobs import ARCHIVE, BACKUP
 from ..state.model import CORRUPT, NOSPACE
 
 PREFIX = "quorum_etcd_"
@@ -22,6 +23,9 @@ HELP = {
     "task_failed": "Whether the last run of a scheduled task failed.",
     "task_overdue": "Whether a scheduled task is late, was skipped repeatedly, or has an inactive timer.",
     "damaged_members": "The number of members whose database the last backup found damaged.",
+    "archive_timestamp_seconds": "Up to when the WAL archive is complete; off-site, if there is a command for that.",
+    "archive_behind": "Whether the WAL archive has not been complete for several intervals.",
+    "archive_gap": "Whether the WAL archive waits for a new backup.",
     "alarms_known": "Whether the cluster could be queried for its alarms.",
     "alarm": "Whether an alarm is active in the cluster.",
 }
@@ -63,6 +67,10 @@ def _samples(state: HostState) -> t.Iterator[Sample]:
         if task == BACKUP:
             yield from (("task_failed", {"task": one}, f"{one}_error" in status) for one in ("rehearsal", "offsite"))
             yield "damaged_members", {}, len(status.get("damaged_members", ()))
+        if task == ARCHIVE:
+            yield "archive_timestamp_seconds", {}, complete_until(status)
+            yield "archive_behind", {}, status.get("behind", True)
+            yield "archive_gap", {}, "gap" in status
     yield "alarms_known", {}, state.alarms is not None
     if state.alarms is not None:
         yield from (("alarm", {"alarm": kind}, kind in state.alarms) for kind in (NOSPACE, CORRUPT))

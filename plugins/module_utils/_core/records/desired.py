@@ -117,6 +117,8 @@ class JobData(t.TypedDict):
     unit: str
     # Empty if the inventory does not enable the job.
     calendar: str
+    # The seconds between two runs. Unless it is 0, `calendar` only describes that.
+    interval: int
     # It runs only while the member's unit does, and at a different time on each host.
     works_on_member: bool
     user: str

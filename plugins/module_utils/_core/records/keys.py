@@ -61,6 +61,8 @@ class SearchData(t.TypedDict):
     write_count: int
     # The holders of kube-controller-manager's lease while selected keys were deleted. An unknown one is "".
     collectors: list[str]
+    # When the first entry of each group was written, by its index. Only archived entries have a time.
+    times: dict[str, str]
 
 
 class OwnedData(t.TypedDict):

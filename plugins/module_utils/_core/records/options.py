@@ -91,6 +91,7 @@ class Variables(t.TypedDict):
     renew_before_days: int
     backup_keep: int
     backup_keep_days: int
+    backup_wal_interval: int
     backup_offsite_timeout: int
     request_timeout: int
     wait_timeout: int

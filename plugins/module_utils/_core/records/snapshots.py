@@ -89,6 +89,7 @@ class FoundFile(t.TypedDict):
     # The content of the file's record, or empty.
     record: str
     is_replayed: bool
+    has_increments: bool
 
 
 class Listing(t.TypedDict):
@@ -111,6 +112,42 @@ class LogData(t.TypedDict):
     last_index: int
     commit: int
     in_use: bool
+
+
+class MomentData(t.TypedDict):
+    """The last entry before a time. Those up to `next_index` were acknowledged after `uncertain_since`."""
+
+    index: int
+    next_index: int
+    uncertain_since: float
+
+
+class ArchiveData(t.TypedDict):
+    """The increments that continue a backup. Without any, `last_index` is that of the backup, and the times are 0."""
+
+    # The checksum of the bundle.
+    sha256: str
+    # Whether a member of the backup has saved any of the increments beside it, even for another backup.
+    is_related: bool
+    count: int
+    last_index: int
+    last_digest: str
+    begins_at: float
+    ends_at: float
+    clock_stepped_back: bool
+    moment: MomentData | None
+    # Why the increments up to `known_index` cannot be reached, and a backup from which they can.
+    gap: str
+    known_index: int
+    later_backup: str
+
+
+class Bundle(t.TypedDict):
+    """The temporary file with an archive's increments. `file` is its path on the controller, or empty."""
+
+    archive: ArchiveData
+    file: str
+    copies: list[HostFile]
 
 
 class SavedReplay(t.TypedDict):
@@ -155,6 +192,9 @@ class SourceData(t.TypedDict):
 
     host: str
     is_encrypted: bool
+    has_increments: bool
+    # Only while the replay waits for etcd to be installed.
+    bundle: Bundle | None
     replay: ReplayData | None
 
 

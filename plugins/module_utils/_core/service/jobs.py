@@ -12,7 +12,10 @@ import typing as t
 STATE_DIR = "/var/lib/quorum-etcd"
 # systemd touches a file of this name whenever a persistent timer elapses (man systemd.timer, Persistent=).
 TIMER_STAMP = "/var/lib/systemd/timers/stamp-{}"
-BACKUP, MAINTAIN, METRICS = "backup", "maintain", "metrics"
+BACKUP = "backup"
+ARCHIVE = "archive"
+MAINTAIN = "maintain"
+METRICS = "metrics"
 
 
 class Kind(t.NamedTuple):
@@ -26,6 +29,7 @@ class Kind(t.NamedTuple):
 # The metrics are last, because they report on the others.
 KINDS: t.Mapping[str, Kind] = {
     BACKUP: Kind("scheduled backup", "backup_schedule", ("backup",)),
+    ARCHIVE: Kind("WAL archive", "backup_wal_interval", ("backup",)),
     MAINTAIN: Kind("scheduled maintenance", "maintain_schedule", ("maintain",)),
     METRICS: Kind("metrics export", "textfile_dir", ("backup", "maintain")),
 }

@@ -26,6 +26,10 @@ _NO_EFFECT = encode("InternalRaftRequest", {"ID": 1, "range": encode("KeyRequest
 Visit = t.Callable[[Fields], None]
 
 
+class MissingEntries(Damaged):
+    """The WAL may be intact, but it does not have the entries that follow."""
+
+
 class EntryReader(LogReader):
     """Calls `visit` for each entry after the index `start`, including those that a later term overwrites."""
 
@@ -78,7 +82,7 @@ class Continuation(EntryReader):
 
     def _append(self, index: int, data: bytes) -> None:
         if index > self._last + 1:
-            raise Damaged(f"it lacks the entries {self._last + 1} to {index - 1}")
+            raise MissingEntries(f"it lacks the entries {self._last + 1} to {index - 1}")
         self._last = max(self.start, index - 1)
         while self._terms and self._terms[-1][0] > self._last:
             self._terms.pop()
@@ -101,7 +105,9 @@ class Continuation(EntryReader):
             self._read_snapshot(*self._snapshots[-1])
         commit = decode("HardState", data).get("commit", 0) if kind == STATE else self._commit
         if 0 < self._received <= commit:
-            raise Damaged(f"the writes up to entry {self._received} came in a snapshot, and were never in the WAL")
+            raise MissingEntries(
+                f"the writes up to entry {self._received} came in a snapshot, and were never in the WAL"
+            )
         self._commit = commit
 
     def _read_snapshot(self, term: int, index: int) -> None:
@@ -135,6 +141,11 @@ class ReplayWriter:
         self.has_requests |= is_kept
         self._term = max(self._term, entry.get("Term", 0))
         self._record(ENTRY, encode("Entry", {**entry, "Type": 0, "Data": entry["Data"] if is_kept else _NO_EFFECT}))
+
+    @property
+    def checksum(self) -> int:
+        """The running checksum, with which the next record begins."""
+        return int(self._checksum)
 
     def commit(self, index: int) -> None:
         """`--force-new-cluster` discards later entries."""

@@ -8,10 +8,10 @@
 from __future__ import annotations
 
 import typing as t
-from collections import deque
 
 from ..wire_format import Fields, decode
-from .continuation import Continuation, data_request, writes
+from .committed import CommittedReader
+from .continuation import data_request, writes
 
 
 class LoggedWrite(t.NamedTuple):
@@ -25,25 +25,17 @@ class LoggedWrite(t.NamedTuple):
     is_update: bool
 
 
-class WriteReader(Continuation):
-    """Holds each entry after `start` back until it is committed, because a later term may overwrite it."""
+class WriteReader(CommittedReader):
+    """Visits the writes of each committed entry after `start`. Raises Malformed."""
 
     def __init__(self, start: int, visit: t.Callable[[LoggedWrite], None]) -> None:
-        super().__init__(start, 0, self._hold)
-        self._visit_write = visit
-        self._held: deque[Fields] = deque()
+        super().__init__(start, lambda entry: visit_writes(entry, visit))
 
-    def release(self, committed: int) -> None:
-        """Passes on the writes up to this entry. Raises Malformed."""
-        while self._held and self._held[0]["Index"] <= committed:
-            for write in dict.fromkeys(_writes_of(self._held.popleft())):
-                self._visit_write(write)
 
-    def _hold(self, entry: Fields) -> None:
-        while self._held and self._held[-1]["Index"] >= entry["Index"]:
-            self._held.pop()
-        self._held.append(entry)
-        self.release(self._commit)
+def visit_writes(entry: Fields, visit: t.Callable[[LoggedWrite], None]) -> None:
+    # Both branches of a transaction may have the same write.
+    for write in dict.fromkeys(_writes_of(entry)):
+        visit(write)
 
 
 def _writes_of(entry: Fields) -> t.Iterator[LoggedWrite]:

@@ -74,6 +74,11 @@ class OriginReader(LogReader):
             raise Reached
 
 
+def has_put(request: bytes, put: StoredPut) -> bool:
+    """Returns whether an encoded request may have stored this record."""
+    return any(form in request for form in _encodings(put)[1])
+
+
 def _encodings(put: StoredPut) -> tuple[bytes, list[bytes]]:
     """The encoded key, and the ways in which a request for this record can begin."""
     key = encode("KeyRequest", {"key": put.key})

@@ -138,11 +138,11 @@ def entry_span(chunks: t.Iterable[bytes]) -> tuple[list[tuple[int, int]], int]:
     return snapshots, last_index()
 
 
-def _batches(chunks: t.Iterable[bytes]) -> t.Iterator[list[tuple[int, bytes]]]:
+def _batches(chunks: t.Iterable[bytes], offset: int) -> t.Iterator[list[tuple[int, bytes]]]:
     """The frames of a segment, in groups whose checksums are verified together. Raises Torn after the last group."""
     batch: list[tuple[int, bytes]] = []
     try:
-        for frame in frames(chunks):
+        for frame in frames(chunks, offset):
             batch.append(frame)
             if frame[0] - batch[0][0] > _BATCH_BYTES:
                 yield batch
@@ -204,11 +204,11 @@ class LogReader:
             skipped=self._skipped if last[0] == self._last_entry else last[0],
         )
 
-    def read(self, chunks: t.Iterable[bytes]) -> str:
+    def read(self, chunks: t.Iterable[bytes], offset: int = 0) -> str:
         """Parses a segment. Returns the error message if its end is torn, else an empty string. Raises Damaged."""
-        self._end = 0
+        self._end = offset
         try:
-            for batch in _batches(chunks):
+            for batch in _batches(chunks, offset):
                 self._read_batch(batch)
         except (Torn, _TornRecord) as error:
             return str(error)

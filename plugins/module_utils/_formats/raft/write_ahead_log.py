@@ -66,13 +66,13 @@ def end_of_frame(position: int, record: bytes) -> int:
     return position + len(record) + -len(record) % LENGTH_BYTES
 
 
-def frames(chunks: t.Iterable[bytes]) -> t.Iterator[tuple[int, bytes]]:
+def frames(chunks: t.Iterable[bytes], position: int = 0) -> t.Iterator[tuple[int, bytes]]:
     """Yields the offset and content of each record in a segment, up to its end or the preallocated zeros.
 
     Buffers at most one chunk and one frame. Raises Torn, also if data follows the zeros: parts of the last write can
-    reach the disk out of order.
+    reach the disk out of order. `position` is the offset of the first chunk.
     """
-    rest, position = b"", 0
+    rest = b""
     chunks = iter(chunks)
     for chunk in chunks:
         rest += chunk

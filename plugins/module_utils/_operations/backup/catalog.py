@@ -19,6 +19,7 @@ from stat import S_ISREG
 
 from ..._core.records.snapshots import FoundFile, ListedBackup, Listing, ReplayOrigin, SavedReplay
 from ..._core.state.model import hex_id
+from ..archive.directory import has_increments
 from ..data.database_file import raft_index_of
 from ..data.member_data import stored_key_count
 from .snapshot_records import SUFFIX, Record, parse_time, read_record
@@ -41,7 +42,9 @@ class Backup(t.NamedTuple):
 
 def replay_extension(origin: ReplayOrigin, sha256: str) -> str:
     """Returns the end of a replay result's name, which no backup or other result has on any host."""
-    return f".until-{origin['until']}.{sha256[:_CHECKSUM_CHARS]}{PLAIN_EXTENSION}"
+    # Some file systems do not allow the colons of a time.
+    until = origin["until"].replace(":", "-")
+    return f".until-{until}.{sha256[:_CHECKSUM_CHARS]}{PLAIN_EXTENSION}"
 
 
 def identify(path: str) -> Backup | None:
@@ -116,6 +119,7 @@ def _describe_file(path: str) -> FoundFile | None:
         "modified": status.st_mtime,
         "record": Path(path + SUFFIX).read_text("utf-8", "replace") if read_record(path) else "",
         "is_replayed": is_replayed(path),
+        "has_increments": has_increments(path),
     }
 
 

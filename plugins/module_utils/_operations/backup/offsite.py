@@ -12,18 +12,32 @@ import re
 import typing as t
 
 from ..._core.backup.backups import offsite_seconds
-from ..._core.backup.snapshots import Snapshot
 from ..._core.refusals.advice import PLAYBOOK, Advice, wording
 from ..host.user_command import run_user_command
+
+if t.TYPE_CHECKING:
+    from ..._core.backup.snapshots import Snapshot
 
 
 def copy_offsite(command: t.Sequence[str], snapshot: Snapshot, timeout: float, context: str = PLAYBOOK) -> str | None:
     """Returns why the command failed, or None. The text omits the arguments, which may contain secrets."""
+    return copy_file_offsite(command, snapshot.path, snapshot.size, timeout, context)
+
+
+def keeps_copies(command: t.Sequence[str]) -> bool:
+    """Returns whether the encrypted copies must stay on the host, because the command may mirror their directory."""
+    return any("{directory}" in word for word in command)
+
+
+def copy_file_offsite(
+    command: t.Sequence[str], path: str, size: int, timeout: float, context: str = PLAYBOOK
+) -> str | None:
+    """Like `copy_offsite`, for any file."""
     if not command:
         return None
-    directory, name = os.path.split(snapshot.path)
-    values = {"path": snapshot.path, "directory": directory, "name": name}
+    directory, name = os.path.split(path)
+    values = {"path": path, "directory": directory, "name": name}
     arguments = [re.sub(r"\{(path|directory|name)\}", lambda match: values[match[1]], one) for one in command]
-    seconds = offsite_seconds(snapshot.size, timeout)
+    seconds = offsite_seconds(size, timeout)
     option = wording(Advice("offsite_timeout", "etcd_cluster_backup_offsite_timeout"), context)
     return run_user_command(arguments, seconds, f"Check the destination, or raise {option}")

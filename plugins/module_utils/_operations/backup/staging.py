@@ -29,7 +29,12 @@ def remove_abandoned(staging: str) -> None:
 def make_room(staging: str, size: int) -> None:
     """Requires the disk space for a file of this size. Raises Refused and OSError."""
     remove_abandoned(staging)
-    require_disk_space(staging, size + _RESERVE_BYTES)
+    require_room(staging, size)
+
+
+def require_room(path: str, size: int) -> None:
+    """Requires this much disk space beside the path, apart from what a member needs. Raises Refused and OSError."""
+    require_disk_space(path, size + _RESERVE_BYTES)
 
 
 def copy_privately(source: str, target: str, may_link: bool = False) -> None:

@@ -16,6 +16,8 @@ import typing as t
 from dataclasses import dataclass
 
 from ..._core.state.hosts import RaftFiles
+from ..._formats.raft.committed import CommittedReader, Position
+from ..._formats.raft.continuation import MissingEntries
 from ..._formats.raft.raft_log import Damaged, LogReader, RaftLog, entry_span, read_wal, synced_beyond
 from ..._formats.raft.snapshot_file import SnapshotFile, named, read_snapshot
 from ..._formats.raft.stored_members import ATTRIBUTES
@@ -39,6 +41,10 @@ class _Segment:
     path: str
     sequence: int
     first_index: int
+
+    @property
+    def name(self) -> str:
+        return os.path.basename(self.path)
 
     def chunks(self, start: int = 0) -> t.Iterator[bytes]:
         """Raises Damaged, so that a failed read differs from a failed write of the caller."""
@@ -118,6 +124,38 @@ def read_entries(data_dir: str, wal_dir: str, start: int, reader: LogReader) -> 
     if not log.end:
         raise Unreadable(f"the end of the WAL in {directory} is missing")
     return log.last_index or max(0, wanted[-1].first_index - 1)
+
+
+def read_from(wal_dir: str, position: Position | None, reader: CommittedReader) -> None:
+    """Gives the reader the records from `position`, or else the segments with the entries after its start.
+
+    Raises MissingEntries if the WAL no longer has them, and Damaged and OSError.
+    """
+    segments = _segments(wal_dir)
+    torn = ""
+    if position is None:
+        segments = _covering(segments, reader.start)
+    else:
+        segments = [segment for segment in segments if segment.name >= position.segment]
+        if not segments or segments[0].name != position.segment:
+            raise MissingEntries(f"the WAL segment {position.segment} was purged")
+        torn = _resume(segments.pop(0), position, reader)
+    for segment in segments:
+        if torn:
+            raise Damaged(torn)
+        torn = reader.read_segment(segment.name, segment.chunks())
+
+
+def _resume(segment: _Segment, position: Position, reader: CommittedReader) -> str:
+    torn = ""
+    try:
+        torn = reader.read_segment(segment.name, segment.chunks(position.offset), position)
+    except Damaged as error:
+        if reader.position or isinstance(error.__cause__, OSError):
+            raise
+    if reader.position is None:
+        raise MissingEntries("the WAL no longer has the record that was read last")
+    return torn
 
 
 def read_span(data_dir: str, wal_dir: str) -> tuple[int, int] | None:

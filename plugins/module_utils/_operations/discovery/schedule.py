@@ -12,7 +12,7 @@ import re
 import typing as t
 
 from ..._core.discovery.units import ROLE_HEADER, directives_of
-from ..._core.service.jobs import BACKUP, KINDS, MAINTAIN, METRICS
+from ..._core.service.jobs import ARCHIVE, BACKUP, KINDS, MAINTAIN, METRICS
 from .host_files import read_text
 
 if t.TYPE_CHECKING:
@@ -30,6 +30,7 @@ _VARIABLES = {
         "offsite_timeout": "backup_offsite_timeout",
         "recipients": "backup_recipients",
     },
+    ARCHIVE: {"interval": "backup_wal_interval"},
     MAINTAIN: {name: name for name in ("compact", "defrag_threshold", "defrag_min_size")},
     METRICS: {"textfile_dir": "textfile_dir"},
 }
@@ -91,7 +92,7 @@ def _variables(service: str, job: str) -> dict[str, t.Any]:
     unit = f"{_DIRECTORIES[0]}/{service}-{job}"
     if not is_role_file(f"{unit}.timer"):
         return {}
-    found = {} if job == METRICS else {KINDS[job].variable: _directive(f"{unit}.timer", "OnCalendar")}
+    found = {} if job in (ARCHIVE, METRICS) else {KINDS[job].variable: _directive(f"{unit}.timer", "OnCalendar")}
     config = _config(unit)
     if config is None:
         # The job fails without it, so there are no options to keep.

@@ -12,6 +12,7 @@ import os
 import time
 import typing as t
 
+from ..._core.archive.health import is_behind
 from ..._core.backup.backups import HostBackups, backup_seconds, from_status
 from ..._core.service.jobs import TIMER_STAMP
 from ..cluster.exceptions import Refused
@@ -34,6 +35,17 @@ _OPTIONAL = {
     "first_skipped_at": int,
     "skipped_at": int,
     "file": str,
+    # The WAL archive.
+    "interval": int,
+    "cluster_id": str,
+    "saved_until": int,
+    "uploads": bool,
+    "uploaded_until": int,
+    "uploaded_backup": str,
+    "gap": str,
+    "gap_backups": int,
+    "gap_backup_at": int,
+    "gap_member": str,
 }
 _ERRORS = ("error", "rehearsal_error", "offsite_error")
 _FORMAT = StoredFormat(
@@ -53,6 +65,8 @@ def find_schedule(run: Runner, timer_file: str, directory: str, stamp: str = TIM
     if last_run["newest"] and isinstance(last_run["newest"].get("path"), str):
         last_run["newest"]["raft_index"] = raft_index_of(last_run["newest"]["path"])
     deadline = last_run.pop("deadline", began + backup_seconds(0) if began > ended else float("inf"))
+    if "interval" in last_run:
+        last_run["behind"] = is_behind(last_run, time.time())
     return {
         "active": timer.state == "active" and timer.is_enabled and not timer.needs_reload,
         "enabled": timer.is_enabled,

@@ -3,27 +3,30 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Searches a member's WAL for the deletions since a backup. Changes nothing."""
+"""Searches the increments and a member's WAL for the deletions since a backup. Changes nothing."""
 
 from __future__ import annotations
 
 import typing as t
 
+from ..._core.archive.target import period_text
 from ..._core.keys.accidents import Accidents, SelectedWrites
 from ..._core.keys.kubernetes.collector import Collectors
 from ..._core.keys.kubernetes.layout import MANAGER_LEASE
 from ..._core.keys.patterns import Selection
 from ..._core.keys.writes import Write
-from ..._core.records.keys import SearchData
+from ..._core.records.keys import DeletionData, SearchData
 from ..._formats.kubernetes_objects import is_object, is_terminating, lease_holder
-from ..._formats.raft.key_writes import LoggedWrite, WriteReader
+from ..._formats.raft.key_writes import LoggedWrite, WriteReader, visit_writes
+from ..archive.bundle import archived_writes, increments_in
 from ..data.raft_files import Unreadable, read_entries
 from ..restore.member_logs import Paths
+from ..restore.replay_source import Archived, Source
 from .outline import Outline
 
 
 def search_log(
-    outline: Outline, paths: Paths, last_index: int, committed: int, patterns: t.Sequence[str], source_entry: int
+    outline: Outline, source: Source, last_index: int, committed: int, patterns: t.Sequence[str], source_entry: int
 ) -> SearchData:
     """Reads the entries up to `committed`. Raises Unreadable if the WAL lacks one up to `last_index`."""
     holders = {bytes.fromhex(root): holder for root, holder in outline.managers.items()}
@@ -39,7 +42,25 @@ def search_log(
         if logged.value and logged.key.endswith(MANAGER_LEASE):
             collectors.holders[logged.key[: -len(MANAGER_LEASE)]] = lease_holder(logged.value)
 
-    reader = WriteReader(outline.ending.raft_index, add)
+    start = outline.ending.raft_index
+    if source.archived:
+        for entry in archived_writes(source.archived.path, start, committed):
+            visit_writes(entry, add)
+        start = source.archived.last_index
+    if source.paths:
+        _read_log(source.paths, WriteReader(start, add), last_index, committed)
+    deletions, hidden = accidents.finish()
+    return {
+        "deletions": deletions,
+        "hidden": hidden,
+        "writes": selected.shown(),
+        "write_count": selected.count,
+        "collectors": sorted(collectors.found),
+        "times": _times(source.archived, deletions) if source.archived else {},
+    }
+
+
+def _read_log(paths: Paths, reader: WriteReader, last_index: int, committed: int) -> None:
     problem = ""
     try:
         read_entries(*paths, reader.start, reader)
@@ -49,14 +70,16 @@ def search_log(
     if last < last_index:
         raise Unreadable(problem or f"the WAL has no entry after {last}")
     reader.release(min(last, committed))
-    deletions, hidden = accidents.finish()
-    return {
-        "deletions": deletions,
-        "hidden": hidden,
-        "writes": selected.shown(),
-        "write_count": selected.count,
-        "collectors": sorted(collectors.found),
-    }
+
+
+def _times(archived: Archived, deletions: t.Sequence[DeletionData]) -> dict[str, str]:
+    indexes = [group["until"] + 1 for group in deletions if group["until"] is not None]
+    times: dict[str, str] = {}
+    for increment in increments_in(archived.path):
+        header = increment.header
+        for index in filter(header.name.has_entry, indexes):
+            times.setdefault(str(index), period_text(header.not_before, header.not_after))
+    return times
 
 
 def _without_value(logged: LoggedWrite) -> Write:

@@ -13,6 +13,7 @@ from __future__ import annotations
 
 import contextlib
 import fcntl
+import glob
 import os
 import shutil
 import typing as t
@@ -89,6 +90,13 @@ def copy_entries(data_dir: str, wal_dir: str, copy: str, replay: Replay, cluster
             raise Unreadable(problem or f"the WAL has no entry after {last}")
         writer.commit(replay.last_index)
     return CopiedLog(writer.has_requests, reader.term_at)
+
+
+def discard_log(copy: str) -> None:
+    """Leaves only the database, so that the copy can get another WAL. Raises OSError."""
+    shutil.rmtree(wal_directory(copy))
+    for path in glob.glob(os.path.join(glob.escape(os.path.dirname(database_path(copy))), "*.snap")):
+        os.unlink(path)
 
 
 def assign_cluster(copy: str, cluster: NewCluster) -> None:

@@ -8,6 +8,7 @@
 from __future__ import annotations
 
 import contextlib
+import hashlib
 import typing as t
 
 from ..._formats.bbolt.database import InvalidDatabase, ReadAt, newest_meta
@@ -33,6 +34,13 @@ class Ending(t.NamedTuple):
     term: int
     revision: int
     puts: list[StoredPut]
+
+    @property
+    def fingerprint(self) -> str:
+        """A digest of the revision and the last put. Increments store it, so it must stay the same."""
+        last_puts = sorted(self.puts, key=lambda put: (put.age, put.key))[:1]
+        fields = [str(self.revision), *(f"{put.key.hex()} {put.value.hex()}" for put in last_puts)]
+        return hashlib.sha256(" ".join(fields).encode()).hexdigest()
 
 
 def read_ending(snapshot: str) -> Ending:

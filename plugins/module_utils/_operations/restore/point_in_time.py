@@ -3,10 +3,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
 # Do not use this from other collections or standalone plugins/modules!
-"""Has a temporary etcd apply a member's WAL to a copy of a backup. The member may be running, and is not changed."""
+"""Has a temporary etcd apply increments and a member's WAL to a copy of a backup. The member may be running."""
 
 from __future__ import annotations
 
+import itertools
 import os
 import shutil
 import struct
@@ -17,18 +18,20 @@ from ..._core.backup.backups import backup_seconds
 from ..._core.state.data_directory import Replay
 from ..._formats.bbolt.database_content import read_content
 from ..._formats.raft.bootstrap_files import InitialMember, NewCluster
+from ..archive.bundle import archived_writes
 from ..backup.snapshot import require_disk_space
 from ..backup.snapshot_input import append_checksum
 from ..cluster.exceptions import Refused
-from ..data.data_dir import wal_directory
 from ..data.database_file import database_path, open_database
 from ..data.raft_files import Unreadable, size_after
 from ..host.throwaway import UNREACHABLE_URL
+from .batches import require_unexpired_leases, write_batch
 from .compaction import compact_database
-from .data_dir_copy import assign_cluster, copy_entries, editing, max_copy_size
+from .data_dir_copy import assign_cluster, copy_entries, discard_log, editing, max_copy_size
 from .history_check import database_difference, log_difference, read_ending
 from .isolated_member import apply_log
 from .member_logs import Paths
+from .replay_source import Archived, Source, archive_difference
 
 _MEMBER = InitialMember(1, "replay", (UNREACHABLE_URL,))
 _MEMBERSHIP = (b"members", b"members_removed")
@@ -38,7 +41,7 @@ _NUMBER = struct.Struct(">Q")
 class Request(t.NamedTuple):
     """With `only_keys`, nothing but keys will be read from the result, so it needs no compaction and no checksum."""
 
-    paths: Paths
+    source: Source
     last_index: int
     program: str
     only_keys: bool = False
@@ -50,48 +53,84 @@ def replay_backup(path: str, request: Request) -> list[str]:
     After a failure, the file may be gone. Raises Refused, EtcdError and OSError.
     """
     ending = read_ending(path)
-    start = ending.raft_index
-    _require_same_history(request, log_difference(ending, request.paths) or database_difference(path, request.paths))
-    replay = Replay(None, start, None, request.last_index, 0, False, size_after(*request.paths, start))
-    require_disk_space(path, max_copy_size(replay))
+    paths, archived = request.source
     work = f"{path}.work"
     copy = os.path.join(work, "data")
-    cluster = NewCluster(1, (_MEMBER,), start)
+    start = ending.raft_index
     warnings = []
     try:
+        if paths:
+            _require_same_history(paths, log_difference(ending, paths) or database_difference(path, paths))
+            _require_same_history(paths, archive_difference(request.source))
         os.makedirs(os.path.dirname(database_path(copy)), 0o700)
         os.chmod(work, 0o700)
         os.rename(path, database_path(copy))
-        log = copy_entries(*request.paths, copy, replay, cluster)
-        _apply(request, copy, cluster, log.term_at(request.last_index))
-        _require_same_history(request, database_difference(database_path(copy), request.paths))
+        if archived:
+            start = _apply_archive(request, archived, copy, start)
+        if paths:
+            _apply_wal(request, paths, copy, start)
         if not request.only_keys:
             warnings = _compact(request, copy)
             append_checksum(database_path(copy))
         os.rename(database_path(copy), path)
     except Unreadable as error:
+        start = archived.last_index if archived else start
         raise Refused(point_in_time.incomplete(start, request.last_index, str(error))) from error
     finally:
         shutil.rmtree(work, ignore_errors=True)
     return warnings
 
 
-def _require_same_history(request: Request, difference: str) -> None:
+def _require_same_history(paths: Paths, difference: str) -> None:
     if difference:
-        raise Refused(point_in_time.other_history(request.paths.wal_dir, difference))
+        raise Refused(point_in_time.other_history(paths.wal_dir, difference))
 
 
-def _apply(request: Request, copy: str, cluster: NewCluster, term: int) -> None:
-    """The result has no trace of the temporary member and its entries, so it can be replayed further."""
+def _apply_archive(request: Request, archived: Archived, copy: str, start: int) -> int:
+    """Applies the archived writes in batches, and returns the last entry that the copy then has."""
+    last_index = min(request.last_index, archived.last_index)
+    writes = archived_writes(archived.path, start, last_index)
+    cluster = NewCluster(1, (_MEMBER,), start)
+    term = 0
+    for first in writes:
+        batch = write_batch(copy, cluster, itertools.chain([first], writes))
+        _apply(request, copy, cluster, batch.last_index)
+        require_unexpired_leases(copy, batch)
+        discard_log(copy)
+        term = batch.term
+    _set_last_entry(copy, last_index, term)
+    return last_index
+
+
+def _apply_wal(request: Request, paths: Paths, copy: str, start: int) -> None:
+    replay = Replay(None, start, None, request.last_index, 0, False, size_after(*paths, start))
+    require_disk_space(copy, max_copy_size(replay))
+    cluster = NewCluster(1, (_MEMBER,), start)
+    log = copy_entries(*paths, copy, replay, cluster)
+    _apply(request, copy, cluster, request.last_index)
+    discard_log(copy)
+    _set_last_entry(copy, request.last_index, log.term_at(request.last_index))
+    _require_same_history(paths, database_difference(database_path(copy), paths))
+
+
+def _set_last_entry(copy: str, index: int, term: int) -> None:
+    """Stores the position of the database in the original log. A `term` of 0 keeps the stored one."""
+    state = {b"consistent_index": _NUMBER.pack(index)}
+    if term:
+        state[b"term"] = _NUMBER.pack(term)
+    with editing(database_path(copy)) as database:
+        database.replace(b"meta", {**database.values(b"meta"), **state})
+
+
+def _apply(request: Request, copy: str, cluster: NewCluster, last_index: int) -> None:
+    """Applies the copy's WAL, and removes the traces of the temporary member, so that it can be replayed further."""
     path = database_path(copy)
     with editing(path) as database:
-        membership, meta = {name: database.values(name) for name in _MEMBERSHIP}, database.values(b"meta")
+        membership = {name: database.values(name) for name in _MEMBERSHIP}
+        meta = database.values(b"meta")
     assign_cluster(copy, cluster)
-    seconds = backup_seconds(os.path.getsize(path))
-    apply_log(request.program, os.path.dirname(copy), copy, request.last_index, seconds)
+    apply_log(request.program, os.path.dirname(copy), copy, last_index, backup_seconds(os.path.getsize(path)))
     state: dict[bytes, bytes] = {name: meta[name] for name in (b"term", b"confState") if name in meta}
-    state.update({b"consistent_index": _NUMBER.pack(request.last_index)})
-    state.update({b"term": _NUMBER.pack(term)} if term else {})
     with editing(path) as database:
         for name, values in membership.items():
             database.replace(name, values)
@@ -101,7 +140,6 @@ def _apply(request: Request, copy: str, cluster: NewCluster, term: int) -> None:
 def _compact(request: Request, copy: str) -> list[str]:
     """Drops all history, as the restored cluster would at its start."""
     path = database_path(copy)
-    shutil.rmtree(wal_directory(copy))
     with open_database(path) as (read_at, size, _in_use):
         revision = read_content(read_at).revision or 0
     return compact_database(path, revision, request.program, backup_seconds(size))

@@ -8,3 +8,7 @@
   quorum.etcd.role_step: {name: replay.apply}
   register: etcd_cluster__snapshot
   run_once: true
+
+- name: Install etcd on new hosts, and replay the increments
+  ansible.builtin.include_tasks: phases/replay_on_new_hosts.yml
+  when: etcd_cluster__snapshot.bundle is defined

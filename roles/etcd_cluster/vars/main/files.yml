@@ -25,6 +25,10 @@ etcd_cluster__job_units:
     texts: >-
       {{ query('ansible.builtin.template', 'job.service.j2', 'job.timer.j2',
                template_vars={'job': etcd_cluster__desired.jobs.backup}) }}
+  - name: archive
+    texts: >-
+      {{ query('ansible.builtin.template', 'job.service.j2', 'job.timer.j2',
+               template_vars={'job': etcd_cluster__desired.jobs.archive}) }}
   - name: maintain
     texts: >-
       {{ query('ansible.builtin.template', 'job.service.j2', 'job.timer.j2',

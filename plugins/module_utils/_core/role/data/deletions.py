@@ -31,7 +31,7 @@ def deletions_text(run: Run, found: SearchData) -> str:
     groups = found["deletions"]
     subject = "deletions of the selected keys" if run.options.get("restore_keys") else "deletions"
     if groups:
-        lines = [f"The {subject} since the backup, the most notable first:", *_group_lines(run, groups)]
+        lines = [f"The {subject} since the backup, the most notable first:", *_group_lines(run, found)]
     else:
         lines = wrap(f"The WAL has no {subject} since this backup. For an earlier one, use an older backup.")
     lines += ["", *_hidden_lines(run, found["hidden"])]
@@ -44,9 +44,14 @@ def deletions_text(run: Run, found: SearchData) -> str:
     return "\n".join(["", *lines, ""])
 
 
-def _group_lines(run: Run, groups: t.Sequence[DeletionData]) -> t.Iterator[str]:
+def _group_lines(run: Run, found: SearchData) -> t.Iterator[str]:
+    groups = found["deletions"]
     rows = [_row(number, group) for number, group in enumerate(groups, 1)]
     yield from table([("#", "Keys", "User", "Stop at", "Last entry", "Deleted"), *rows])
+    for number, group in enumerate(groups, 1):
+        period = found["times"].get(str((group["until"] or 0) + 1))
+        if period:
+            yield f"Group {number} began {period}."
     yield '"Stop at" is the value of etcd_cluster_restore_until that precedes the group.'
     yield ""
     if any(group["namespaces"] for group in groups):

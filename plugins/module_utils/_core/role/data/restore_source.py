@@ -20,6 +20,10 @@ from ..run.reachability import connected
 from ..run.state import Run
 
 CONTROLLER = "controller"
+UNUSED_INCREMENTS = (
+    "The increments beside the backup are not applied, because etcd_cluster_restore_until is not set. To keep their "
+    "writes, set it to end or to a time."
+)
 _HEAD = ("Time (UTC)", "Revision", "Keys", "Location", "etcd_cluster_restore_from")
 _MAX_ROWS = 30
 _CHOOSE = (

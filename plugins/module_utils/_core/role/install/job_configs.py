@@ -11,7 +11,7 @@ import typing as t
 
 from ...records.discovery import Data
 from ...refusals import refusal as codes
-from ...service.jobs import BACKUP, MAINTAIN, METRICS
+from ...service.jobs import ARCHIVE, BACKUP, MAINTAIN, METRICS
 from ..run.group import installed_credentials, stored_connection
 from ..run.state import Run
 
@@ -45,6 +45,19 @@ def backup_config(run: Run) -> Data:
     }
 
 
+def _archive_config(run: Run) -> Data:
+    backup = run.desired["jobs"][BACKUP]
+    return {
+        "interval": run.options["backup_wal_interval"],
+        "backup_config": backup["config_file"],
+        "backup_unit": backup["unit"],
+        "data_dir": run.options["data_dir"],
+        "wal_dir": run.desired["custom_wal_dir"],
+        "client_urls": run.options["client_urls"],
+        "request_timeout": run.options["request_timeout"],
+    }
+
+
 def _as_root(run: Run) -> Data:
     client = {**stored_connection(run, run.host), **installed_credentials(run)}
     return {"connection": client, "member": run.member_name, "service": run.options["service"]}
@@ -68,7 +81,7 @@ def textfile(run: Run) -> str:
 
 
 def _metrics_config(run: Run) -> Data:
-    others = (run.desired["jobs"][name] for name in (BACKUP, MAINTAIN))
+    others = (run.desired["jobs"][name] for name in (BACKUP, ARCHIVE, MAINTAIN))
     return {
         **_as_root(run),
         "cluster": run.options["name"],
@@ -82,6 +95,7 @@ def _metrics_config(run: Run) -> Data:
 
 CONFIGS: t.Mapping[str, t.Callable[[Run], Data]] = {
     BACKUP: backup_config,
+    ARCHIVE: _archive_config,
     MAINTAIN: _maintain_config,
     METRICS: _metrics_config,
 }

@@ -15,7 +15,7 @@ from ...records.desired import JobData
 from ...records.discovery import Data
 from ...records.hosts import Timer
 from ...records.options import Options
-from ...service.jobs import BACKUP, KINDS, METRICS, STATE_DIR, TIMER_STAMP
+from ...service.jobs import ARCHIVE, BACKUP, KINDS, METRICS, STATE_DIR, TIMER_STAMP
 from ..run.operations import Operation
 from ..run.state import Run
 from .job_configs import CONFIGS
@@ -25,19 +25,25 @@ INSTALL, UPDATE, START = "install", "update", "start"
 
 
 def desired_job(options: Options, name: str) -> JobData:
-    """Only the backup runs the user's commands. The others need root for the lease and the other jobs' files."""
-    unit, value = f"{options['service']}-{name}", str(options.get(KINDS[name].variable, ""))
+    """Describes the units and the files of a job, even if the variables do not enable it."""
+    unit = f"{options['service']}-{name}"
+    value = str(options.get(KINDS[name].variable) or "")
     directory = options["backup_host_dir"] if name == BACKUP else f"{STATE_DIR}/{unit}"
+    calendars = {ARCHIVE: f"every {value} s", METRICS: "minutely"}
+    outputs = {ARCHIVE: [options["backup_host_dir"]], METRICS: [value]}
+    # Only these run the user's commands. The others need root for the lease and the other jobs' files.
+    is_unprivileged = name in (BACKUP, ARCHIVE)
     return {
         "name": name,
         "title": KINDS[name].title,
         "unit": unit,
-        "calendar": value and ("minutely" if name == METRICS else value),
+        "calendar": value and calendars.get(name, value),
+        "interval": int(value or 0) if name == ARCHIVE else 0,
         "works_on_member": name != METRICS,
-        "user": options["system_user"] if name == BACKUP else "root",
-        "group": options["system_group"] if name == BACKUP else "root",
+        "user": options["system_user"] if is_unprivileged else "root",
+        "group": options["system_group"] if is_unprivileged else "root",
         "directory": directory,
-        "writable": [directory, value] if name == METRICS else [directory],
+        "writable": [directory, *outputs.get(name, ())],
         "unit_file": f"/etc/systemd/system/{unit}.service",
         "timer_file": f"/etc/systemd/system/{unit}.timer",
         "program_file": f"{options['config_dir']}/{name}.pyz",
@@ -52,7 +58,11 @@ def managed_jobs(options: Options, operation: Operation, is_foreign: bool) -> li
     """Another tool's cluster has no `deploy`. The playbooks that stand in for it must not remove a job by omission."""
     if is_foreign:
         kinds = (item for item in KINDS.items() if operation.name in item[1].entry_points)
-        return [name for name, kind in kinds if kind.variable in options["explicit"]]
+        names = [name for name, kind in kinds if kind.variable in options["explicit"]]
+        if BACKUP in names and ARCHIVE not in names and not options["backup_schedule"]:
+            # The archive cannot run without the backup job.
+            names.append(ARCHIVE)
+        return names
     return list(KINDS) if operation.deploys or not operation.on_foreign else []
 
 

@@ -40,6 +40,12 @@ def test_a_new_host_gets_its_binaries_and_is_checked_against_their_version(optio
     assert (step.labels[:2], step.outcome) == (first, outcome)
 
 
+def test_installation_for_a_replay_does_not_mark_the_host_as_new():
+    state = on_new_host(**ARCHIVE).context()
+    step = play("install.host", state, {"with_directories": False}, etcd_host_info={"version": "3.6.16"})
+    assert step.args("member_binaries").get("host_files", {}).keys() <= {"account"}
+
+
 def test_a_host_without_data_is_marked_as_new():
     run = on_new_host()
     run.observed().update(version="3.6.16", skipped=True)

@@ -18,6 +18,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from tests.support.next_steps import arguments_in, discards
+from tests.unit.plugins.module_utils._core.archive.test_health import STATUS as ARCHIVE_STATUS
 from tests.unit.plugins.module_utils._core.diagnosis.incidents import CRC, NO_RESPONSE, ORIGINS, Incident
 from tests.unit.plugins.module_utils._core.diagnosis.test_fatal_lines import LOGS
 from tests.unit.plugins.module_utils._core.role.runs import HOSTS, member, move
@@ -238,3 +239,12 @@ def test_a_replay_is_offered_only_if_a_wal_reaches_back_to_the_backup(span, is_o
     backup = HostBackups("n1", taken_at="2026-12-18T03:02:11Z", path="/b.db", cluster_id="c1", raft_index=8)
     command = "-e etcd_cluster_restore_from=/b.db -e etcd_cluster_restore_until=end"
     assert (command in incident.findings(backups=[backup])[0]["next_step"]) == is_offered
+
+
+@pytest.mark.parametrize(("cluster_id", "is_offered"), [("c1", True), ("replaced", False)])
+def test_a_replay_is_offered_if_the_cluster_has_an_archive(cluster_id, is_offered):
+    incident = Incident()
+    for host in ("h1", "h2", "h3"):
+        incident.down(host, CRC, damage=["the database is damaged"])
+    incident.run.observed("h2")["jobs"] = {"archive": {**ARCHIVE_STATUS, "cluster_id": cluster_id}}
+    assert ("-e etcd_cluster_restore_until=end" in incident.findings()[0]["next_step"]) == is_offered

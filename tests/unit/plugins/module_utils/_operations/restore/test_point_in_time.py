@@ -23,6 +23,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.datab
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore import compaction, point_in_time
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.data_dir_copy import editing
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.member_logs import describe_logs, opened
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.restore.replay_source import Source
 
 from tests.unit.plugins.module_utils._formats.database_tree import DatabaseTree, put_record
 from tests.unit.plugins.module_utils._formats.log_bytes import HEADER, LogBytes
@@ -69,7 +70,7 @@ def replay(tmp_path, program="etcd", suffix=""):
     code = None
     try:
         with opened(str(tmp_path / "data"), "", suffix) as paths:
-            point_in_time.replay_backup(str(path), point_in_time.Request(paths, 3, program))
+            point_in_time.replay_backup(str(path), point_in_time.Request(Source(paths), 3, program))
     except Refused as refused:
         code = refused.refusal.code
     assert files_in(tmp_path / "data") == before

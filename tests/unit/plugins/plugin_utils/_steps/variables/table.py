@@ -266,6 +266,7 @@ ROWS = {
     "backup_dir": ("/srv/backups", to.BACKUP.gets("dest", "/srv/backups")),
     "backup_before_change": ("no", to.CA_ROTATION.gets("back_up", False)),
     "backup_schedule": ("hourly", to.BACKUP_TIMER.gets("OnCalendar", "hourly")),
+    "backup_wal_interval": ("45", to.ARCHIVE_JOB.gets("interval", 45), to.ARCHIVE_TIMER.gets("OnUnitActiveSec", "45")),
     "backup_host_dir": (
         "/srv/backups",
         to.BACKUP_JOB.gets("directory", "/srv/backups"),

@@ -17,13 +17,20 @@ from ..instances import instance
 from ..runs import PKI, ROLE, Run, summarized
 
 RUNNING = {"active": True, "working": True, "enabled": True, "starts_member": False}
-ALL = {"backup_schedule": "daily", "maintain_schedule": "weekly", "textfile_dir": "/textfiles"}
+ALL = {
+    "backup_schedule": "daily",
+    "backup_wal_interval": 60,
+    "maintain_schedule": "weekly",
+    "textfile_dir": "/textfiles",
+}
 FILES = {"job_program": "program", "job_units": [{"name": name, "texts": ["unit", "timer"]} for name in KINDS]}
 
 
 def installed(run, timer=RUNNING):
     context = run.context(**FILES)
-    run.observed().update(backups=timer, jobs={"maintain": timer, "metrics": {**timer, "file": "/old/etcd.prom"}})
+    run.observed().update(
+        backups=timer, jobs={"archive": timer, "maintain": timer, "metrics": {**timer, "file": "/old/etcd.prom"}}
+    )
     for job in context.desired["jobs"].values():
         for path, text in zip(jobs.job_files(job), (jobs.config_text(context, job), "program", "unit", "timer")):
             run.observed()["files"][path] = hashlib.sha256(text.encode()).hexdigest()
@@ -44,11 +51,24 @@ def test_a_job_is_installed_until_it_is_current_active_and_working():
 
 @pytest.mark.parametrize("entry_point", ["backup", "maintain"])
 def test_another_tools_cluster_changes_only_the_jobs_that_are_set(entry_point):
-    own = [entry_point, "metrics"]
+    own = {"backup": ["backup", "archive", "metrics"], "maintain": ["maintain", "metrics"]}[entry_point]
     assert work(Run(entry_point).discover(instance(), **ALL)) == [own, []]
     assert work(installed(Run(entry_point).discover(instance(), **dict.fromkeys(ALL, "")))) == [[], own]
     assert work(installed(Run(entry_point).discover(instance()))) == [[], []]
     assert work(Run(entry_point, explicit=list(ALL), **ALL)) == [[], []]
+
+
+@pytest.mark.parametrize(
+    ("variables", "removed"),
+    [
+        ({"backup_schedule": "daily"}, []),
+        ({"backup_wal_interval": 0}, ["archive"]),
+        ({"backup_schedule": ""}, ["backup", "archive"]),
+    ],
+)
+def test_archive_of_another_tools_cluster_ends_only_on_request_or_with_its_backups(variables, removed):
+    run = installed(Run("backup").discover(instance(), **variables))
+    assert work(run)[1] == removed
 
 
 def test_a_removal_deletes_the_textfile_and_keeps_the_backups():
@@ -61,7 +81,7 @@ def test_a_removal_deletes_the_textfile_and_keeps_the_backups():
 def test_the_timer_of_another_tool_is_not_inspected():
     taken = [f"/etc/systemd/system/etcd-{name}.timer" for name in ("backup", "metrics")]
     found = jobs.inspection(Run(backup_units=taken).context())
-    assert (found["backup_timer"], [one["name"] for one in found["jobs"]]) == (None, ["maintain"])
+    assert (found["backup_timer"], [one["name"] for one in found["jobs"]]) == (None, ["archive", "maintain"])
 
 
 def test_maintenance_keeps_neither_a_consent_for_one_run_nor_the_previous_tools_key():

@@ -1,0 +1,75 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""What `status`, `check` and the metrics report about the WAL archives of the hosts."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..output.lines import wrap
+from ..service.jobs import ARCHIVE
+from ..state.finding import Finding
+from ..state.times import utc_text
+
+# The timer's state and status file, and a result of etcd_host_info.
+Status = t.Mapping[str, t.Any]
+HostResult = t.Mapping[str, t.Any]
+
+_LATE_INTERVALS = 3
+_GRACE_SECONDS = 30
+
+
+def complete_until(status: Status) -> int:
+    """Returns the time up to which all acknowledged writes have reached the archive's destination, or 0."""
+    return int(status.get("uploaded_until" if status.get("uploads") else "saved_until", 0))
+
+
+def is_behind(status: Status, now: float) -> bool:
+    # A time in the future is from before a step of the clock, and is replaced by the next run.
+    age = abs(now - complete_until(status))
+    return bool(age > _LATE_INTERVALS * status["interval"] + _GRACE_SECONDS)
+
+
+def archive_finding(member: str, status: Status) -> Finding | None:
+    """Returns the problem of an archive whose member is running."""
+    again = f"Fix the cause, and run systemctl start {status['unit']} on its host."
+    cause = status.get("offsite_error") or status["error"] or status.get("skipped") or ""
+    if status.get("gap"):
+        message = f"The WAL archive on {member} has a gap, and needs a new backup: {status['gap']}. {cause}"
+        return Finding("archive_gap", message.strip(), again, member)
+    if status.get("behind") and status["active"]:
+        end = utc_text(complete_until(status)) if complete_until(status) else "its start"
+        cause = cause or f"See journalctl --unit {status['unit']}."
+        message = f"The WAL archive on {member} may lack the writes since {end}. {cause}"
+        return Finding("archive_behind", message, again, member)
+    if status.get("offsite_error"):
+        message = f"The last off-site copy of the WAL archive on {member} failed: {cause}"
+        return Finding("offsite_failed", message, again, member)
+    return None
+
+
+def archive_summary(results: t.Iterable[HostResult]) -> list[str]:
+    """Says up to when the most recent archive can restore the cluster."""
+    archives = {result["host"]["name"]: result["jobs"][ARCHIVE] for result in results if has_archive(result)}
+    if not archives:
+        return []
+    member = max(archives, key=lambda name: archives[name].get("uploaded_until", 0))
+    status = archives[member]
+    if not status.get("uploaded_until"):
+        saved = utc_text(max(status["saved_until"] for status in archives.values()))
+        return wrap(f"The WAL archive reaches {saved} on the hosts, but has no off-site copy.")
+    return wrap(
+        f"The cluster can be restored from off-site up to {utc_text(status['uploaded_until'])}, with the backup "
+        f"{status.get('uploaded_backup')} of {member} and its increments."
+    )
+
+
+def has_archive(result: HostResult) -> bool:
+    status = result.get("jobs", {}).get(ARCHIVE)
+    if not (status and status.get("saved_until")):
+        return False
+    # After a restore, the status describes the replaced cluster until the next run. Lost data has no ID.
+    return result["host"]["data_dir"]["cluster_id"] in (None, status.get("cluster_id"))

@@ -1,0 +1,89 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Names and describes the increments of a WAL archive. docs/reference/stored-formats.md has their format.
+
+An increment has the writes among the entries `first` to `last`, and ends with one. The increments that a member has
+saved for one backup are a series.
+"""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+# An off-site command may add a prefix.
+_NAME = re.compile(
+    r"(\d{4}-\d\d-\d\dT\d\d-\d\d-\d\dZ(?:_\d+)?)\.([0-9a-f]{1,16})\.(\d{1,20})-(\d{1,20})\.increment(?:\.age)?\Z"
+)
+
+
+class Name(t.NamedTuple):
+    """`backup` is the name of the backup's file, without its extension."""
+
+    backup: str
+    member_id: str
+    first: int
+    last: int
+
+    @property
+    def text(self) -> str:
+        return f"{self.backup}.{self.member_id}.{self.first:012}-{self.last:012}.increment"
+
+    @property
+    def series(self) -> tuple[str, str]:
+        return self.backup, self.member_id
+
+    def has_entry(self, index: int) -> bool:
+        return self.first <= index <= self.last
+
+
+class Base(t.NamedTuple):
+    """The backup of a series. `fingerprint` identifies its last writes, and `finished_at` is a Unix time."""
+
+    name: str
+    raft_index: int
+    fingerprint: str
+    finished_at: float
+
+
+class Header(t.NamedTuple):
+    """The description inside an increment.
+
+    `previous_digest` is that of the write before `first`, and empty after a gap. By the host's clock, no write of the
+    increment was acknowledged before `not_before`, and all were committed by `not_after`.
+    """
+
+    base: Base
+    cluster_id: str
+    member_id: str
+    first: int
+    last: int
+    previous_digest: str
+    last_digest: str
+    not_before: float
+    not_after: float
+    clock_stepped_back: bool
+
+    @property
+    def name(self) -> Name:
+        return Name(self.base.name, self.member_id, self.first, self.last)
+
+
+def parse_name(file_name: str) -> Name | None:
+    """Returns None for a file that is no increment."""
+    match = _NAME.search(file_name)
+    if not match:
+        return None
+    return Name(match[1], match[2], int(match[3]), int(match[4]))
+
+
+def last_reachable(start: int, names: t.Iterable[Name]) -> int:
+    """Returns the last entry up to which the increments follow the entry `start` without a gap."""
+    reached = start
+    for name in sorted(names, key=lambda name: name.first):
+        if name.has_entry(reached + 1):
+            reached = name.last
+    return reached

@@ -1,0 +1,30 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Keeps a WAL archive from using up a host's disk or its retained backups."""
+
+from __future__ import annotations
+
+MIN_INTERVAL_SECONDS = 10
+MAX_INTERVAL_SECONDS = 86400
+RESERVED_INODES = 1000
+_MIN_MARGIN_BYTES = 256 * 2**20
+_MAX_MARGIN_BYTES = 8 * 2**30
+_IMMEDIATE_BACKUPS = 3
+_FIRST_DELAY_SECONDS = 600
+_MAX_DELAY_SECONDS = 6 * 3600
+
+
+def reserved_bytes(database_size: int, disk_size: int) -> int:
+    """Returns the space that stays free: for a defragmentation, for a backup, and for the growth of etcd's files."""
+    margin = max(_MIN_MARGIN_BYTES, min(disk_size // 10, _MAX_MARGIN_BYTES))
+    return 2 * database_size + margin
+
+
+def seconds_between_backups(attempts: int) -> int:
+    """Returns the pause after this many backups for gaps. Each one displaces an older backup."""
+    if attempts < _IMMEDIATE_BACKUPS:
+        return 0
+    return min(_FIRST_DELAY_SECONDS << attempts - _IMMEDIATE_BACKUPS, _MAX_DELAY_SECONDS)

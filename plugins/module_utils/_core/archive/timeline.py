@@ -1,0 +1,49 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Finds the last archived entry that is known to precede a time. The WAL itself has no times."""
+
+from __future__ import annotations
+
+from ..records.snapshots import MomentData
+from .increments import Header
+
+
+class Timeline:
+    """Takes the increments that continue the entry `start`, in order. `target` is a Unix time, or None.
+
+    `begins_at` and `ends_at` are the earliest and the latest target that can be selected.
+    """
+
+    def __init__(self, start: int, target: float | None) -> None:
+        self.begins_at = 0.0
+        self.ends_at = 0.0
+        self.clock_stepped_back = False
+        self.moment: MomentData | None = None
+        self._start = start
+        self._target = target
+
+    def add(self, header: Header) -> None:
+        if not self.begins_at and header.base.raft_index >= self._start:
+            self._add_bound(self._start, header.base.finished_at, not_before=0)
+        self.clock_stepped_back |= header.clock_stepped_back
+        self._add_bound(header.last, header.not_after, header.not_before)
+
+    @property
+    def has_passed_target(self) -> bool:
+        return self._target is not None and self.ends_at > self._target
+
+    def _add_bound(self, index: int, not_after: float, not_before: float) -> None:
+        # Once the clock has shown the target, no later entry is known to precede it, even if the clock steps back.
+        was_passed = self.has_passed_target
+        self.begins_at = self.begins_at or not_after
+        self.ends_at = max(self.ends_at, not_after)
+        if self._target is None or was_passed:
+            return
+        if not_after <= self._target:
+            self.moment = {"index": index, "next_index": index, "uncertain_since": not_after}
+        elif self.moment:
+            self.moment["next_index"] = index
+            self.moment["uncertain_since"] = not_before

@@ -1,0 +1,102 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Reads the committed entries of a WAL, from an index or from the record at which an earlier reader has stopped."""
+
+from __future__ import annotations
+
+import hashlib
+import typing as t
+from collections import deque
+
+from ..wire_format import Fields, decode
+from .continuation import Continuation, Visit, data_request
+
+# These requests are logged, but store nothing.
+_READS = frozenset(("range", "authenticate", "auth_status", "user_get", "user_list", "role_get", "role_list"))
+
+
+class Position(t.NamedTuple):
+    """The start of a record. `checksum` covers all earlier records, so it also identifies the WAL."""
+
+    segment: str
+    offset: int
+    checksum: int
+
+
+def is_write(entry: Fields) -> bool:
+    """Returns whether the entry may change keys, leases, alarms or authentication. An unknown request may."""
+    request = data_request(entry)
+    if request is None or not _READS.isdisjoint(request):
+        return False
+    if "alarm" in request:
+        return bool(decode("AlarmRequest", request["alarm"]).get("action", "GET") != "GET")
+    return True
+
+
+def entry_digest(entry: Fields) -> str:
+    """Returns a digest that is the same on all members. A request has a unique ID, so no other history has it."""
+    place = f"{entry.get('Term', 0)} {entry['Index']} ".encode()
+    return hashlib.sha256(place + entry.get("Data", b"")).hexdigest()
+
+
+class CommittedReader(Continuation):
+    """Holds each entry after `start` back until it is committed, because a later term may overwrite it.
+
+    `released` is the index of the last visited entry. All later entries follow the record at `position`.
+    """
+
+    def __init__(self, start: int, visit: Visit) -> None:
+        super().__init__(start, 0, self._hold)
+        self.released = start
+        self.position: Position | None = None
+        self._visit_committed = visit
+        self._held: deque[tuple[Fields, Position]] = deque()
+        self._segment = ""
+
+    def read_segment(self, name: str, chunks: t.Iterable[bytes], resume_at: Position | None = None) -> str:
+        """Like `read`, and keeps track of the position. With `resume_at`, the chunks start at that record."""
+        self._segment = name
+        if resume_at is None:
+            return self.read(chunks)
+        self._checksum = resume_at.checksum
+        return self.read(chunks, resume_at.offset)
+
+    def release(self, committed: int) -> None:
+        """Visits the entries up to this index, which the caller knows to be committed in this log."""
+        while self._held and self._held[0][0]["Index"] <= committed:
+            entry, position = self._held.popleft()
+            self._visit_committed(entry)
+            self.released = entry["Index"]
+            self.position = position
+
+    def release_confirmed(self, term: int, applied: int) -> None:
+        """Visits the entries that the WAL records as committed, or that any member has applied in `term`."""
+        if self._commit <= self._last:
+            self.release(self._commit)
+        # With another term, this log may still have the entries of a deposed leader.
+        last = min(applied, self._last)
+        if self.term_at(last) == term:
+            self.release(last)
+
+    def _read_record(self, kind: int, data: bytes) -> None:
+        if self.position is None:
+            self.position = self._current_position()
+        super()._read_record(kind, data)
+
+    def _append(self, index: int, data: bytes) -> None:
+        while self._held and self._held[-1][0]["Index"] >= index:
+            self._held.pop()
+        if index <= self.start:
+            self.position = self._current_position()
+        super()._append(index, data)
+
+    def _hold(self, entry: Fields) -> None:
+        if entry["Index"] > self.released:
+            self._held.append((entry, self._current_position()))
+        self.release(self._commit)
+
+    def _current_position(self) -> Position:
+        return Position(self._segment, self._end, self._checksum)

@@ -1,0 +1,44 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""A bundle is a temporary tar file with the verified and decrypted increments of a restore, in order."""
+
+from __future__ import annotations
+
+import shutil
+import tarfile
+import typing as t
+
+from ..._formats.wire_format import Fields
+from .increment_file import Increment
+
+
+def append(bundle: t.IO[bytes], name: str, increment: t.IO[bytes], size: int) -> None:
+    """Adds a file. Unlike a TarFile, this keeps nothing in memory. Raises OSError."""
+    member = tarfile.TarInfo(name)
+    member.size = size
+    bundle.write(member.tobuf())
+    increment.seek(0)
+    shutil.copyfileobj(increment, bundle)
+    bundle.write(bytes(-size % tarfile.BLOCKSIZE))
+
+
+def increments_in(path: str) -> t.Iterator[Increment]:
+    """Each one can be read until the next is yielded. Raises OSError."""
+    with tarfile.open(path, "r:") as bundle:
+        for member in bundle:
+            yield Increment(t.cast(t.IO[bytes], bundle.extractfile(member)), member.name)
+
+
+def archived_writes(path: str, start: int, last_index: int) -> t.Iterator[Fields]:
+    """Yields each write after the entry `start` once, up to `last_index`. Increments may overlap."""
+    reached = start
+    for increment in increments_in(path):
+        for entry in increment.entries():
+            if entry["Index"] > last_index:
+                return
+            if entry["Index"] > reached:
+                reached = entry["Index"]
+                yield entry

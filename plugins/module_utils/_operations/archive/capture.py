@@ -1,0 +1,128 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Saves the writes that a member has committed since the last run."""
+
+from __future__ import annotations
+
+import time
+import typing as t
+
+from ..._client.errors import EtcdError
+from ..._core.archive.increments import Header
+from ..._core.state.model import hex_id
+from ..._formats.raft.committed import CommittedReader, entry_digest, is_write
+from ..._formats.raft.continuation import MissingEntries, Visit
+from ..._formats.raft.raft_log import Damaged
+from ..._formats.wire_format import Fields
+from ..cluster.endpoint_pool import EndpointPool
+from ..data.raft_files import read_from
+from .state import State
+from .store import NewIncrement, Store
+
+# A follower may receive an entry shortly after its commit, and a record may be read while etcd writes it.
+_ATTEMPTS = 5
+_PAUSE_SECONDS = 0.2
+_SMALLEST_STEP_SECONDS = 0.1
+
+
+class Commit(t.NamedTuple):
+    """Every write that was acknowledged before the Unix time `asked_at` has an index up to `applied`."""
+
+    cluster_id: str
+    term: int
+    applied: int
+    asked_at: float
+
+
+class Captured(t.NamedTuple):
+    """`error` is why the WAL could not be read to its end. The writes before that are saved."""
+
+    state: State
+    error: Damaged | None
+
+
+def query_commit(pool: EndpointPool) -> Commit:
+    """Asks the first member that has quorum. An idle member's WAL does not record its last commit. Raises EtcdError."""
+    errors = []
+    for url in pool.given:
+        asked_at = time.time()
+        try:
+            pool.at(url).member_list(linearizable=True)
+            status = pool.at(url).status()
+        except EtcdError as error:
+            errors.append(error)
+            continue
+        return Commit(hex_id(status.cluster_id), status.raft_term, status.raft_applied_index, asked_at)
+    raise errors[0]
+
+
+def clock_offset() -> float:
+    """Returns the wall clock minus the monotonic clock, which changes only with a step or a reboot."""
+    # A delay between the two readings would look like a step back.
+    return max(time.time() - time.monotonic() for _sample in range(3))
+
+
+def capture(state: State, wal_dir: str, store: Store, commit: Commit | None) -> Captured:
+    """Stores an increment if there are new writes. Raises Refused and OSError."""
+    with NewIncrement(store) as increment:
+
+        def add_write(entry: Fields) -> None:
+            if is_write(entry):
+                increment.add(entry)
+
+        state, error = _read(state, wal_dir, commit, add_write)
+        state = state._replace(clock_offset=max(state.clock_offset, clock_offset()))
+        if increment.last_entry:
+            state = _store(state, increment, increment.last_entry)
+    if commit and state.read_index >= commit.applied and not error:
+        state = state._replace(saved_until=commit.asked_at)
+    return Captured(state, error)
+
+
+def _read(state: State, wal_dir: str, commit: Commit | None, visit: Visit) -> Captured:
+    """Visits the committed entries, and waits briefly for those that the member has not logged yet."""
+    term = commit.term if commit else 0
+    applied = commit.applied if commit else 0
+    for attempt in range(_ATTEMPTS):
+        if attempt:
+            time.sleep(_PAUSE_SECONDS)
+        reader = CommittedReader(state.read_index, visit)
+        error = None
+        try:
+            read_from(wal_dir, state.position, reader)
+        except Damaged as damage:
+            error = damage
+        reader.release_confirmed(term, applied)
+        if reader.released > state.read_index or not error:
+            state = state._replace(read_index=reader.released, position=reader.position)
+        if isinstance(error, MissingEntries) or (not error and state.read_index >= applied):
+            break
+    return Captured(state, error)
+
+
+def _store(state: State, increment: NewIncrement, last_entry: Fields) -> State:
+    # After a step back, it is unknown which of the two clocks was right, so the later one counts.
+    step = max(0, state.clock_offset - clock_offset())
+    now = time.time()
+    header = Header(
+        base=state.base,
+        cluster_id=state.cluster_id,
+        member_id=state.member_id,
+        first=state.last_write + 1,
+        last=last_entry["Index"],
+        previous_digest=state.last_digest,
+        last_digest=entry_digest(last_entry),
+        not_before=min(now, state.saved_until),
+        not_after=max(now + step, state.saved_until),
+        # A reboot resets the monotonic clock, and so hides the size of a step.
+        clock_stepped_back=step > _SMALLEST_STEP_SECONDS or now < state.saved_until,
+    )
+    increment.store(header)
+    return state._replace(
+        last_write=header.last,
+        last_digest=header.last_digest,
+        pending=(*state.pending, header.name.text),
+    )

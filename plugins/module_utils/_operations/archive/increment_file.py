@@ -1,0 +1,114 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Reads and writes an increment: a zip file with a header and the framed entries."""
+
+from __future__ import annotations
+
+import contextlib
+import hashlib
+import typing as t
+import zipfile
+import zlib
+
+from ..._core.archive.increments import Base, Header
+from ..._formats.raft.write_ahead_log import Torn, framed, frames
+from ..._formats.wire_format import Fields, Malformed, decode, encode
+from ..host.stored_format import StoredFormat, field
+
+_HEADER = "increment.json"
+_ENTRIES = "entries"
+_CHUNK_BYTES = 1 << 20
+# zipfile raises all of these for a damaged directory or stream.
+_DAMAGE = (zipfile.BadZipFile, zlib.error, EOFError, KeyError, RuntimeError, ValueError, Torn, Malformed)
+_FORMAT = StoredFormat("increment", version=1, if_newer="Upgrade the collection.", if_unreadable="Copy it again.")
+
+
+class DamagedIncrement(Exception):
+    """The message says what is wrong with the file."""
+
+
+class IncrementWriter:
+    """The file is valid only after `finish`. Raises OSError."""
+
+    def __init__(self, file: t.IO[bytes]) -> None:
+        self._zip = zipfile.ZipFile(file, "w", zipfile.ZIP_DEFLATED, compresslevel=1)
+        self._entries = self._zip.open(_ENTRIES, "w", force_zip64=True)
+        self._checksum = hashlib.sha256()
+
+    def add(self, entry: Fields) -> None:
+        frame = framed(encode("Entry", entry))
+        self._checksum.update(frame)
+        self._entries.write(frame)
+
+    def finish(self, header: Header) -> None:
+        self._entries.close()
+        fields = {**header._asdict(), "base": header.base._asdict(), "sha256": self._checksum.hexdigest()}
+        self._zip.writestr(zipfile.ZipInfo(_HEADER), _FORMAT.encode(fields))
+        self._zip.close()
+
+    def close(self) -> None:
+        with self._zip:
+            self._entries.close()
+
+
+class Increment:
+    """Reads an open file. Raises DamagedIncrement, OSError, and Refused for an unusable header."""
+
+    def __init__(self, file: t.IO[bytes], shown_name: str) -> None:
+        with _as_damage():
+            self._zip = zipfile.ZipFile(file)
+            content = self._zip.read(_HEADER)
+        self.header, self._checksum = _FORMAT.decode(shown_name, content, _parse)
+
+    def verify(self) -> None:
+        checksum = hashlib.sha256()
+        with _as_damage():
+            for chunk in self._chunks():
+                checksum.update(chunk)
+        if checksum.hexdigest() != self._checksum:
+            raise DamagedIncrement("its entries do not match their checksum")
+
+    def entries(self) -> t.Iterator[Fields]:
+        with _as_damage():
+            for _position, record in frames(self._chunks()):
+                yield decode("Entry", record)
+
+    def _chunks(self) -> t.Iterator[bytes]:
+        with self._zip.open(_ENTRIES) as entries:
+            yield from iter(lambda: entries.read(_CHUNK_BYTES), b"")
+
+
+def parse_base(fields: t.Mapping[str, t.Any]) -> Base:
+    return Base(
+        name=field(fields, "name", str),
+        raft_index=field(fields, "raft_index", int),
+        fingerprint=field(fields, "fingerprint", str),
+        finished_at=float(fields["finished_at"]),
+    )
+
+
+def _parse(fields: t.Mapping[str, t.Any]) -> tuple[Header, str]:
+    header = Header(
+        base=parse_base(field(fields, "base", dict)),
+        cluster_id=field(fields, "cluster_id", str),
+        member_id=field(fields, "member_id", str),
+        first=field(fields, "first", int),
+        last=field(fields, "last", int),
+        previous_digest=field(fields, "previous_digest", str),
+        last_digest=field(fields, "last_digest", str),
+        not_before=float(fields["not_before"]),
+        not_after=float(fields["not_after"]),
+        clock_stepped_back=field(fields, "clock_stepped_back", bool),
+    )
+    return header, field(fields, "sha256", str)
+
+
+@contextlib.contextmanager
+def _as_damage() -> t.Iterator[None]:
+    try:
+        yield
+    except _DAMAGE as error:
+        raise DamagedIncrement(f"it is truncated or damaged ({error})") from error

@@ -1,0 +1,102 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Starts the series of increments for a backup, so that a restore needs no file that is older than the backup."""
+
+from __future__ import annotations
+
+import os
+import typing as t
+
+from ..._core.archive.increments import Base, last_reachable
+from ..._core.state.times import unix_time
+from ..._formats.raft.continuation import MissingEntries
+from ..data.data_dir import wal_directory
+from ..restore.history_check import database_difference, log_difference, read_ending
+from ..restore.member_logs import Paths
+from .capture import clock_offset
+from .directory import find_increments
+from .increment_file import DamagedIncrement, Increment
+from .state import State
+from .store import NewIncrement, Store
+
+# The fields of the backup timer's status file.
+BackupStatus = t.Mapping[str, t.Any]
+
+
+def has_same_history(backup: BackupStatus, data_dir: str, wal_dir: str) -> bool:
+    """Returns False if the member's data shows that its cluster was created again since the backup."""
+    path = backup["newest"]["path"]
+    paths = Paths(data_dir, wal_directory(data_dir, wal_dir))
+    return not (database_difference(path, paths) or log_difference(read_ending(path), paths))
+
+
+def start_series(backup: BackupStatus, member_id: str, pending: tuple[str, ...], destination: str) -> State:
+    """Returns the state in which the archive reads the WAL from the end of the newest backup. Raises OSError."""
+    base = _base_of(backup)
+    return State(
+        base=base,
+        cluster_id=backup["newest"]["cluster_id"],
+        member_id=member_id,
+        read_index=base.raft_index,
+        position=None,
+        last_write=base.raft_index,
+        last_digest="",
+        saved_until=unix_time(backup["newest"]["taken_at"]),
+        clock_offset=clock_offset(),
+        pending=(*pending, *_failed_upload(backup)),
+        destination=destination,
+    )
+
+
+def switch_series(state: State, backup: BackupStatus, store: Store, destination: str) -> State:
+    """Continues with the newest backup, which gets its own copy of the later writes that are already saved.
+
+    Raises MissingEntries, Refused and OSError.
+    """
+    base = _base_of(backup)
+    if not state.base.raft_index <= base.raft_index <= state.read_index:
+        # This member or the one that sent the snapshot was behind.
+        return state
+    later = [
+        found
+        for found in sorted(find_increments(store.directory, 0))
+        if found.name.series == (state.base.name, state.member_id)
+        and base.raft_index < found.name.last <= state.last_write
+    ]
+    if last_reachable(base.raft_index, [found.name for found in later]) < state.last_write:
+        raise MissingEntries(f"an increment of the backup {state.base.name} was deleted")
+    copies = [_copy(found.path, base, store) for found in later]
+    pending = (*state.pending, *_failed_upload(backup), *copies)
+    return state._replace(base=base, clock_offset=clock_offset(), pending=pending, destination=destination)
+
+
+def _base_of(backup: BackupStatus) -> Base:
+    path = backup["newest"]["path"]
+    name = os.path.splitext(os.path.basename(path))[0]
+    ending = read_ending(path)
+    # The file's time is the lower one if the clock has stepped back meanwhile.
+    finished_at = max(os.path.getmtime(path), unix_time(backup["newest"]["taken_at"]))
+    return Base(name, ending.raft_index, ending.fingerprint, finished_at)
+
+
+def _failed_upload(backup: BackupStatus) -> list[str]:
+    """Returns the backup's file unless its job has ended without an error."""
+    if backup.get("offsite_error") or backup["error"]:
+        return [os.path.basename(backup["newest"]["path"])]
+    return []
+
+
+def _copy(path: str, base: Base, store: Store) -> str:
+    try:
+        with open(path, "rb") as file, NewIncrement(store) as copy:
+            original = Increment(file, path)
+            for entry in original.entries():
+                copy.add(entry)
+            header = original.header._replace(base=base)
+            copy.store(header)
+    except DamagedIncrement as error:
+        raise MissingEntries(f"{path} is unusable: {error}") from error
+    return header.name.text

@@ -1,0 +1,81 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Adds increments to a host's backup directory, and leaves room for etcd on its disk."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import typing as t
+
+from ..._core.archive.increments import Header
+from ..._core.archive.limits import RESERVED_INODES, reserved_bytes
+from ..._core.refusals.refusal import TOO_LITTLE_ROOM, Refusal
+from ..._core.state.sizes import size_text
+from ..._formats.wire_format import Fields
+from ..cluster.exceptions import Refused
+from ..host.atomic import remove, rename
+from .increment_file import IncrementWriter
+
+_CHECKED_BYTES = 8 * 2**20
+_MAKE_ROOM = "Free disk space, lower etcd_cluster_backup_keep, or move etcd_cluster_backup_host_dir to a larger disk."
+
+
+class Store(t.NamedTuple):
+    """`scratch` is the name of the job's temporary file. Two clusters may share the directory."""
+
+    directory: str
+    scratch: str
+    database_size: int
+
+    def path(self, name: str) -> str:
+        return os.path.join(self.directory, name)
+
+    def require_room(self, size: int) -> None:
+        """Raises Refused if a file of this size would use the reserve, and OSError."""
+        disk = os.statvfs(self.directory)
+        free = disk.f_bavail * disk.f_frsize
+        reserve = reserved_bytes(self.database_size, disk.f_blocks * disk.f_frsize)
+        if free - size < reserve:
+            message = f"{self.directory} has {size_text(free)} free, and the archive leaves {size_text(reserve)} unused"
+            raise Refused(Refusal(TOO_LITTLE_ROOM, message, _MAKE_ROOM))
+        if disk.f_files and disk.f_favail < RESERVED_INODES:
+            raise Refused(
+                Refusal(TOO_LITTLE_ROOM, f"{self.directory} has only {disk.f_favail} free inodes", _MAKE_ROOM)
+            )
+
+
+class NewIncrement(contextlib.ExitStack):
+    """Creates its file with the first entry, and deletes it on exit unless it was stored. Raises Refused, OSError."""
+
+    def __init__(self, store: Store) -> None:
+        super().__init__()
+        self.last_entry: Fields | None = None
+        self._store = store
+        self._path = store.path(store.scratch)
+        self._allowance = 0
+
+    def add(self, entry: Fields) -> None:
+        self._allowance -= len(entry["Data"])
+        if self._allowance < 0:
+            self._store.require_room(len(entry["Data"]) + _CHECKED_BYTES)
+            self._allowance = _CHECKED_BYTES
+        if self.last_entry is None:
+            self._create()
+        self._writer.add(entry)
+        self.last_entry = entry
+
+    def store(self, header: Header) -> None:
+        self._writer.finish(header)
+        self._file.flush()
+        rename(self._path, self._store.path(header.name.text))
+
+    def _create(self) -> None:
+        descriptor = os.open(self._path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_NOFOLLOW, 0o600)
+        self.callback(remove, self._path)
+        self._file = self.enter_context(os.fdopen(descriptor, "wb"))
+        self._writer = IncrementWriter(self._file)
+        self.callback(self._writer.close)

@@ -1,0 +1,74 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Writes archived entries as a sequence of small WALs, because etcd reads a whole WAL into memory when it starts."""
+
+from __future__ import annotations
+
+import os
+import typing as t
+
+from ..._client.errors import SERVER_ERROR, EtcdError
+from ..._formats.raft.bootstrap_files import WAL_NAME, NewCluster
+from ..._formats.raft.committed import CommittedReader, Position
+from ..._formats.raft.continuation import ReplayWriter, data_request
+from ..._formats.wire_format import Fields
+from ..backup.staging import require_room
+from ..data.data_dir import wal_directory
+from ..data.database_file import database_path
+from ..data.raft_files import read_from
+from .writer import WAL_SEGMENT_BYTES
+
+_MIN_BATCH_BYTES = 32 * 2**20
+
+
+class Batch(t.NamedTuple):
+    """The index and the term of the last entry, and the position of the record after it."""
+
+    last_index: int
+    term: int
+    end: Position
+
+
+def batch_bytes(database_size: int) -> int:
+    # Each start of etcd also reads the whole database, so a larger one gets larger batches.
+    return max(_MIN_BATCH_BYTES, database_size // 4)
+
+
+def write_batch(copy: str, cluster: NewCluster, writes: t.Iterator[Fields]) -> Batch:
+    """Gives a data directory a WAL with the next writes, renumbered without gaps. Raises Refused and OSError."""
+    limit = batch_bytes(os.path.getsize(database_path(copy)))
+    # The writes need space once in the WAL, and twice in database pages that may be half empty.
+    require_room(copy, 3 * limit + WAL_SEGMENT_BYTES)
+    os.mkdir(wal_directory(copy), 0o700)
+    index = cluster.raft_index
+    term = 0
+    with open(os.path.join(wal_directory(copy), WAL_NAME), "xb") as file:
+        writer = ReplayWriter(file.write, cluster)
+        size = 0
+        for entry in writes:
+            index += 1
+            term = entry["Term"]
+            size += len(entry["Data"])
+            writer.add({**entry, "Index": index})
+            if size >= limit:
+                break
+        end = Position(WAL_NAME, file.tell(), writer.checksum)
+        writer.commit(index)
+    return Batch(index, term, end)
+
+
+def require_unexpired_leases(copy: str, batch: Batch) -> None:
+    """Raises EtcdError if etcd has revoked a lease before it was stopped. Later writes with that lease would fail."""
+    added: list[Fields] = []
+    reader = CommittedReader(batch.last_index, added.append)
+    read_from(wal_directory(copy), batch.end, reader)
+    reader.release(reader.end(is_whole=True)[1])
+    if any("lease_revoke" in (data_request(entry) or {}) for entry in added):
+        raise EtcdError(
+            SERVER_ERROR,
+            "a lease has expired during the replay, because the temporary etcd was not stopped in time",
+            next_step="No member was changed. Reduce the load on the host, and run this again.",
+        )

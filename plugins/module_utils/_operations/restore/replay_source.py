@@ -1,0 +1,54 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""The origin of the entries that continue a backup: archived increments, a member's WAL, or one after the other."""
+
+from __future__ import annotations
+
+import contextlib
+import typing as t
+
+from ..._formats.raft.committed import CommittedReader, entry_digest
+from ..._formats.raft.origin import Reached
+from ..._formats.wire_format import Fields
+from ..data.raft_files import Unreadable, read_entries
+from .member_logs import Paths
+
+
+class Archived(t.NamedTuple):
+    """A bundle of increments, with the index and the digest of the archive's last write."""
+
+    path: str
+    last_index: int
+    last_digest: str
+
+
+class Source(t.NamedTuple):
+    """With neither, nothing follows the backup."""
+
+    paths: Paths | None
+    archived: Archived | None = None
+
+
+def archive_difference(source: Source) -> str:
+    """Compares the archive's last write with the same entry of a WAL. Raises Unreadable if that lacks the entry."""
+    paths, archived = source
+    if paths is None or archived is None:
+        return ""
+    digests = []
+
+    def note(entry: Fields) -> None:
+        digests.append(entry_digest(entry))
+        raise Reached
+
+    reader = CommittedReader(archived.last_index - 1, note)
+    with contextlib.suppress(Reached):
+        read_entries(*paths, reader.start, reader)
+        reader.release(archived.last_index)
+    if not digests:
+        raise Unreadable(f"the WAL does not have entry {archived.last_index}, with which the archive ends")
+    if digests[0] != archived.last_digest:
+        return f"its entry {archived.last_index} differs from that in the archive"
+    return ""

@@ -1,0 +1,45 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+from __future__ import annotations
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.increments import (
+    Base,
+    Header,
+    Name,
+    last_reachable,
+)
+from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.selection import Selection, Wanted
+
+END = Header(Base("day2", 10, "", 200), "c1", "a1", 11, 20, "", "", 200, 210, clock_stepped_back=False)
+WANTED = Wanted("day2.db", ["a1", "a2"], "", 0)
+
+
+@pytest.mark.parametrize(
+    ("backup", "member_id", "fields", "expected"),
+    [
+        ("day3", "a2", {}, True),
+        ("day3", "replacement", {}, True),
+        ("day3", "b1", {"cluster_id": "c2"}, False),
+        ("day1", "a1", {"not_after": 100}, False),
+        ("day2", "a1", {"not_after": 100}, True),
+        ("day1", "a1", None, True),
+        ("day3", "b1", None, True),
+        ("day1", "b1", None, False),
+    ],
+)
+def test_unused_increment_is_a_gap_unless_it_is_known_to_be_unrelated(backup, member_id, fields, expected):
+    header = None if fields is None else END._replace(**fields)
+
+    assert Selection(WANTED, []).shows_gap(Name(backup, member_id, 30, 40), header, END) is expected
+
+
+def test_other_series_does_not_replace_the_first_increment_of_the_own():
+    names = [Name("day2", "a1", 21, 30), Name("day3", "a1", 11, 20)]
+
+    assert Selection(WANTED, names).first_candidates(10) == []
+
+
+def test_increments_after_a_gap_are_not_reachable():
+    assert last_reachable(2, [Name("day2", "a1", *span) for span in ((9, 9), (4, 7), (1, 4))]) == 7

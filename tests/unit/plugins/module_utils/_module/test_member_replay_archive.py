@@ -1,0 +1,78 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""member_replay with increments. The backup has the entries 1 and 2, the archive 3 to 5, and the WAL also entry 6."""
+
+from __future__ import annotations
+
+import shutil
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.archive.target import period_text
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import encode
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.bundle import increments_in
+
+from tests.support.archives import archived_option
+from tests.unit.plugins.module_utils._module.host_tasks import run_task, staging_in
+from tests.unit.plugins.module_utils._operations.archive.scripted_host import START, TERM, ScriptedHost
+
+
+@pytest.fixture
+def host(tmp_path, monkeypatch):
+    made = ScriptedHost(tmp_path, monkeypatch)
+    made.back_up()
+    made.save("c", "d", "e")
+    made.write("f")
+    return made
+
+
+def search(host, **options):
+    archived = archived_option(host.collect(host.newest_backup), host.folder / "bundle")
+    usual = {"path": host.newest_backup, "last_index": 6, "committed": 7, "patterns": ["*"], "archived": archived}
+    return run_task("member_replay", state="searched", data_dir=host.data_dir, **usual, **options)
+
+
+@pytest.mark.option("request")
+@pytest.mark.parametrize(("stops_at_target", "bundled"), [(False, [3, 4, 5]), (True, [3, 4])])
+def test_increments_are_bundled_on_the_host(host, stops_at_target, bundled):
+    request = {
+        "snapshot": str(host.newest_backup),
+        "directory": str(host.offsite),
+        "wanted": {"file_name": "", "member_ids": ["1"], "cluster_id": "", "taken_at": 0},
+        "until": "3",
+        "stops_at_target": stops_at_target,
+    }
+    places = {"data_dir": host.data_dir, "staging": staging_in(host.folder)}
+
+    archive = run_task("member_replay", state="collected", request=request, **places)["archive"]
+
+    assert archive["last_index"] == 5
+    assert [increment.header.last for increment in increments_in(str(places["staging"]))] == bundled
+    assert run_task("member_replay", state="received", sha256=archive["sha256"], **places).ok
+    assert run_task("member_replay", state="received", sha256="0", **places).refusal == "snapshot_damaged"
+
+
+@pytest.mark.option("archived", "uses_wal")
+def test_search_reads_the_archive_and_then_the_wal(host):
+    assert search(host)["found"]["write_count"] == 4
+
+    shutil.rmtree(host.data_dir)
+
+    assert search(host, uses_wal=False)["found"]["write_count"] == 3
+
+
+def test_wal_must_have_the_last_write_of_the_archive(host):
+    host.create_cluster("abcdXf")
+    assert search(host)["difference"]
+
+    host.create_cluster("abc")
+    assert search(host)["gap"]
+
+
+def test_archived_deletion_has_a_time(host):
+    deletion = encode("InternalRaftRequest", {"delete_range": encode("DeleteRangeRequest", {"key": b"k"})})
+    host.log.entry(7, deletion, TERM)
+    host.entries += "."
+    host.save("")
+
+    assert search(host, uses_wal=False)["found"]["times"] == {"7": period_text(START + 40, START + 50)}

@@ -1,0 +1,136 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A host whose jobs are real, while the test writes its member's WAL and sets its clock."""
+
+from __future__ import annotations
+
+import os
+import struct
+import time
+
+from ansible_collections.quorum.etcd.plugins.module_utils._client.errors import EtcdError
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.raft.bootstrap_files import InitialMember
+from ansible_collections.quorum.etcd.plugins.module_utils._formats.wire_format import decode, encode
+from ansible_collections.quorum.etcd.plugins.module_utils._module import job, scheduled_archive, scheduled_backup
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive import capture
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive.bundle import archived_writes
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.backups import store_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_input import append_checksum
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.snapshot_records import time_text
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup.verification import read_snapshot
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.data.database_file import raft_index_of
+
+from tests.support.archives import ArchivingHost, collect_for
+from tests.unit.plugins.module_utils._formats.database_tree import DatabaseTree, put_record
+from tests.unit.plugins.module_utils._formats.log_bytes import LogBytes
+
+# 2027-01-15T08:00:00Z
+START = 1_800_000_000
+TERM = 2
+# In the entries of a host, this stands for a login, and any other character for a put of that value.
+LOGIN = "."
+
+
+def request(value):
+    if value == LOGIN:
+        return encode("InternalRaftRequest", {"header": b"\x08\x07", "authenticate": b""})
+    return encode("InternalRaftRequest", {"put": encode("PutRequest", {"key": b"k", "value": value.encode()})})
+
+
+def database(entries):
+    meta = [(b"consistent_index", struct.pack(">Q", len(entries))), (b"term", struct.pack(">Q", TERM))]
+    keys = [put_record(revision, value=value.encode()) for revision, value in enumerate(entries.replace(LOGIN, ""), 2)]
+    members = [(b"1", InitialMember(1, "n1", ("http://127.0.0.1:1",)).record.encode())]
+    return DatabaseTree({"key": keys, "members": members, "members_removed": [], "meta": meta}).content
+
+
+class ScriptedHost(ArchivingHost):
+    """It starts with the entries `ab`. Ten seconds pass before each job. Only the newest host can run its jobs."""
+
+    def __init__(self, folder, monkeypatch, entries="ab", **settings):
+        super().__init__(folder, {"endpoints": ["http://127.0.0.1:1"]}, folder / "data", **settings)
+        self.now = START
+        self.uptime = 0
+        self.has_quorum = True
+        # The number of entries that are written while a backup runs.
+        self.backup_lag = 0
+        self.wal_dir = self.data_dir / "member/wal"
+        self.wal_dir.mkdir(parents=True)
+        (self.data_dir / "member/snap").mkdir()
+        self.create_cluster(entries)
+        monkeypatch.setattr(time, "time", lambda: self.now)
+        monkeypatch.setattr(time, "monotonic", lambda: self.uptime)
+        monkeypatch.setattr(capture, "_PAUSE_SECONDS", 0)
+        monkeypatch.setattr(job.Job, "limit_time", lambda *_seconds: None)
+        monkeypatch.setattr(scheduled_archive, "query_commit", self._commit)
+        monkeypatch.setattr(scheduled_backup.Backup, "_take", self._take)
+
+    def create_cluster(self, entries):
+        self.log = LogBytes()
+        self.entries = ""
+        self._first_indexes = {0: 0}
+        self.write(entries)
+
+    def write(self, values):
+        """As in etcd, the WAL does not record the commit of the last entry."""
+        for value in values:
+            self.log.entry(len(self.entries) + 1, request(value), TERM)
+            self.log.state(len(self.entries), TERM)
+            self.entries += value
+        self.flush()
+
+    def cut(self, purge=False):
+        self.log.cut()
+        if purge:
+            self._first_indexes.clear()
+        self._first_indexes[len(self.log.segments) - 1] = len(self.entries) + 1
+
+    def receive_snapshot(self, values):
+        self.entries += values
+        self.log.snapshot(len(self.entries), TERM)
+        self.log.state(len(self.entries), TERM)
+        self.flush()
+
+    def flush(self):
+        for path in self.wal_dir.iterdir():
+            path.unlink()
+        for number, index in self._first_indexes.items():
+            (self.wal_dir / f"{number:016x}-{index:016x}.wal").write_bytes(self.log.segments[number] + bytes(1024))
+        (self.data_dir / "member/snap/db").write_bytes(database(self.entries))
+
+    def save(self, *batches, exit_code=0):
+        """Runs the archive after each batch of values, and returns its last status."""
+        for values in batches:
+            self.write(values)
+            status = self.archive(exit_code)
+        return status
+
+    def config(self, job):
+        self.now += 10
+        self.uptime += 10
+        return super().config(job)
+
+    def collect(self, backup, until="end", identity=None):
+        return collect_for(backup, self.folder / "bundle", until, identity)
+
+    def replayed(self, backup, identity=None):
+        """Returns the values that the increments add to the backup. There must be no gap."""
+        archive = self.collect(backup, identity=identity)
+        assert archive["gap"] == ""
+        writes = archived_writes(str(self.folder / "bundle"), raft_index_of(str(backup)), archive["last_index"])
+        puts = (decode("InternalRaftRequest", entry["Data"])["put"] for entry in writes)
+        return "".join(decode("PutRequest", put)["value"].decode() for put in puts)
+
+    def _commit(self, _pool):
+        if not self.has_quorum:
+            raise EtcdError("timeout", "no leader")
+        return capture.Commit("2", TERM, len(self.entries), self.now)
+
+    def _take(self):
+        path = self.backups / "etcd-backup.db"
+        path.write_bytes(database(self.entries[: len(self.entries) - self.backup_lag]))
+        append_checksum(str(path))
+        os.utime(path, (self.now, self.now))
+        snapshot = read_snapshot(str(path))._replace(cluster_id="2", taken_at=time_text(self.now))
+        return store_snapshot(snapshot, str(self.backups))

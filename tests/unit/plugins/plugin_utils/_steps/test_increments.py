@@ -1,0 +1,173 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The steps of a restore with increments. The backup ends with entry 8, and the archive with entry 15."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.quorum.etcd.plugins.module_utils._core.state.times import utc_text
+from ansible_collections.quorum.etcd.plugins.plugin_utils._steps import increments
+
+from tests.support.module_results import ARCHIVE, BUNDLE
+from tests.support.next_steps import step_of
+from tests.unit.plugins.module_utils._core.role.data.test_deletions import DELETION
+from tests.unit.plugins.module_utils._core.role.data.test_key_restore import outcomes
+from tests.unit.plugins.module_utils._core.role.runs import HOSTS
+from tests.unit.plugins.plugin_utils._steps.checked import play
+from tests.unit.plugins.plugin_utils._steps.host_backups import serving
+from tests.unit.plugins.plugin_utils._steps.test_replay import GAP, replaying
+from tests.unit.plugins.plugin_utils._steps.test_restore_keys import selecting
+
+WITH_GAP = {"gap": "a file is missing", "known_index": 18}
+EMPTY = {"count": 0, "last_index": 8, "begins_at": 0, "ends_at": 0}
+MOMENT = {"index": 12, "next_index": 15, "uncertain_since": 1490}
+TIME = utc_text(1500)
+
+
+def without_data(run):
+    for host in HOSTS:
+        run.of[host]["logs"]["logs"] = []
+    return run
+
+
+@pytest.fixture
+def step_with(monkeypatch):
+    """Runs a step with these fields in the archive. `answers` are those of member_replay, by state."""
+
+    def run_step(run, fields=None, name="replay.apply", **answers):
+        archive = {**ARCHIVE, **(fields or {})}
+        run.shared["snapshot"]["has_increments"] = True
+        run.shared["snapshot"]["snapshot"]["taken_at"] = utc_text(1000)
+        monkeypatch.setattr(increments, "collect", lambda *_arguments: (archive, ["a directory is unreadable"]))
+        answers["collected"] = {"archive": archive}
+        return play(
+            name,
+            run.context(),
+            member_replay=lambda call: answers.get(call.args["state"], {}),
+            member_backups=serving(),
+            member_keys={"outcomes": outcomes(create=3)},
+        )
+
+    return run_step
+
+
+def applied(step):
+    args = step.args("member_replay applied")
+    return args["last_index"], args["uses_wal"]
+
+
+@pytest.mark.parametrize(
+    ("until", "fields", "expected"),
+    [("end", {}, 15), ("10", {}, 10), (TIME, {"moment": MOMENT}, 12), ("15", WITH_GAP, 15), ("end", EMPTY, 8)],
+)
+def test_increments_need_no_surviving_data(step_with, until, fields, expected):
+    assert applied(step_with(without_data(replaying(until)), fields)) == (expected, False)
+
+
+@pytest.mark.parametrize(
+    ("until", "end", "fields", "expected"),
+    [
+        ("end", 20, {}, (20, True)),
+        ("15", 20, {}, (15, False)),
+        ("end", 12, {}, (15, False)),
+        ("end", 20, WITH_GAP, (20, True)),
+    ],
+)
+def test_wal_continues_the_archive_if_it_has_more(step_with, until, end, fields, expected):
+    step = step_with(replaying(until, [end] * 3), fields)
+
+    assert applied(step) == expected
+    assert step.args("member_replay applied")["archived"] == {"path": BUNDLE, "last_index": 15, "last_digest": "d15"}
+
+
+@pytest.mark.parametrize("later_backup", ["", "tuesday"])
+@pytest.mark.parametrize(
+    ("until", "end", "reachable"), [("end", 9, 15), ("16", 9, 15), ("end", 17, 17), (utc_text(3000), 9, 15)]
+)
+def test_gap_is_refused_with_the_last_reachable_entry(step_with, until, end, reachable, later_backup):
+    step = step_with(replaying(until, [end] * 3), {**WITH_GAP, "later_backup": later_backup})
+
+    assert (step.outcome, step.calls) == ("wal_incomplete", [])
+    assert f"-e etcd_cluster_restore_until={reachable}" in step_of(step.result)
+
+
+def test_end_of_the_archive_is_offered_if_no_wal_continues_it(step_with):
+    step = step_with(replaying(), applied=GAP)
+
+    assert step.outcome == "wal_incomplete"
+    assert "-e etcd_cluster_restore_until=15" in step_of(step.result)
+
+
+@pytest.mark.parametrize(("until", "outcome"), [("end", "wal_mismatch"), ("16", "wal_mismatch"), ("15", "ok")])
+def test_wal_that_a_restore_has_set_aside_is_not_left_out_silently(step_with, until, outcome):
+    assert step_with(replaying(until, suffix="-before-restore-1")).outcome == outcome
+
+
+@pytest.mark.parametrize("until", ["end", TIME])
+def test_increments_of_another_cluster_are_no_archive(step_with, until):
+    assert step_with(without_data(replaying(until)), {**EMPTY, "is_related": False}).outcome == "wal_incomplete"
+
+
+@pytest.mark.parametrize("has_stepped", [False, True])
+@pytest.mark.parametrize(("uncertain_since", "is_shown"), [(1490, True), (1510, False)])
+def test_plan_has_the_entry_its_uncertainty_and_the_times_of_deletions(
+    step_with, uncertain_since, is_shown, has_stepped
+):
+    fields = {"moment": {**MOMENT, "uncertain_since": uncertain_since}, "clock_stepped_back": has_stepped}
+    found = {"found": {"deletions": [DELETION], "times": {"15": "PERIOD"}}}
+
+    notes = step_with(replaying(TIME, check_mode=True), fields, searched=found).result["notes"]
+
+    assert {"12", "PERIOD."} <= set(notes.split())
+    assert ("10 s" in notes, "clock" in notes) == (is_shown, has_stepped)
+
+
+def test_increments_on_a_host_are_not_transferred_for_its_own_replay(step_with):
+    step = step_with(replaying(holder="h2", check_mode=True))
+
+    assert [call.args["state"] for call in step.calls] == ["collected", "searched", "applied", "described"]
+    assert {call.host for call in step.calls} == {"h2"}
+    assert not step.args("member_replay collected")["request"]["stops_at_target"]
+
+
+def test_increments_go_to_the_host_with_the_longest_wal(step_with):
+    step = step_with(replaying(ends=(20, 9, 9), holder="h2"))
+
+    (received,) = step.all("member_replay received")
+    assert (received.host, received.args["sha256"]) == ("h1", ARCHIVE["sha256"])
+
+
+@pytest.mark.parametrize(("until", "outcome"), [("end", "wal_incomplete"), ("", "ok")])
+def test_encrypted_increments_on_a_host_prevent_only_a_replay(step_with, until, outcome):
+    run = replaying(until, check_mode=True)
+    run.shared["snapshot"]["host"] = "h2"
+
+    assert step_with(run).outcome == outcome
+
+
+@pytest.mark.parametrize(("version", "outcome"), [("3.6.16", "ok"), (None, "binary_unavailable")])
+def test_replay_on_new_hosts_waits_once_for_the_binary(step_with, version, outcome):
+    run = without_data(replaying())
+    for host in HOSTS:
+        run.observed(host)["version"] = None
+    first = step_with(run)
+    assert first.calls == []
+
+    run.shared["snapshot"] = first.result
+    run.observed("h1")["version"] = version
+    second = step_with(run)
+
+    assert (second.outcome, "bundle" in second.result) == (outcome, False)
+
+
+@pytest.mark.parametrize(
+    ("logs", "difference", "expected"), [({}, "", False), ({}, "other writes", True), ({"cluster_id": "c2"}, "", False)]
+)
+def test_key_restore_from_increments_still_compares_the_histories(step_with, logs, difference, expected):
+    run = selecting(logs=logs, restore_until="14")
+
+    step = step_with(run, name="restore_keys.plan", compared={"difference": difference})
+
+    assert applied(step) == (14, False)
+    assert step.args("member_keys")["source"]["has_other_history"] is expected
