@@ -25,6 +25,7 @@ GIVEN = {
     "certificates": "private_ca",
     "textfile_dir": DIRECTORY,
     "backup_schedule": "2099-01-01",
+    "backup_wal_interval": 3600,
     "backup_rehearse": True,
     "backup_host_offsite_command": ["test", "!", "-e", "/srv/offline"],
     "maintain_schedule": "2099-01-01",
@@ -36,6 +37,7 @@ FILL = "while head -c 1000000 /dev/zero | etcdctl.sh put big; do :; done"
 FAULTS = (
     ("true", ""),
     ("touch /srv/offline; systemctl start etcd-backup", "BackupFailed"),
+    ("rm /var/backups/etcd/*.db; chmod 500 /var/backups/etcd; systemctl start etcd-archive", "ArchiveIncomplete"),
     ("systemctl stop etcd-backup.timer", "TaskOverdue"),
     (FILL, "AlarmActive"),
     ("sed -i s/client.key/missing.key/ /etc/etcd/maintain.conf; systemctl start etcd-maintain", "MaintenanceFailed"),
@@ -64,7 +66,12 @@ def test_each_fault_raises_its_alert_and_each_panel_has_data(tmp_path):
             waiting.until("samples", lambda: next((query for query in queries if not answer(query)), None), SECONDS)
             days = {one["metric"]["kind"]: round(float(one["value"][1]) / DAY) for one in answer(queries[0])}
             assert days == {"leaf": 365, "ca": 3650}
-            assert {one["metric"]["task"] for one in answer(queries[1])} == {"backup", "rehearsal", "maintain"}
+            assert {one["metric"]["task"] for one in answer(queries[1])} == {
+                "backup",
+                "archive",
+                "rehearsal",
+                "maintain",
+            }
             expected = set()
 
             def difference():

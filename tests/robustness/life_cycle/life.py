@@ -301,7 +301,11 @@ class Life:
     def _run_timers(self) -> None:
         copies = self._copies()
         host = self.site.group[len(self.backups) % len(self.site.group)]
-        for job in (job for job in JOBS if self.site.variables[f"{job}_schedule"]):
+        scheduled = [job for job in JOBS if self.site.variables[f"{job}_schedule"]]
+        if "backup" in scheduled:
+            # Before the backup, it has to deal with whatever has happened since its last run.
+            scheduled.insert(0, "archive")
+        for job in scheduled:
             if self.site.shell(host, f"systemctl start etcd-{job}.service || echo failed"):
                 self.report([("check", f"check passes, but the {job} job fails on {host}")])
                 self.log(self.site.shell(host, f"journalctl --unit etcd-{job} --lines 8 --output cat"), 1)

@@ -36,6 +36,7 @@ TOPICS = {
     PKI: "certificate|CA",
     "/etc/orders": "orders|client",
     "backup": "backup",
+    "archive": "WAL archive",
     "maintain": "maintenance",
     ".conf": "password",
     "change.json": "interrupted change",

@@ -32,9 +32,18 @@ OFFSITE = "/var/backups/etcd/offsite"
 PLAIN = "plain"
 ENCRYPTED = "encrypted"
 BBOLT_MAGIC = bytes.fromhex("edda0ced")
-UNITS = ("etcd.service", "etcd-backup.timer", "etcd-maintain.timer", "events.service", "orders.service")
+ZIP_MAGIC = b"PK\x03\x04"
+UNITS = (
+    "etcd.service",
+    "etcd-backup.timer",
+    "etcd-archive.timer",
+    "etcd-maintain.timer",
+    "events.service",
+    "orders.service",
+)
 JOB_RESULTS = {
     "backup": "/var/backups/etcd/last_run.json",
+    "archive": "/var/lib/quorum-etcd/etcd-archive/last_run.json",
     "maintain": "/var/lib/quorum-etcd/etcd-maintain/last_run.json",
 }
 SECONDS = 4
@@ -72,14 +81,14 @@ def files():
 
 
 def copies_in(directory):
-    """Returns the kind of each snapshot below the directory, by its content. Partial and hidden files count too."""
+    """Returns the kind of each snapshot and increment below the directory, even a partial one, by its content."""
     copies = {}
     for path in filter(os.path.isfile, glob.glob(f"{directory}/**", recursive=True, include_hidden=True)):
         with open(path, "rb") as file:
             start = file.read(20)
         if start.startswith(b"age-encryption.org/"):
             copies[path] = ENCRYPTED
-        elif start.endswith(BBOLT_MAGIC):
+        elif start.endswith(BBOLT_MAGIC) or start.startswith(ZIP_MAGIC):
             copies[path] = PLAIN
     return copies
 

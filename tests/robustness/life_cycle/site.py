@@ -45,6 +45,8 @@ VARIABLES = {
     "wait_timeout": 45,
     "reboot_options": reboots.OPTIONS,
     "backup_schedule": SCHEDULE,
+    # Only the oracle starts the archive, so that no file changes between two of its observations.
+    "backup_wal_interval": "{{ 86400 if etcd_cluster_backup_schedule else 0 }}",
     "backup_offsite_command": ["install", "-D", "{path}", "{{ inventory_dir }}/offsite/{name}"],
     "backup_host_offsite_command": ["install", "-D", "{path}", OFFSITE + "/{name}"],
     "maintain_schedule": SCHEDULE,

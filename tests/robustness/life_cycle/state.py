@@ -86,6 +86,9 @@ def _host_problems(site: LifeSite, state: State, host: str) -> Iterator[str]:
             *found["job_passwords"][job],
         )
         conditions[f"has a failed {job} job"] = job in found["failed_jobs"]
+    if site.variables["backup_schedule"]:
+        conditions["has no archive timer"] = not state.is_active(host, "etcd-archive.timer")
+        conditions["has a failed archive job"] = "archive" in found["failed_jobs"]
     if site.variables["backup_schedule"] and site.recipients():
         conditions["uploads plain backups"] = not found["job_encrypts"]
     yield from (f"{host} {text}" for text, holds in conditions.items() if holds)
