@@ -14,7 +14,6 @@ from ..module_utils._core.backup.encryption import check_plain_backup
 from ..module_utils._core.backup.snapshots import Retention, Snapshot
 from ..module_utils._core.options import age_keys, converters
 from ..module_utils._core.refusals.advice import worded
-from ..module_utils._core.state.sizes import size_text
 from ..module_utils._module.option_forms import InvalidOption, parse_options
 from ..module_utils._module.results import failure
 from ..module_utils._operations.backup.age import check_recipients, is_encrypted
@@ -37,7 +36,7 @@ from ..module_utils._operations.host.job_status import update_last_run
 from ..plugin_utils import _plaintext
 from ..plugin_utils._action import Action, Result
 from ..plugin_utils._progress import progress
-from ..plugin_utils._staging import fetch
+from ..plugin_utils._staging import fetch, upload
 
 CONTROLLER_OPTIONS = {
     "keep": {"type": "int"},
@@ -80,7 +79,7 @@ class ActionModule(Action):
         finally:
             self._remove_tmp_path(self._connection._shell.tmpdir)
 
-    def _back_up(self, arguments: Result, task_vars: Result | None) -> Result:
+    def _back_up(self, arguments: Result, task_vars: Result) -> Result:
         directory, recipients = arguments["dest"], arguments["recipients"]
         if recipients:
             check_recipients(recipients)
@@ -96,11 +95,11 @@ class ActionModule(Action):
             return {**taken, "diff": _diff(f"a new file in {directory}")}
         if not recipients:
             with staging_file(directory, taken["snapshot"]["size"]) as path:
-                snapshot = store_snapshot(self._fetch(arguments, path, taken), directory)
+                snapshot = store_snapshot(self._fetch(arguments, task_vars, path, taken), directory)
             return _finish(snapshot, taken, arguments, self.context)
         # The backup directory may be mirrored off-site, so it never has plaintext.
         with _plaintext.temporary_directory() as work, staging_file(work, taken["snapshot"]["size"]) as path:
-            fetched = self._fetch(arguments, path, taken)
+            fetched = self._fetch(arguments, task_vars, path, taken)
             with progress(lambda: "Encrypting the backup"):
                 snapshot = store_encrypted(fetched, directory, recipients)
         _warn(plain_backup_warnings(directory))
@@ -108,13 +107,13 @@ class ActionModule(Action):
             snapshot, {**taken, **self._rehearse_decryption(snapshot, taken, arguments)}, arguments, self.context
         )
 
-    def _run_on_host(self, arguments: Result, task_vars: Result | None, **more: t.Any) -> Result:
+    def _run_on_host(self, arguments: Result, task_vars: Result, **more: t.Any) -> Result:
         """The host logs module arguments, and does not need those that only the controller uses."""
         given = {name: value for name, value in arguments.items() if name not in _ONLY_ON_CONTROLLER}
         return t.cast(Result, self._execute_module(module_args={**given, **more}, task_vars=task_vars))
 
-    def _fetch(self, arguments: Result, path: str, taken: Result) -> Snapshot:
-        fetch(self._connection, arguments["staging"], path, taken["snapshot"]["size"])
+    def _fetch(self, arguments: Result, task_vars: Result, path: str, taken: Result) -> Snapshot:
+        fetch(self, task_vars, arguments["staging"], path, taken["snapshot"]["size"])
         return verify_fetched(path, taken["snapshot"])
 
     def _rehearse_decryption(self, snapshot: Snapshot, taken: Result, arguments: Result) -> Result:
@@ -126,7 +125,7 @@ class ActionModule(Action):
             return {"rehearsed": False, **worded(failure(refused), self.context)}
         return {}
 
-    def _rehearse_existing(self, arguments: Result, task_vars: Result | None) -> Result:
+    def _rehearse_existing(self, arguments: Result, task_vars: Result) -> Result:
         path, staging, plain = arguments["src"], arguments["staging"], arguments["src"]
         with contextlib.ExitStack() as stack:
             if is_encrypted(path):
@@ -140,8 +139,7 @@ class ActionModule(Action):
             ready = self._run_on_host(arguments, task_vars, staging_size=snapshot.size)
             if ready.get("failed") or self._task.check_mode:
                 return {**ready, **found}
-            with progress(lambda: f"Copying the snapshot ({size_text(snapshot.size)}) to the host"):
-                self._transfer_file(snapshot.path, staging)
+            upload(self, task_vars, snapshot.path, staging)
         self._fixup_perms2((self._connection._shell.tmpdir, staging))
         outcome = self._run_on_host(arguments, task_vars)
         error = None if outcome.get("rehearsed") else outcome["msg"]

@@ -14,6 +14,7 @@ from ..module_utils._core.state.sizes import size_text
 from ..module_utils._module.member_binaries import OPTIONS
 from ..plugin_utils._action import Action, Result
 from ..plugin_utils._progress import progress
+from ..plugin_utils._transfer import Transfer, at_link_speed
 
 
 class ActionModule(Action):
@@ -48,7 +49,9 @@ class ActionModule(Action):
             return {"failed": True, **refusal_result(Refusal(BINARY_UNAVAILABLE, message, step))}
         copy = shell.join_path(shell.tmpdir, "archive.tar.gz")
         if not is_url:
-            with progress(lambda: f"Copying the archive ({size_text(os.path.getsize(source))}) to {host}"):
+            transfer = Transfer(os.path.getsize(source), is_upload=True, is_compressed=True)
+            reporting = progress(lambda: f"Copying the archive ({size_text(transfer.size)}) to {host}")
+            with reporting, at_link_speed(self, task_vars, transfer):
                 self._transfer_file(source, copy)
             self._fixup_perms2((shell.tmpdir, copy), execute=False)
         if is_url or "://" in checksum:

@@ -40,6 +40,13 @@ options:
     description:
       - The permissions of O(dest).
     type: str
+  compare:
+    description:
+      - Whether to compare checksums before and after the transfer.
+      - V(false) always replaces O(dest), without M(ansible.builtin.copy). The caller must verify the content.
+    type: bool
+    default: true
+    version_added: 0.6.0
 """
 
 EXAMPLES = r"""
@@ -58,16 +65,27 @@ dest:
   sample: /var/lib/etcd/data/restore.snapshot
 """
 
+import os
+
 from ansible.module_utils.basic import AnsibleModule
 
 
 def main() -> None:
-    """The action plugin of the same name does the work. This only validates the arguments."""
+    """Moves the file that the action plugin has uploaded to `src`."""
     spec = {
         **{name: {"type": "path", "required": True} for name in ("src", "dest")},
         **{name: {"type": "str"} for name in ("owner", "group", "mode")},
+        "compare": {"type": "bool", "default": True},
     }
-    AnsibleModule(argument_spec=spec, supports_check_mode=True).exit_json(changed=False)
+    module = AnsibleModule(argument_spec=spec, supports_check_mode=True)
+    params = module.params
+    if not module.check_mode:
+        # The file stays private until it has its owner and its mode.
+        os.umask(0o077)
+        os.chmod(params["src"], 0o600)
+        module.atomic_move(params["src"], params["dest"])
+        module.set_fs_attributes_if_different(module.load_file_common_arguments(params), changed=True)
+    module.exit_json(changed=True, dest=params["dest"])
 
 
 if __name__ == "__main__":

@@ -87,6 +87,19 @@ def has_default_value(plugin: t.Any, option: str, variables: Data | None = None)
     return bool(origin == "default")
 
 
+@contextlib.contextmanager
+def temporary_options(plugin: t.Any, **options: str) -> t.Iterator[None]:
+    """Sets a plugin's options within the block. `set_option` could not restore the origins that newer versions keep."""
+    before = {name: dict(getattr(plugin, name)) for name in ("_options", "_origins") if hasattr(plugin, name)}
+    try:
+        for name, value in options.items():
+            plugin.set_option(name, value)
+        yield
+    finally:
+        for name, values in before.items():
+            setattr(plugin, name, values)
+
+
 def new_connection(name: str, play_context: t.Any) -> t.Any:
     """Loads a connection plugin. 2.14 requires the argument `new_stdin`, which later versions ignore."""
     return plugin_loader.connection_loader.get(name, play_context, new_stdin=None)

@@ -20,16 +20,26 @@ from ..module_utils._operations.backup.snapshot import require_disk_space
 from ..module_utils._operations.cluster.exceptions import Refused
 from ._action import Action, Result
 from ._progress import progress
+from ._transfer import Transfer, at_link_speed
 
 # The module that would check the disk space is about this large itself.
 _UNCHECKED_BYTES = 1024 * 1024
 
 
-def fetch(connection: t.Any, staging: str, path: str, size: int) -> None:
-    """Raises Refused and OSError."""
+def upload(action: Action, variables: Result, path: str, staging: str) -> None:
+    """Copies a snapshot to the host. Raises OSError."""
+    size = os.path.getsize(path)
+    reporting = progress(lambda: f"Copying the snapshot ({size_text(size)}) to the host")
+    with reporting, at_link_speed(action, variables, Transfer(size, is_upload=True)):
+        action._transfer_file(path, staging)
+
+
+def fetch(action: Action, variables: Result, staging: str, path: str, size: int) -> None:
+    """Copies a snapshot from the host. Raises Refused and OSError."""
     require_disk_space(path, size)
-    with progress(lambda: f"Fetching the snapshot: {size_text(os.path.getsize(path))} of {size_text(size)}"):
-        connection.fetch_file(staging, path)
+    reporting = progress(lambda: f"Fetching the snapshot: {size_text(os.path.getsize(path))} of {size_text(size)}")
+    with reporting, at_link_speed(action, variables, Transfer(size, is_upload=False)):
+        action._connection.fetch_file(staging, path)
 
 
 class StagingAction(Action):
@@ -72,10 +82,9 @@ class StagingAction(Action):
                 )
                 if ready.get("failed"):
                     return ready
-            with progress(lambda: f"Copying the snapshot ({size_text(size)}) to the host"):
-                self._transfer_file(source, staging)
+            upload(self, task_vars, source, staging)
             self._fixup_perms2((self._connection._shell.tmpdir, staging))
         result: Result = self._execute_module(module_args=arguments, task_vars=task_vars)
         if arguments.get("dest") and not result.get("failed"):
-            fetch(self._connection, staging, arguments["dest"], result["staged_size"])
+            fetch(self, task_vars, staging, arguments["dest"], result["staged_size"])
         return result

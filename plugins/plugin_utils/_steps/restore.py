@@ -82,7 +82,7 @@ def stage(step: Step) -> Result:
     copy = step.call(Call("ansible.legacy.stat", {"path": path, "get_checksum": False}))["stat"]
     require_space(step, host_prerequisites.restore_bytes(run, copy.get("size")))
     with step.secret():
-        step.call(copy_call(run))
+        step.call(copy_call(run, may_have_copy="size" in copy))
     staged = step.call(_stage_call(run))
     step.probe(_activation_call(run, t.cast(Restored, staged)))
     step.calls(*replay.save_calls(run))

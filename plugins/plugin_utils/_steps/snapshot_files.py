@@ -87,8 +87,11 @@ def fetch(step: Step) -> Result:
         return {**run.snapshot, "file": file}
 
 
-def copy_call(run: Run) -> Call:
-    """Returns the call that gives the host its copy of the snapshot."""
+def copy_call(run: Run, may_have_copy: bool = True) -> Call:
+    """Returns the call that gives the host its copy of the snapshot.
+
+    Checksums only serve to reuse the copy of an interrupted run, because the restore verifies the file anyway.
+    """
     contents = run.snapshot_contents
     on_host = contents["on_host"]
     target = run.desired["snapshot_copy"]
@@ -96,9 +99,8 @@ def copy_call(run: Run) -> Call:
         source = {"path": on_host["path"], "is_temporary": on_host["is_temporary"]}
         sha256 = run.snapshot["snapshot"]["sha256"]
         return Call("member_backups", {"state": "placed", **source, "sha256": sha256, "target": target})
-    return Call(
-        "host_copy", {"src": contents["file"], "dest": target, "owner": "root", "group": "root", "mode": "0600"}
-    )
+    permissions = {"owner": "root", "group": "root", "mode": "0600"}
+    return Call("host_copy", {"src": contents["file"], "dest": target, **permissions, "compare": may_have_copy})
 
 
 @reads(CONTROLLER)

@@ -72,6 +72,15 @@ def open_to(hosts: Iterable[ContainerHost], folder: Path, machine: str | None = 
     }
 
 
+def default_sharing(common_args: str, folder: Path) -> dict[str, str]:
+    """Returns variables that leave the shared connections to Ansible. ``common_args`` are those of `open_to`."""
+    options = [option for option in shlex.split(common_args)[1::2] if not option.startswith("Control")]
+    return {
+        "ansible_ssh_common_args": " ".join(f"-o {shlex.quote(option)}" for option in options),
+        "ansible_control_path_dir": str((folder / SOCKETS).resolve()),
+    }
+
+
 def disconnect(folder: Path) -> None:
     """Closes the persistent connections. The next command opens a new one."""
     for socket in (folder / SOCKETS).resolve().glob("*"):

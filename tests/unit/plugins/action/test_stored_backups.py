@@ -23,7 +23,9 @@ def back_up(tmp_path, monkeypatch):
     (tmp_path / "local").mkdir()
     monkeypatch.setattr(encrypted, "_encrypt", encrypt)
     monkeypatch.setattr(etcd_backup, "check_recipients", lambda _recipients: None)
-    monkeypatch.setattr(etcd_backup, "fetch", lambda _connection, source, path, _size: shutil.copyfile(source, path))
+    monkeypatch.setattr(
+        etcd_backup, "fetch", lambda _action, _variables, source, path, _size: shutil.copyfile(source, path)
+    )
     monkeypatch.setattr(etcd_backup._plaintext, "_own", lambda: tmp_path / "plaintext")
     taken = {"snapshot": etcd_backup.snapshot_data(store(tmp_path, 0)), "rehearsed": False, "damaged_members": []}
 

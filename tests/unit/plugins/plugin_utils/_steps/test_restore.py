@@ -44,6 +44,11 @@ def test_the_host_that_has_replayed_saves_the_staged_result(host, last):
     )
 
 
+def test_the_copy_of_an_interrupted_run_is_compared():
+    step = play("restore.stage", restoring().context(), df=ROOM, stat={"stat": {"exists": True, "size": 1}})
+    assert step.args("host_copy")["compare"] is True
+
+
 def test_no_snapshot_is_copied_to_a_disk_that_it_would_fill():
     step = play("restore.stage", restoring().context(), df=NO_ROOM)
     assert (step.outcome, step.all("host_copy")) == ("too_little_room", [])

@@ -55,6 +55,7 @@ def test_snapshot_is_copied_to_the_data_disk_for_root_only():
         "owner": "root",
         "group": "root",
         "mode": "0600",
+        "compare": False,
     }
 
 
