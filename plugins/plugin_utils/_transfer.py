@@ -17,6 +17,7 @@ import re
 import secrets
 import time
 import typing as t
+import zlib
 
 from ansible.errors import AnsibleError
 from ansible.utils.display import Display
@@ -27,12 +28,15 @@ _MIB = 1024 * 1024
 # A smaller file would gain less than the second login, or the login and the probe, can cost.
 MIN_COMPRESSED_BYTES = 8 * _MIB
 MIN_PROBED_BYTES = 64 * _MIB
-# About the speed of zlib. On a slower link, compression saves time.
-_FAST_BYTES_PER_SECOND = 32 * _MIB
 _PROBE_BYTES = 2 * _MIB
-# A busy machine can delay a probe, so a slow one is repeated until this time has passed.
-_PROBE_SECONDS = 0.15
+# 134 Mbit/s. A slower link keeps the compression, however busy the controller is.
+_MAX_FAST_SECONDS = 0.125
+# A busy controller delays a probe, mostly while it uploads to several hosts. That cannot explain a very slow one.
+_UPLOAD_PROBES = 4
+_FETCH_PROBES = 2
+_MAX_DELAYED_SECONDS = 1.0
 _IDLE_PROBES = 2
+_SAMPLES_PER_PROBE = 4
 
 _SSH_PLUGINS = ("ssh", "ansible.builtin.ssh", "ansible.legacy.ssh")
 _OTHER_ARGUMENTS = ("ssh_common_args", "ssh_extra_args", "sftp_extra_args", "scp_extra_args")
@@ -97,31 +101,41 @@ def _uncompressed(connection: t.Any) -> t.Iterator[None]:
 def _is_faster(connection: t.Any, transfer: Transfer) -> bool:
     """Logs in, and returns whether to use this connection. A host may refuse a second one."""
     try:
-        _probe(connection, 0, transfer.is_upload)
+        _probe(connection, 1, transfer.is_upload)
         return transfer.is_compressed or _is_fast_link(connection, transfer.is_upload)
     except AnsibleError:
         return False
 
 
 def _is_fast_link(connection: t.Any, is_upload: bool) -> bool:
-    """Measures the link in the direction of the transfer. Raises AnsibleError."""
-    overhead = min(_probe(connection, 0, is_upload) for _attempt in range(_IDLE_PROBES))
-    spent = 0.0
-    while spent < _PROBE_SECONDS:
+    """Returns whether the link is faster than zlib, in the direction of the transfer. Raises AnsibleError."""
+    overhead = min(_probe(connection, 1, is_upload) for _attempt in range(_IDLE_PROBES))
+    attempts = _UPLOAD_PROBES if is_upload else _FETCH_PROBES
+    for _attempt in range(attempts):
         seconds = _probe(connection, _PROBE_BYTES, is_upload) - overhead
-        if seconds < _PROBE_BYTES / _FAST_BYTES_PER_SECOND:
+        if seconds > _MAX_DELAYED_SECONDS:
+            return False
+        if seconds < _MAX_FAST_SECONDS and seconds < _compression_seconds():
             return True
-        spent += seconds
     return False
 
 
-def _probe(connection: t.Any, size: int, is_upload: bool) -> float:
-    """Returns the seconds that a command takes to move `size` zeros. It writes no file. Raises AnsibleError."""
+def _compression_seconds() -> float:
+    """Returns how long the controller now takes to compress as much data as a probe has."""
+    sample = secrets.token_bytes(_PROBE_BYTES // _SAMPLES_PER_PROBE)
     start = time.monotonic()
-    if is_upload and size:
+    zlib.compress(sample)
+    return (time.monotonic() - start) * _SAMPLES_PER_PROBE
+
+
+def _probe(connection: t.Any, size: int, is_upload: bool) -> float:
+    """Returns the seconds that a command takes to move `size` bytes. It writes no file. Raises AnsibleError."""
+    start = time.monotonic()
+    if is_upload:
         code, _stdout, _stderr = connection.exec_command("cat >/dev/null", in_data=bytes(size), sudoable=False)
     else:
-        code, _stdout, _stderr = connection.exec_command(f"head -c {size} /dev/zero", sudoable=False)
+        # Ansible would take long to escape unprintable output.
+        code, _stdout, _stderr = connection.exec_command(f"head -c {size} /dev/zero | tr -c x x", sudoable=False)
     if code:
         raise AnsibleError(f"The probe of the link has exited with {code}.")
     return time.monotonic() - start

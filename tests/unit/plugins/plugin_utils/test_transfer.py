@@ -27,6 +27,7 @@ class Link:
         self.now = 0.0
         self.up = GIGABIT
         self.down = GIGABIT
+        self.zlib = GIGABIT / 4
         self.delays = []
         self.outcome = 0
         self.probed = []
@@ -50,6 +51,9 @@ class Link:
         with self.transferring(transfer):
             return "-C" in self.options()[0].split()
 
+    def compress(self, text):
+        self.now += len(text) / self.zlib
+
     def _execute(self, command, in_data=b"", sudoable=True):
         assert not sudoable
         self.probed.append(self.options())
@@ -67,6 +71,7 @@ def link(monkeypatch):
     link = Link()
     monkeypatch.delenv("ANSIBLE_SSH_ARGS", raising=False)
     monkeypatch.setattr(_transfer, "time", SimpleNamespace(monotonic=lambda: link.now))
+    monkeypatch.setattr(_transfer, "zlib", link)
     link.connect()
     return link
 
@@ -93,6 +98,18 @@ def test_a_failed_transfer_restores_the_connection(link):
 def test_only_a_snapshot_in_the_slow_direction_is_compressed(link, direction, expected):
     setattr(link, direction, SLOW)
     assert [link.compresses(transfer) for transfer in (UPLOAD, FETCH, ARCHIVE)] == expected
+
+
+@pytest.mark.parametrize(("speed", "zlib", "expected"), [(3, 2, False), (3, 4, True), (1, 0.5, True)])
+def test_the_link_must_be_faster_than_zlib_and_than_100_megabits(link, speed, zlib, expected):
+    link.up = speed * SLOW
+    link.zlib = zlib * SLOW
+    assert link.compresses(UPLOAD) == expected
+
+
+def test_a_very_slow_link_is_measured_once(link):
+    link.up = SLOW / 10
+    assert (link.compresses(UPLOAD), len(link.probed)) == (True, 4)
 
 
 @pytest.mark.parametrize("position", range(4))
