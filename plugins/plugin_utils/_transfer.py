@@ -33,6 +33,7 @@ _PROBE_BYTES = 2 * _MIB
 _MAX_FAST_SECONDS = 0.125
 # A busy controller delays a probe, mostly while it uploads to several hosts. That cannot explain a very slow one.
 _UPLOAD_PROBES = 4
+_BYTES_PER_EXTRA_PROBE = 256 * _MIB
 _FETCH_PROBES = 2
 _MAX_DELAYED_SECONDS = 1.0
 _IDLE_PROBES = 2
@@ -102,15 +103,16 @@ def _is_faster(connection: t.Any, transfer: Transfer) -> bool:
     """Logs in, and returns whether to use this connection. A host may refuse a second one."""
     try:
         _probe(connection, 1, transfer.is_upload)
-        return transfer.is_compressed or _is_fast_link(connection, transfer.is_upload)
+        return transfer.is_compressed or _is_fast_link(connection, transfer)
     except AnsibleError:
         return False
 
 
-def _is_fast_link(connection: t.Any, is_upload: bool) -> bool:
+def _is_fast_link(connection: t.Any, transfer: Transfer) -> bool:
     """Returns whether the link is faster than zlib, in the direction of the transfer. Raises AnsibleError."""
+    is_upload = transfer.is_upload
     overhead = min(_probe(connection, 1, is_upload) for _attempt in range(_IDLE_PROBES))
-    attempts = _UPLOAD_PROBES if is_upload else _FETCH_PROBES
+    attempts = _UPLOAD_PROBES + transfer.size // _BYTES_PER_EXTRA_PROBE if is_upload else _FETCH_PROBES
     for _attempt in range(attempts):
         seconds = _probe(connection, _PROBE_BYTES, is_upload) - overhead
         if seconds > _MAX_DELAYED_SECONDS:

@@ -107,6 +107,12 @@ def test_the_link_must_be_faster_than_zlib_and_than_100_megabits(link, speed, zl
     assert link.compresses(UPLOAD) == expected
 
 
+@pytest.mark.parametrize(("transfer", "expected"), [(UPLOAD, True), (UPLOAD._replace(size=2**30), False)])
+def test_a_larger_upload_tolerates_more_delayed_probes(link, transfer, expected):
+    link.delays = [0] * 3 + [0.3] * 4
+    assert link.compresses(transfer) == expected
+
+
 def test_a_very_slow_link_is_measured_once(link):
     link.up = SLOW / 10
     assert (link.compresses(UPLOAD), len(link.probed)) == (True, 4)
