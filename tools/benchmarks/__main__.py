@@ -31,6 +31,7 @@ BENCHMARKS = (
     "checks",
     "restore",
     "backups",
+    "transfers",
     "clients",
     "suite",
 )
@@ -57,6 +58,7 @@ def main() -> int:
         "checks": lambda: _checks(arguments.rounds or 3, arguments),
         "restore": lambda: _restore(arguments.rounds or 3, arguments),
         "backups": lambda: _backups(arguments.rounds or 3, arguments),
+        "transfers": lambda: _transfers(arguments.rounds or 3),
         "clients": lambda: _clients(arguments.rounds or 1),
         "suite": suite.measure,
     }
@@ -81,7 +83,7 @@ def _availability(rounds: int, versions: list[str], file: Path) -> list[Target]:
 
 
 def _role(rounds: int, arguments: argparse.Namespace) -> list[Target]:
-    # Only this benchmark and the next four need the Docker library.
+    # Only this benchmark and the next five need the Docker library.
     from . import role
 
     if arguments.baseline:
@@ -107,6 +109,12 @@ def _backups(rounds: int, arguments: argparse.Namespace) -> list[Target]:
     return backups.measure(rounds, arguments.size or (), arguments.only, arguments.profile)
 
 
+def _transfers(rounds: int) -> list[Target]:
+    from . import transfers
+
+    return transfers.measure(rounds)
+
+
 def _clients(rounds: int) -> list[Target]:
     from . import clients
 
@@ -125,8 +133,8 @@ def _arguments() -> argparse.Namespace:
     parser.add_argument(
         "--rounds",
         type=int,
-        help="repetitions (default: 20 for tasks, imports and testbed, 3 for role, checks, restore and backups, 1 for "
-        "clients, otherwise 5)",
+        help="repetitions (default: 20 for tasks, imports and testbed, 3 for role, checks, restore, backups and "
+        "transfers, 1 for clients, otherwise 5)",
     )
     parser.add_argument(
         "--release",

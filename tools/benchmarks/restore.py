@@ -35,6 +35,8 @@ VERSION, NAME = "3.7", "bench"
 KEYS_PER_TRANSACTION, SAMPLED_KEYS = 128, 200
 WRITE_INTERVAL, WRITE_TIMEOUT, TIMEOUT = 0.02, 1.0, 120
 MAX_OUTAGE_RATIO, MAX_MIB_ABOVE_PING = 1.2, 20
+MAX_RUN_RATIOS = {200: 1.4, 2048: 1.15}
+UNCOMPRESSED = "plain without -C"
 PEAKS = "/run/module-peaks"
 # Python runs this line of a .pth file at each start. VmHWM excludes child processes, such as etcd and etcdutl.
 RECORD_PEAK = (
@@ -86,13 +88,13 @@ def _compare(rounds: int, size: int, profile: bool) -> list[Target]:
     snapshot = current().new_directory() / "snapshot.db"
     keys = make_snapshot(snapshot, size)
     print(f"\netcd {releases.find(VERSION).version}, {snapshot.stat().st_size / MIB:.0f} MiB, {keys} keys", flush=True)
-    samples: dict[str, list[Sample]] = {"role": [], "plain": []}
+    samples: dict[str, list[Sample]] = {"role": [], "plain": [], UNCOMPRESSED: []}
     wrong_members = 0
     with role.new_hosts(role.SIZE, "plaintext") as hosts:
         site = _Site(hosts, snapshot, size)
         site.set_up()
         ping = site.ping_mebibytes()
-        sides = [("role", site.restore), ("plain", site.restore_plainly)]
+        sides = [("role", site.restore), ("plain", site.restore_plainly), (UNCOMPRESSED, site.restore_uncompressed)]
         for number in range(rounds):
             order = sides[::-1] if number % 2 else sides
             for side, restore in order:
@@ -104,16 +106,22 @@ def _compare(rounds: int, size: int, profile: bool) -> list[Target]:
                     role.print_profile(side, [timing])
     shutil.rmtree(snapshot.parent)
     _print_table(f"{size} MiB, {rounds} rounds", samples["role"], samples["plain"])
+    _print_table(UNCOMPRESSED, samples["role"], samples[UNCOMPRESSED])
     print(f"{'ping memory, MiB':22}{ping:7.1f}")
-    ours, plain = (statistics.median(sample.outage for sample in side) for side in samples.values())
+    ours, plain = (statistics.median(sample.outage for sample in samples[side]) for side in ("role", "plain"))
     # A leader that is stopped together with its followers sometimes waits 7 s for a transfer of its leadership.
     print(f"median outage ÷ the shortest plain one: {ours / min(sample.outage for sample in samples['plain']):.2f}")
     memory = max(sample.mebibytes for sample in samples["role"])
-    return [
+    targets = [
         Target(f"{size} MiB: outage", MAX_OUTAGE_RATIO, ours / plain, "× plain"),
         Target(f"{size} MiB: memory above ping", MAX_MIB_ABOVE_PING, memory - ping, "MiB"),
         Target(f"{size} MiB: wrong keys after a restore", 0, wrong_members, "members"),
     ]
+    if size in MAX_RUN_RATIOS:
+        seconds = {side: statistics.median(sample.seconds for sample in runs) for side, runs in samples.items()}
+        ratio = seconds["role"] / seconds["plain"]
+        targets.append(Target(f"{size} MiB: whole run", MAX_RUN_RATIOS[size], ratio, "× plain"))
+    return targets
 
 
 def _print_table(title: str, ours: Sequence[Sample], plain: Sequence[Sample]) -> None:
@@ -216,13 +224,16 @@ class _Site:
             {"content": RECORD_PEAK, "dest": "/usr/lib/python3/dist-packages/record_peak.pth"},
         ]
         self._hosts.run_tasks([{"ansible.builtin.copy": file} for file in files])
-        self.restore_plainly()
+        self.restore_uncompressed()
 
     def restore(self) -> Timing:
         return self._play("restore", restore_from=str(self._snapshot), forget=NAME, restore_again=uuid.uuid4().hex)
 
-    def restore_plainly(self) -> Timing:
-        return self._hosts.run_tasks(plain_restore.tasks(str(self._snapshot), uuid.uuid4().hex))
+    def restore_plainly(self, *arguments: str) -> Timing:
+        return self._hosts.run_tasks(plain_restore.tasks(str(self._snapshot), uuid.uuid4().hex), arguments=arguments)
+
+    def restore_uncompressed(self) -> Timing:
+        return self.restore_plainly(role.UNCOMPRESSED)
 
     def ping_mebibytes(self) -> float:
         self._hosts.run_tasks([{"ansible.builtin.raw": f"rm {PEAKS}"}, {"ansible.builtin.ping": {}}])

@@ -40,6 +40,8 @@ UNRELATED_HOSTS = 1000
 OLD, NEW = "3.4", "3.5"
 VARIABLES = ROOT / "molecule" / "shared" / "role_vars" / "all.yml"
 CLIENT_HOST = "app1"
+SHARING = "-o ControlMaster=auto -o ControlPersist=60s"
+UNCOMPRESSED = f"--extra-vars=ansible_ssh_args='{SHARING}'"
 FULL_VARIABLES = {
     "etcd_cluster_root_password": "Sesame-of-the-benchmark",
     "etcd_cluster_clients": [{"name": "app", "hosts": CLIENT_HOST, "dest": "/etc/app/etcd", "prefixes": ["/app/"]}],
@@ -73,6 +75,8 @@ class Figure:
 
     role: list[Timing] = field(default_factory=list)
     plain: list[Timing] = field(default_factory=list)
+    uncompressed: list[Timing] = field(default_factory=list)
+    """The plain playbook without SSH compression."""
 
     @property
     def ratio(self) -> float:
@@ -151,6 +155,17 @@ def _add_rounds(size: int, figures: Mapping[Row, Figure], rounds: int) -> None:
                     hosts.deploy(with_plain=any(row.plain for row in selected))
                 for row in selected * rounds_per_lab:
                     hosts.add_round(row, figures[row])
+            if DEPLOY in selected or UPGRADE in selected:
+                _add_uncompressed_round(size, figures)
+
+
+def _add_uncompressed_round(size: int, figures: Mapping[Row, Figure]) -> None:
+    """Runs the plain playbooks that transfer an archive. They cannot be repeated, so they get new hosts."""
+    with new_hosts(size, "plaintext") as hosts:
+        for row in (DEPLOY, UPGRADE):
+            timing = hosts.run_uncompressed(row)
+            if row in figures:
+                figures[row].uncompressed.append(timing)
 
 
 def _median(runs: Sequence[Timing]) -> float:
@@ -162,6 +177,9 @@ def _print_table(size: int, rounds: int, figures: Mapping[Row, Figure]) -> None:
     for row, figure in figures.items():
         comparison = f"{_median(figure.plain):9.1f}{figure.ratio:7.2f}" if figure.plain else ""
         print(f"{row.name:24}{_median(figure.role):9.1f}{comparison:16}{figure.tasks:7}", flush=True)
+        if figure.uncompressed:
+            seconds = _median(figure.uncompressed)
+            print(f"{'  plain without -C':33}{seconds:9.1f}{_median(figure.role) / seconds:7.2f}", flush=True)
 
 
 def print_profile(name: str, runs: Sequence[Timing]) -> None:
@@ -191,11 +209,21 @@ def new_hosts(size: int, setup: Setup) -> Iterator[Hosts]:
     scenario = lab.Scenario("benchmark_role", current().new_directory(), names, {}, kind="systemd", version=None)
     lab.create(scenario)
     try:
+        _use_default_sharing(scenario)
         hosts = Hosts(scenario, members, setup)
         hosts.run_tasks(STOCK_TASKS)
         yield hosts
     finally:
         lab.destroy(scenario)
+
+
+def _use_default_sharing(scenario: lab.Scenario) -> None:
+    """Removes the test bed's `ControlPath`, which stock Ansible does not have."""
+    inventory = yaml.safe_load(scenario.inventory.read_text())
+    for variables in (inventory["all"]["vars"], *inventory["all"]["hosts"].values()):
+        if "ansible_ssh_common_args" in variables:
+            variables.update(ssh.default_sharing(variables["ansible_ssh_common_args"], scenario.files))
+    scenario.inventory.write_text(yaml.safe_dump(inventory, sort_keys=False))
 
 
 class Hosts:
@@ -246,8 +274,14 @@ class Hosts:
             runs.append(self.run(*arguments))
             print(f"{row.name}, round {len(runs)}, {side}: {runs[-1].seconds:.1f} s", flush=True)
 
-    def run_tasks(self, tasks: Sequence[Mapping[str, Any]], hosts: str = "all") -> Timing:
-        return self.run(str(self._write("tasks", [{"hosts": hosts, "gather_facts": False, "tasks": list(tasks)}])))
+    def run_uncompressed(self, row: Row) -> Timing:
+        return self.run(str(self._plain[str(row.plain)]), UNCOMPRESSED)
+
+    def run_tasks(
+        self, tasks: Sequence[Mapping[str, Any]], hosts: str = "all", arguments: Sequence[str] = ()
+    ) -> Timing:
+        play = {"hosts": hosts, "gather_facts": False, "tasks": list(tasks)}
+        return self.run(str(self._write("tasks", [play])), *arguments)
 
     def _prepare(self, row: Row) -> list[str]:
         """Returns the role's additional arguments."""

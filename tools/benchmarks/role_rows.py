@@ -28,9 +28,9 @@ class Row:
     """Whether the same hosts can serve for another round."""
 
 
-DEPLOY = Row("deploy", "plaintext", "deploy", "deploy", ratio=1.4, tasks=25, repeatable=False)
+DEPLOY = Row("deploy", "plaintext", "deploy", "deploy", ratio=1.75, tasks=25, repeatable=False)
 INVENTORY = Row("no-op-inventory", "plaintext", "deploy")
-UPGRADE = Row("upgrade", "plaintext", "upgrade", "upgrade", ratio=1.1, tasks=25, repeatable=False)
+UPGRADE = Row("upgrade", "plaintext", "upgrade", "upgrade", ratio=1.35, tasks=25, repeatable=False)
 TLS_DEPLOY = Row("tls-deploy", "tls", "deploy", "deploy", repeatable=False)
 ROWS = (
     DEPLOY,

@@ -30,6 +30,7 @@ DELETED_KEYS = 100
 DELETED = "/orders/"
 AFTERWARDS = "/afterwards"
 PLAIN = "plain restore playbook"
+UNCOMPRESSED = "plain playbook without -C"
 METHOD = f"""
 Hosts:  {role.SIZE} systemd containers on one disk; stock Ansible with pipelining; etcd
         with fsync, without TLS or authentication. The values have 1 to 4 KiB.
@@ -86,9 +87,12 @@ class Accident:
         timing = self._site.restore(self.backup, restore_until=self._until)
         return Outcome(timing, self._has({**self._deleted, **self._later}, is_new=True))
 
-    def restore_plainly(self) -> Outcome:
-        timing = _restore_plainly(self._site, self.backup)
+    def restore_plainly(self, *arguments: str) -> Outcome:
+        timing = _restore_plainly(self._site, self.backup, *arguments)
         return Outcome(timing, self._has(self._backed_up, is_new=True))
+
+    def restore_uncompressed(self) -> Outcome:
+        return self.restore_plainly(role.UNCOMPRESSED)
 
     def _has(self, expected: Mapping[str, str], is_new: bool) -> bool:
         return all(
@@ -111,7 +115,7 @@ class Row(NamedTuple):
 ROWS = (
     Row(backup_rows.UNDO_CHECK, "--check that lists the deletions", Accident.list_deletions, 0.7),
     Row(backup_rows.UNDO_KEYS, f"{DELETED_KEYS} keys, with a replay", Accident.restore_keys, 1.2),
-    Row(backup_rows.UNDO_WHOLE, "whole restore, with a replay", Accident.restore_whole, 2.3),
+    Row(backup_rows.UNDO_WHOLE, "whole restore, with a replay", Accident.restore_whole, 2.0),
 )
 
 
@@ -127,14 +131,15 @@ def _run_rounds(rounds: int, size: int, rows: Sequence[Row]) -> dict[str, list[O
     snapshot = folder / "snapshot.db"
     keys = restore.make_snapshot(snapshot, size)
     release = releases.find(restore.VERSION)
-    runs = {row.label: row.run for row in rows} | {PLAIN: Accident.restore_plainly}
+    runs = {row.label: row.run for row in rows}
+    runs |= {PLAIN: Accident.restore_plainly, UNCOMPRESSED: Accident.restore_uncompressed}
     outcomes = defaultdict(list)
     with role.new_hosts(role.SIZE, "plaintext") as hosts:
         site = Site(hosts, folder / "backups", size)
         site.play("deploy")
         etcdutl = {"src": str(release.etcd.with_name("etcdutl")), "dest": plain_restore.ETCDUTL, "mode": "0755"}
         hosts.run_tasks([{"ansible.builtin.copy": etcdutl}])
-        _restore_plainly(site, snapshot)
+        _restore_plainly(site, snapshot, role.UNCOMPRESSED)
         for number in range(1, rounds + 1):
             accident = Accident(site, keys)
             print(f"\netcd {release.version}, {accident.backup.stat().st_size / restore.MIB:.0f} MiB, {keys} keys")
@@ -163,9 +168,9 @@ def report(size: int, rows: Sequence[Row], outcomes: Mapping[str, Sequence[Outco
     return [*targets.values(), Target(f"{size} MiB: wrong results after a deletion", 0, wrong, "runs")]
 
 
-def _restore_plainly(site: Site, snapshot: Path) -> Timing:
+def _restore_plainly(site: Site, snapshot: Path, *arguments: str) -> Timing:
     os.sync()
-    timing = site.hosts.run_tasks(plain_restore.tasks(str(snapshot), uuid.uuid4().hex))
+    timing = site.hosts.run_tasks(plain_restore.tasks(str(snapshot), uuid.uuid4().hex), arguments=arguments)
     site.delete_replaced_data()
     return timing
 
