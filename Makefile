@@ -158,8 +158,8 @@ lint: environment ## Run ansible-test sanity, ansible-lint, ruff, mypy, and the 
 	@.venv/bin/python -m tools.lint $(GATE)
 
 .PHONY: bench
-bench: environment releases ## Run the benchmarks [ARGS=tasks|imports|testbed|availability|snapshot|role|checks|restore|backups|transfers|clients|suite]
-	@.venv/bin/python -m tools.benchmarks $(ARGS)
+bench: environment releases ## Run the benchmarks [ARGS=tasks|imports|testbed|availability|snapshot|role|checks|restore|backups|transfers|archive|clients|suite]
+	@PYTHONPATH=$(ANSIBLE_COLLECTIONS_PATH) .venv/bin/python -m tools.benchmarks $(ARGS)
 
 .PHONY: format
 format: environment ## Format the Python code and sort its imports

@@ -32,6 +32,7 @@ BENCHMARKS = (
     "restore",
     "backups",
     "transfers",
+    "archive",
     "clients",
     "suite",
 )
@@ -59,6 +60,7 @@ def main() -> int:
         "restore": lambda: _restore(arguments.rounds or 3, arguments),
         "backups": lambda: _backups(arguments.rounds or 3, arguments),
         "transfers": lambda: _transfers(arguments.rounds or 3),
+        "archive": lambda: _archive(arguments.rounds or 5),
         "clients": lambda: _clients(arguments.rounds or 1),
         "suite": suite.measure,
     }
@@ -119,6 +121,13 @@ def _clients(rounds: int) -> list[Target]:
     from . import clients
 
     return clients.measure(rounds)
+
+
+def _archive(rounds: int) -> list[Target]:
+    # Only this benchmark imports the collection.
+    from . import archive
+
+    return archive.measure(rounds)
 
 
 def _size(text: str) -> int:
