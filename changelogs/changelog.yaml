@@ -1226,6 +1226,10 @@ releases:
       - test bed - ``molecule login`` opens a shell. The step ``create`` warns about
         platform settings that are not applied, and about playbooks that the test
         sequence omits.
+      major_changes:
+      - etcd_cluster role - with ``etcd_cluster_backup_wal_interval``, each host saves
+        and uploads its newly committed writes at that interval. ``restore`` and ``restore_keys``
+        replay these increments, also on new hosts.
       minor_changes:
       - Molecule scenarios - the playbooks of Molecule's Docker driver create the
         hosts of ``default``, ``dead_member``, ``remove_follower`` and ``remove_leader``,
@@ -1234,11 +1238,19 @@ releases:
       - Support ansible-core 2.14 and newer, with Python 3.9 or newer on the controller.
         The packages of Debian 12, RHEL 9 and Ubuntu 24.04, and Automation Platform
         2.5, are enough.
+      - etcd_cluster role - ``etcd_cluster_restore_until`` accepts a time if the backup
+        has increments, and the list of deletions then has times.
       - etcd_cluster role - ``status`` and ``check`` report a binary that cannot be
         executed as ``binary_unusable``, with the repair for its cause. Before, it
         was ``invalid_settings``, ``wrong_ownership`` or ``cause_unknown``.
+      - etcd_cluster role - ``status`` shows the end of the WAL archive. ``check``,
+        the host metrics and the alert ``EtcdArchiveIncomplete`` report one that is
+        behind or has a gap.
       - etcd_cluster role - a key restore reads the keys again after some seconds,
         and names those that are gone.
+      - etcd_cluster role - a replay computes the checksums of WAL entries faster.
+      - etcd_cluster role - a restore computes three fewer checksums of the snapshot
+        for each host.
       - etcd_cluster role - a run that discards data is refused with ``misspelled_variable``
         if an unknown variable resembles one that would limit it.
       - etcd_cluster role - add the playbook and entry point ``restore_keys``, which
@@ -1249,6 +1261,10 @@ releases:
         failing with a Python error.
       - etcd_cluster role - the name of a task that may have nothing to do says so,
         such as ``Open the firewall ports, if requested``.
+      - etcd_cluster role, etcd_backup - large release archives, and large snapshots
+        on a fast link, are transferred over a second SSH connection without compression.
+        That takes one more login. If you set ``ssh_args`` or a ``ControlPath`` in
+        Ansible, only your connection is used, as before.
       - etcd_gate - for a member that is down, the next step says to remove it first
         if its host has lost its data.
       - etcd_host_lease - add the option ``flush``.
@@ -1280,4 +1296,6 @@ releases:
     - removed-member-log.yml
     - restore-keys-playbook.yml
     - stale-copies.yml
+    - transfers.yml
+    - wal-archive.yml
     release_date: '2027-01-02'

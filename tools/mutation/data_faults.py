@@ -39,8 +39,8 @@ DATA_FAULTS = (
     _in_operation(
         "restore/point_in_time",
         "a replay is refused only if both history checks fail",
-        "log_difference(ending, request.paths) or ",
-        "log_difference(ending, request.paths) and ",
+        "log_difference(ending, paths) or ",
+        "log_difference(ending, paths) and ",
     ),
     _in_operation(
         "restore/swap",

@@ -61,9 +61,14 @@ def locate(step: Step, run: Run) -> tuple[str, FoundFile] | None:
 def verify(step: Step) -> Result:
     located = locate(step, step.run)
     path = os.path.abspath(step.run.options["restore_from"])
-    origin: Result = {"host": located[0] if located else "", "is_encrypted": False, "replay": None}
-    origin["has_increments"] = located[1].get("has_increments") if located else has_increments(path)
-    if origin["has_increments"] and not (step.run.options["restore_until"] or step.run.operation.copies_keys):
+    is_archived = located[1].get("has_increments") if located else has_increments(path)
+    origin: Result = {
+        "host": located[0] if located else "",
+        "is_encrypted": False,
+        "replay": None,
+        "has_increments": is_archived,
+    }
+    if is_archived and not (step.run.options["restore_until"] or step.run.operation.copies_keys):
         step.warn(restore_source.UNUSED_INCREMENTS)
     file = path
     try:

@@ -17,7 +17,6 @@ import typing as t
 
 from ..config.spelling import nearest
 from ..state.sizes import parse_size
-from ..state.times import MissingZone, unix_time, utc_text
 
 Converter = t.Callable[[t.Any], t.Any]
 
@@ -122,24 +121,6 @@ def equivalent_restore_labels(label: str) -> tuple[str, ...]:
     word = restore_label(label).strip()
     same = _NO_LABEL if not word else _TRUE_LABELS if word.lower() in _TRUE_LABELS else frozenset()
     return (word, label, *(form for one in sorted(same) for form in (one, one.title(), one.upper())))
-
-
-def log_position(value: t.Any) -> str:
-    """Returns a Raft index without leading zeros, `end`, a time in UTC, or an empty string."""
-    word = optional_text(value).lower()
-    if word in ("", "end"):
-        return word
-    if re.fullmatch("[0-9]{1,20}", word):
-        return str(int(word))
-    try:
-        return utc_text(unix_time(word))
-    except MissingZone:
-        raise ConversionError("The time has no zone. Add Z for UTC, or an offset such as +01:00.") from None
-    except ValueError:
-        raise ConversionError(
-            "It must be a Raft index, end, or a time with a zone, such as 2027-01-02T09:30:00Z. With end and --check, "
-            "the plan lists the deletions."
-        ) from None
 
 
 def key_patterns(value: t.Any) -> list[str]:

@@ -14,6 +14,7 @@ from . import age_keys, checks, clients, etcd_settings
 from . import converters as types
 from .checks import absolute_path, between, count, matching, optional
 from .converters import boolean, integer, list_of, optional_text, text
+from .log_position import log_position
 
 PREFIX = "etcd_cluster_"
 RECIPIENTS = f"{PREFIX}backup_recipients"
@@ -173,7 +174,7 @@ _DECLARED = (
     ),
     Variable("monitoring_dir", optional_text, optional(absolute_path), Use.MONITOR, Kind.PATH, per_run=True),
     Variable("restore_from", optional_text, optional(checks.snapshot_file), Use.RESTORE, Kind.PATH, per_run=True),
-    Variable("restore_until", types.log_position, use=Use.RESTORE, per_run=True),
+    Variable("restore_until", log_position, use=Use.RESTORE, per_run=True),
     Variable("restore_keys", types.key_patterns, use=Use.RESTORE, per_run=True),
     Variable("backup_identity", age_keys.key_path, use=Use.BACKUP, kind=Kind.PATH, per_run=True),
     Variable("backup_recipients", age_keys.public_keys, use=Use.BACKUP),

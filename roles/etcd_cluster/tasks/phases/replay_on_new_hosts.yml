@@ -5,11 +5,11 @@
   register: etcd_cluster__downloads
   run_once: true
 
-- name: Install the account and the binaries
+- name: Install the account and the binaries, if needed
   quorum.etcd.role_step: {name: install.host, options: {with_directories: false}}
   register: etcd_cluster__observed
 
-- name: Replay the increments on a copy of the snapshot
+- name: Replay any increments on a copy of the snapshot
   quorum.etcd.role_step: {name: replay.apply}
   register: etcd_cluster__snapshot
   run_once: true

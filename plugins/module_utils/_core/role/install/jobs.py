@@ -198,7 +198,9 @@ def rehearsal_correction(run: Run, is_switched: bool) -> Data | None:
 
 def password_edits(run: Run) -> list[Data]:
     """The options of ansible.builtin.replace that give the root password to each job that stores one."""
-    return [_config_edit(job, "password", run.root_password) for job in installed(run) if run.root_password]
+    # The archive reads the settings of the backup.
+    with_login = [job for job in installed(run) if job["name"] != ARCHIVE]
+    return [_config_edit(job, "password", run.root_password) for job in with_login if run.root_password]
 
 
 def _config_edit(job: JobData, name: str, value: str) -> Data:

@@ -80,7 +80,11 @@ def test_every_new_job_is_tested_even_if_one_fails(rc, outcome):
 
 def test_only_jobs_that_are_no_longer_wanted_are_removed():
     step = play("jobs.remove", installed(Run(backup_schedule="daily")).context())
-    assert [call.args["units"][0] for call in step.calls] == ["etcd-maintain.timer", "etcd-metrics.timer"]
+    assert [call.args["units"][0] for call in step.calls] == [
+        "etcd-archive.timer",
+        "etcd-maintain.timer",
+        "etcd-metrics.timer",
+    ]
 
 
 @pytest.mark.parametrize(
@@ -94,5 +98,5 @@ def test_only_jobs_that_are_no_longer_wanted_are_removed():
 def test_an_installation_records_what_it_has_changed(timer, files, change):
     run = installed(Run(**ALL), timer) if timer else Run(**ALL)
     assert play("jobs.install", run.context(**files)).result["changes"] == dict.fromkeys(
-        ("backup", "maintain", "metrics"), change
+        ("backup", "archive", "maintain", "metrics"), change
     )

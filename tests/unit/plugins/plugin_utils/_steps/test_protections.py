@@ -301,7 +301,7 @@ def test_a_plan_shows_what_the_backup_timer_loses_with_or_without_moves(variable
 )
 def test_only_playbooks_that_apply_the_schedules_show_removed_timers(run, is_shown):
     state = installed(run).context(before_migration={"members": [member(1)]})
-    expected = [(name, ["h1"]) for name in ("backup", "unknown", "maintain", "metrics") if is_shown]
+    expected = [(name, ["h1"]) for name in ("backup", "unknown", "archive", "maintain", "metrics") if is_shown]
     assert removed(play("plan.cluster", state)) == expected
 
 

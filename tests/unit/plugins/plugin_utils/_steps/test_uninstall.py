@@ -47,7 +47,7 @@ def test_the_marker_is_written_last(record, undoes):
 
 
 def test_the_timers_are_removed_before_the_member_is_disabled():
-    assert play("uninstall.stop", stopped().context()).labels == ["host_cleanup"] * 3 + ["member_service disabled"]
+    assert play("uninstall.stop", stopped().context()).labels == ["host_cleanup"] * 4 + ["member_service disabled"]
 
 
 @pytest.mark.parametrize(("fate", "labels"), [(disposal.SET_ASIDE, ["member_data keep_as"]), (disposal.BACKED_UP, [])])

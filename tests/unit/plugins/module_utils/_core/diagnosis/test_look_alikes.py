@@ -246,5 +246,5 @@ def test_a_replay_is_offered_if_the_cluster_has_an_archive(cluster_id, is_offere
     incident = Incident()
     for host in ("h1", "h2", "h3"):
         incident.down(host, CRC, damage=["the database is damaged"])
-    incident.run.observed("h2")["jobs"] = {"archive": {**ARCHIVE_STATUS, "cluster_id": cluster_id}}
+    incident.observed("h2")["jobs"] = {"archive": {**ARCHIVE_STATUS, "cluster_id": cluster_id}}
     assert ("-e etcd_cluster_restore_until=end" in incident.findings()[0]["next_step"]) == is_offered

@@ -106,7 +106,7 @@ def test_findings(status, codes):
 
 def test_the_textfile_has_each_series_once_and_omits_unknown_alarms():
     bundle = [('/a"b', True, expiry) for expiry in (9, 5, 7)]
-    state = HostState(1, 30, bundle, {"backup": GOOD, "maintain": GOOD}, {"backup": 1}, {"NOSPACE"})
+    state = HostState(1, 30, bundle, {"backup": GOOD, "archive": GOOD, "maintain": GOOD}, {"backup": 1}, {"NOSPACE"})
     lines = textfile_text(state, {}).splitlines()
     assert sorted(line.split()[2] for line in lines if "# TYPE" in line) == sorted(PREFIX + name for name in HELP)
     assert [line.partition("{")[2] for line in lines if "path=" in line] == [r'path="/a\"b",kind="ca"} 5']

@@ -101,7 +101,7 @@ UNDOCUMENTED = [
     (snapshots.EarlierRestores, ["module_utils/_module/member_backups.py"]),
     (snapshots.Logs, ["plugin_utils/_steps/replay.py"]),
     (snapshots.ReplayData, ["plugin_utils/_steps/replay.py"]),
-    (snapshots.SourceData, ["plugin_utils/_steps/replay.py"]),
+    (snapshots.SourceData, ["plugin_utils/_steps/replay.py", "plugin_utils/_steps/restore_source.py"]),
     (options.Adopted, ["plugin_utils/_role_variables.py"]),
 ]
 # The rules build these, so mypy checks them.
@@ -112,6 +112,9 @@ BUILT = {
     snapshots.ListedBackup,
     snapshots.ListedMember,
     snapshots.LogData,
+    snapshots.MomentData,
+    snapshots.ArchiveData,
+    snapshots.Bundle,
     snapshots.ReplayOrigin,
     snapshots.RestoreRecord,
     snapshots.SavedReplay,

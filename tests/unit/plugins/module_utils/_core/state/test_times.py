@@ -7,7 +7,8 @@ from datetime import datetime, timedelta, timezone
 
 import pytest
 import yaml
-from ansible_collections.quorum.etcd.plugins.module_utils._core.options.converters import ConversionError, log_position
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options.converters import ConversionError
+from ansible_collections.quorum.etcd.plugins.module_utils._core.options.log_position import log_position
 from ansible_collections.quorum.etcd.plugins.module_utils._core.state.times import unix_time, utc_text
 
 

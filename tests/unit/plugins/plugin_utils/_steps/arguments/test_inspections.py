@@ -35,7 +35,7 @@ BRIEF = {
             "timer": f"/etc/systemd/system/kv-h2-{job}.timer",
             "directory": f"/var/lib/quorum-etcd/kv-h2-{job}",
         }
-        for job in ("maintain", "metrics")
+        for job in ("archive", "maintain", "metrics")
     ],
     "directories": ["/textfiles"],
     "read": ["/h2/etc/pki/ca.crt"],

@@ -92,7 +92,7 @@ def test_only_the_roles_timers_are_removed():
     run, found = leaving("remove", "n3"), {"backup_units": ["/lib/systemd/system/etcd-backup.timer"]}
     run.observed("h3")["jobs"] = {"maintain": {"active": True}}
     names = [{job["name"] for job in former_hosts.own_jobs(run.context("h3"), host, found)} for host in ("h3", "n4")]
-    assert names == [{"maintain"}, {"maintain", "metrics"}]
+    assert names == [{"maintain"}, {"archive", "maintain", "metrics"}]
 
 
 @pytest.mark.parametrize(

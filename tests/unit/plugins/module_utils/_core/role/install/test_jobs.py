@@ -107,7 +107,7 @@ def test_the_summary_says_what_has_changed_on_which_host():
     assert lines == [("Restarted", "h1."), ("Installed", "h2."), ("Corrected", "h3."), ("Removed", "h3.")]
 
 
-@pytest.mark.parametrize(("enabled", "due"), [(True, ["metrics"]), (False, ["backup", "metrics"])])
+@pytest.mark.parametrize(("enabled", "due"), [(True, ["metrics"]), (False, ["backup", "archive", "metrics"])])
 def test_the_timer_of_a_stopped_member_only_has_to_be_enabled(enabled, due):
     timer = {**RUNNING, "active": False, "working": False, "enabled": enabled}
     run = installed(Run("backup").discover(instance(), **ALL), timer)

@@ -94,7 +94,7 @@ def test_the_three_playbooks_see_the_same_difference(part, key, value):
 
 
 def test_missing_timers_fail_and_unwanted_ones_warn():
-    assert advice(checking(**ALL)) == [("schedule_missing", "deploy")] * 3
+    assert advice(checking(**ALL)) == [("schedule_missing", "deploy")] * 4
     assert advice(installed(checking())) == [("drift", "deploy")]
 
 
@@ -151,7 +151,7 @@ def test_a_playbook_that_would_refuse_is_not_offered():
 
 def test_another_tools_cluster_gets_its_own_steps():
     missing = advice(checking().discover(instance(), **ALL))
-    assert missing == [("schedule_missing", playbook) for playbook in ("backup", "maintain", "backup")]
+    assert missing == [("schedule_missing", playbook) for playbook in ("backup", "backup", "maintain", "backup")]
     assert advice(installed(checking().discover(instance()))) == []
     assert advice(installed(checking().discover(instance(), maintain_schedule=""))) == [("drift", "maintain")]
     run = checking().discover(instance(scheme="http"), tls=True)

@@ -1,0 +1,32 @@
+# Copyright (c) 2026, the quorum.etcd founders
+# GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
+# Do not use this from other collections or standalone plugins/modules!
+"""Converts etcd_cluster_restore_until. Every module imports `converters`, and none needs times."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from ..state.times import MissingZone, unix_time, utc_text
+from .converters import ConversionError, optional_text
+
+
+def log_position(value: t.Any) -> str:
+    """Returns a Raft index without leading zeros, `end`, a time in UTC, or an empty string."""
+    word = optional_text(value).lower()
+    if word in ("", "end"):
+        return word
+    if re.fullmatch("[0-9]{1,20}", word):
+        return str(int(word))
+    try:
+        return utc_text(unix_time(word))
+    except MissingZone:
+        raise ConversionError("The time has no zone. Add Z for UTC, or an offset such as +01:00.") from None
+    except ValueError:
+        raise ConversionError(
+            "It must be a Raft index, end, or a time with a zone, such as 2027-01-02T09:30:00Z. With end and --check, "
+            "the plan lists the deletions."
+        ) from None
