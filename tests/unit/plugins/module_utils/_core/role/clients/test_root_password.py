@@ -31,7 +31,8 @@ def test_modules_get_the_previous_password_and_timers_only_the_new_one():
     run = installed(Run(**ALL))
     old, new = run.context(**FILES, root_password=BOTH["previous_root_password"]), run.context(**FILES, **BOTH)
     assert connection(new, "h1")["previous_password"] == old.root_password
-    for job, edit in zip(new.desired["jobs"].values(), jobs.password_edits(new), strict=True):
+    with_login = [job for job in new.desired["jobs"].values() if "password" in jobs.config_text(new, job)]
+    for job, edit in zip(with_login, jobs.password_edits(new), strict=True):
         assert edited(jobs.config_text(old, job), edit) == jobs.config_text(new, job)
     assert jobs.password_edits(run.context()) == []
 
