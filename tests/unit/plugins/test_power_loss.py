@@ -19,6 +19,7 @@ from ansible_collections.quorum.etcd.plugins.action import inventory_variables
 from ansible_collections.quorum.etcd.plugins.module_utils._core.backup.snapshots import Snapshot
 from ansible_collections.quorum.etcd.plugins.module_utils._module import release_archive, scheduled_backup
 from ansible_collections.quorum.etcd.plugins.module_utils._module.scheduled_jobs import main as run_job
+from ansible_collections.quorum.etcd.plugins.module_utils._operations.archive import store as archive_store
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.backup import age, backups
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host import accounts, cleanup, selinux
 from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.digest import file_digest
@@ -446,6 +447,8 @@ def test_scheduled_backup(disk, tmp_path, monkeypatch):
 
 @pytest.mark.parametrize("is_encrypted", [False, True])
 def test_increments(disk, tmp_path, monkeypatch, is_encrypted):
+    # The real file systems of these tests can be smaller than the archive's reserve.
+    monkeypatch.setattr(archive_store, "reserved_bytes", lambda *_sizes: 0)
     recipients = [new_key(tmp_path / "identity.txt").recipient] if is_encrypted else []
     host = ScriptedHost(disk.root, monkeypatch, keep=1, recipients=recipients, offsite_command=["true", "{directory}"])
     for value in "cd":
