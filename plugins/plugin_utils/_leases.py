@@ -1,8 +1,6 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Note that this plugin util is **PRIVATE** to the collection. It can have breaking changes at any time.
-# Do not use this from other collections or standalone plugins/modules!
 """The leases that this process holds, and what it has to undo on each host if the run fails.
 
 They are files in Ansible's temporary directory for the process, because a task that fails registers no state, and

@@ -1,8 +1,6 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
-# Do not use this from other collections or standalone plugins/modules!
 """etcd flags by version: their names, value types and replacements.
 
 Sources for 3.5 to 3.7: server/etcdmain/config.go and server/embed/config.go in 3.5.0 to 3.5.34, 3.6.0, 3.6.16, 3.7.0

@@ -1,8 +1,6 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
-# Do not use this from other collections or standalone plugins/modules!
 """Checks a binary against the members' data. An older binary fails to start, and a newer one upgrades the data.
 
 An older binary exits with `version "3.7.0" is not supported` (etcd 3.6.16 server/storage/schema/schema.go

@@ -1,8 +1,6 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
-# Do not use this from other collections or standalone plugins/modules!
 """Finds members that etcd lists as voting members, but that Raft treats as learners.
 
 That follows an update of a learner's peer URLs: see UPDATE_TURNS_LEARNER_INTO_VOTER and UPDATE_REPLAY_UNDOES_PROMOTION

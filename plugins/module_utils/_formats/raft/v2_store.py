@@ -1,8 +1,6 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
-# Do not use this from other collections or standalone plugins/modules!
 """Finds the clients' keys in the v2 store, and content that prevents etcd 3.6 and newer from starting.
 
 3.6 accepts only the metadata that etcd itself kept in the v2 store up to 3.5: the members and the cluster version (etcd

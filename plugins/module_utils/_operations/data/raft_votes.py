@@ -1,8 +1,6 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
-# Do not use this from other collections or standalone plugins/modules!
 """Checks the lost votes in a member's database against the snapshot and the WAL, from which Raft takes its voters.
 
 Before 3.7, etcd only writes `confState` to the database, and never reads it. After a snapshot from the leader, it can

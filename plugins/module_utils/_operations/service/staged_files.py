@@ -1,8 +1,6 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Note that this module util is **PRIVATE** to the collection. It can have breaking changes at any time.
-# Do not use this from other collections or standalone plugins/modules!
 """A member's staged and previous files, and the record that lets an interrupted change resume.
 
 Both copies are hidden files beside the live one, so activation and rollback are renames and need no disk space for
