@@ -84,12 +84,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Create a CA
-  quorum.etcd.ca_files:
-    create: [/srv/etcd-ca/ca]
-    organization: orders
-    days: 3650
-    mode: "0600"
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r""""""

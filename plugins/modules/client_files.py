@@ -167,14 +167,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Give a service its endpoints
-  quorum.etcd.client_files:
-    dest: /etc/orders/etcd
-    owner: orders
-    files:
-      client.env: |
-        ETCDCTL_ENDPOINTS="https://10.0.0.1:2379,https://10.0.0.2:2379,https://10.0.0.3:2379"
-    reload_command: [systemctl, restart, orders]
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -182,54 +175,44 @@ installed:
   description: Whether C(client.env) existed before the task.
   type: bool
   returned: success
-  sample: true
 changed_paths:
   description: The files and directories that differed.
   type: list
   elements: str
   returned: success
-  sample: [/etc/orders/etcd/client.env]
 interrupted:
   description: Whether an earlier run left a reload unfinished.
   type: bool
   returned: success
-  sample: false
 reloaded:
   description: Whether the client was reloaded, or would be in check mode.
   type: bool
   returned: success
-  sample: true
 due:
   description: Why C(client.crt) does not meet O(certificate). Empty if it does.
   type: str
   returned: success
-  sample: it expires in 12 days
 can_wait:
   description: Whether the certificate is RV(due) only because it expires soon.
   type: bool
   returned: success
-  sample: true
 loses_trust:
   description: With O(certificate), whether the installed C(ca.crt) verifies C(client.crt) and the new one does not.
   type: bool
   returned: success
-  sample: false
 access_problem:
   description: Why the reads of O(access) failed. Empty if they succeeded.
   type: str
   returned: success
-  sample: "reading keys at https://10.0.0.1:2379: permission denied"
 tls_problem:
   description: Why a handshake with O(certificate.accepted_by) failed. Empty if all succeeded.
   type: str
   returned: success
-  sample: "https://10.0.0.1:2379 does not accept /etc/orders/etcd/client.crt: unknown CA"
 endpoints:
   description: With O(processes), the endpoints that were installed before the task.
   type: list
   elements: str
   returned: success
-  sample: [https://10.0.0.1:2379]
 processes:
   description:
     - With O(processes), the client's processes before the task.
@@ -240,15 +223,6 @@ processes:
   type: list
   elements: dict
   returned: success
-  sample:
-    - pid: 812
-      program: patroni
-      unit: patroni.service
-      type: patroni
-      endpoints: [http://10.0.0.1:2379]
-      has_own_endpoints: false
-      connected: ["10.0.0.1:2379"]
-      has_old_ca: true
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.client_files import OPTIONS, deliver

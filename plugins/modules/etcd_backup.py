@@ -229,7 +229,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._module.results import
 
 
 def main() -> None:
-    """Stage the snapshot on the host. The action plugin fetches it."""
+    """Stages the snapshot on the host, from which the action plugin fetches it."""
     module = EtcdModule(
         argument_spec={
             "dest": {"type": "path", "required": True},

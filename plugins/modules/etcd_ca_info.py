@@ -83,29 +83,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Read the certificates of the private CAs
-  quorum.etcd.etcd_ca_info:
-    path: files/etcd-ca
-  delegate_to: localhost
-  run_once: true
-  register: ca
-
-- name: Test CA keys that are encrypted with Ansible Vault
-  quorum.etcd.etcd_ca_info:
-    path: /home/ops/etcd-ca/orders
-    decrypted_keys:
-      ca: "{{ lookup('ansible.builtin.file', '/home/ops/etcd-ca/orders/ca.key', rstrip=false) }}"
-      peer-ca: "{{ lookup('ansible.builtin.file', '/home/ops/etcd-ca/orders/peer-ca.key', rstrip=false) }}"
-  delegate_to: localhost
-  run_once: true
-
-- name: Read the certificates of an external CA
-  quorum.etcd.etcd_ca_info:
-    files:
-      ca: files/company-ca.crt
-      peer_ca: files/company-ca.crt
-  delegate_to: localhost
-  run_once: true
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -113,7 +91,6 @@ exists:
   description: Whether both CAs exist.
   type: bool
   returned: success
-  sample: true
 stage:
   description:
     - The CA rotation stage.
@@ -123,50 +100,29 @@ stage:
     - V(new_ca_takes_over) means that the new CAs are replacing the old CAs in O(path).
   type: str
   returned: success
-  sample: settled
 bundles:
   description: The CA bundles that members must trust, in PEM format, by CA. A bundle is empty if its CA does not exist.
   type: dict
   returned: success
-  sample:
-    ca: |
-      -----BEGIN CERTIFICATE-----
-      …
-    peer-ca: |
-      -----BEGIN CERTIFICATE-----
-      …
 signers:
   description: The path to each CA's signing certificate, relative to O(path) and without extension. Empty unless
     O(path) is set.
   type: dict
   returned: success
-  sample: {ca: ca, peer-ca: peer-ca}
 signing:
   description: Each CA's signing certificate in PEM format. Empty unless O(path) is set.
   type: dict
   returned: success
-  sample:
-    ca: |
-      -----BEGIN CERTIFICATE-----
-      …
-    peer-ca: |
-      -----BEGIN CERTIFICATE-----
-      …
 trust_mark:
   description: A digest that changes whenever members must be restarted to trust RV(bundles). Empty if there are no CAs.
   type: str
   returned: success
-  sample: 3f1c0a5b77d2e9aa
 certificates:
   description:
     - The existing certificates in PEM format, indexed by path without extension. Pass this to
       M(quorum.etcd.etcd_certificate_plan).
   type: dict
   returned: success
-  sample:
-    ca: |
-      -----BEGIN CERTIFICATE-----
-      …
 keys:
   description:
     - The protection of each existing key, indexed by its path relative to O(path) without extension. Empty unless
@@ -174,49 +130,41 @@ keys:
     - One of V(plain) (unencrypted), V(passphrase), V(vault) or V(unreadable) (not readable by the current user).
   type: dict
   returned: success
-  sample: {ca: plain, peer-ca: plain}
 problems:
   description: Problems that prevent issuing certificates, each with a recommended action. Empty unless O(path) is set.
   type: list
   elements: str
   returned: success
-  sample: ["/home/ops/etcd-ca/orders/ca.key is encrypted. Set etcd_cluster_ca_passphrase to its passphrase."]
 creation_problems:
   description: Problems that would prevent creating new CAs in O(path), each with a recommended action.
   type: list
   elements: str
   returned: success
-  sample: ["The CAs cannot be created in /srv/ca, because this user has no write permission."]
 usable:
   description: The CAs that can sign, by their path relative to O(path) without the suffix.
   type: list
   elements: str
   returned: success
-  sample: [ca, peer-ca]
 exposed:
   description: World-accessible directories and keys that are owned by the current user. Empty unless O(path) is set.
   type: list
   elements: str
   returned: success
-  sample: [/home/ops/etcd-ca/orders]
 access:
   description:
     - The permissions to use for new CA directories and keys. Access is limited to the owner, unless O(path) is
       group-readable. Empty unless O(path) is set.
   type: dict
   returned: success
-  sample: {directory: "0700", group: null, key: "0600"}
 elsewhere:
   description: The CA certificates found in O(former_paths), in PEM format and indexed by directory.
   type: dict
   returned: success
-  sample: {}
 permission_denied:
   description: Whether the cause of the failure is that the current user may not read a file.
   type: bool
   returned: if a file cannot be read
   version_added: 0.3.0
-  sample: true
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_ca_info import ARGUMENTS, describe_cas

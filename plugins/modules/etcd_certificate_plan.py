@@ -74,41 +74,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Read the CAs
-  quorum.etcd.etcd_ca_info:
-    path: files/etcd-ca
-  register: ca
-  run_once: true
-  delegate_to: localhost
-
-- name: Read the installed certificates
-  quorum.etcd.etcd_host_info:
-    name: "{{ inventory_hostname }}"
-    peer_urls: ["https://{{ ansible_host }}:2380"]
-    data_dir: /var/lib/etcd
-    files: "{{ pki_files }}"
-    read: "{{ pki_files | select('match', '.*[.]crt$') }}"
-  register: found
-  vars:
-    pki_files:
-      - /etc/etcd/pki/ca.crt
-      - /etc/etcd/pki/peer-ca.crt
-      - /etc/etcd/pki/server.key
-      - /etc/etcd/pki/server.crt
-      - /etc/etcd/pki/peer.key
-      - /etc/etcd/pki/peer.crt
-      - /etc/etcd/pki/client.key
-      - /etc/etcd/pki/client.crt
-
-- name: Plan the renewal
-  quorum.etcd.etcd_certificate_plan:
-    ca_certificates: "{{ ca.certificates }}"
-    hosts:
-      - "{{ hostvars.n1.found }}"
-      - "{{ hostvars.n2.found }}"
-      - "{{ hostvars.n3.found }}"
-  register: certificates
-  run_once: true
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -116,53 +82,44 @@ stage:
   description: The CA rotation stage. See RV(quorum.etcd.etcd_ca_info#module:stage) for the values.
   type: str
   returned: success
-  sample: settled
 hosts:
   description: The plan for each host.
   type: list
   elements: dict
   returned: success
-  sample: [{name: n1, installs_ca: false, renews: true, due: true, has_arrived: false}]
   contains:
     name:
       description: Name of the host's member.
       type: str
       returned: always
-      sample: n1
     installs_ca:
       description: Whether the host needs a new CA bundle, which requires a restart.
       type: bool
       returned: always
-      sample: false
     renews:
       description: Whether the host needs new keys and certificates.
       type: bool
       returned: always
-      sample: true
     due:
       description: Whether the host needs a new CA bundle or new keys and certificates.
       type: bool
       returned: always
-      sample: true
     has_arrived:
       description: Whether the host has the current CA bundle and certificates from the current CAs, and its member was
         started with this bundle.
       type: bool
       returned: always
-      sample: false
 renews:
   description: Names of the members that need new keys and certificates.
   type: list
   elements: str
   returned: success
-  sample: [n1]
 rolling:
   description: The members in RV(renews) that are running with TLS. Replace their certificates one host at a time, and
     verify each host with M(quorum.etcd.etcd_served_certificate) before continuing.
   type: list
   elements: str
   returned: success
-  sample: [n1]
 unusable:
   description:
     - The members in RV(renews) that are running with unusable certificates, such as expired ones, and the members in
@@ -171,7 +128,6 @@ unusable:
   type: list
   elements: str
   returned: success
-  sample: []
 expired_cas:
   description: >-
     The expired private CAs to extend with M(quorum.etcd.etcd_ca_extend), by their paths in O(ca_certificates). Plan
@@ -179,7 +135,6 @@ expired_cas:
   type: list
   elements: str
   returned: success
-  sample: [ca, peer-ca]
 restart_together:
   description: The members to start or restart simultaneously with their new files, because an installed private CA has
     expired. Expiry is determined by each host's clock, so O(quorum.etcd.etcd_host_info#module:expiry_files) must list
@@ -187,95 +142,67 @@ restart_together:
   type: list
   elements: str
   returned: success
-  sample: [n1, n2, n3]
 ca_problem:
   description: The expired private CAs that running members depend on, and the next step. Empty if there are none.
   type: str
   returned: success
-  sample: ""
 ca_causes:
   description: The sentences of RV(ca_problem), one for each CA, without the next step.
   type: list
   elements: str
   returned: success
   version_added: 0.5.0
-  sample: []
 cut_off:
   description: A message that lists the certificates to replace before the cluster can be queried. Empty if the members
     with usable certificates form a quorum, unless an expired CA has to be recovered.
   type: str
   returned: success
-  sample: ""
 due:
   description: The files to renew, with reasons. Hosts that have no keys and certificates yet are omitted.
   type: list
   elements: dict
   returned: success
-  sample: [{name: n1, file: server.crt, reason: it expires in 12 days}]
   contains:
     name:
       description: Name of the host's member.
       type: str
       returned: always
-      sample: n1
     file:
       description: Name of the file.
       type: str
       returned: always
-      sample: server.crt
     reason:
       description: The reason for the renewal.
       type: str
       returned: always
-      sample: it expires in 12 days
 switches_ca:
   description: Whether a running member is given a server certificate from another CA, which clients must trust first.
   type: bool
   returned: success
-  sample: false
 has_arrived:
   description: Whether RV(hosts[].has_arrived) is true for every host, which allows the next rotation stage to begin.
   type: bool
   returned: success
-  sample: false
 text:
   description: A human-readable summary of the plan. Empty if no change is needed.
   type: str
   returned: success
-  sample: The keys and certificates of n1 would be renewed, one host at a time, without a restart.
 planned_hosts:
   description: A value for O(quorum.etcd.etcd_cluster_plan#module:hosts) that plans only the restarts required by this
     renewal.
   type: list
   elements: dict
   returned: success
-  sample:
-    - name: n1
-      peer_urls: [https://10.0.0.1:2380]
-      client_urls: [https://10.0.0.1:2379]
-      data_dir: {state: data, member_id: 8211f1d0f64f3269, cluster_id: 8a8f1b6a3b2a5d1c, reason: null}
-      running: true
-      outdated: []
-      first_start: null
 refusal:
   description: Details of the member that would be disconnected or the CA that is missing. See
     RV(quorum.etcd.etcd_member#module:refusal) for the structure.
   type: dict
   returned: when the plan is refused
-  sample:
-    code: untrusted_certificate
-    message: the new ca.crt of n1 lacks the CA that signed server.crt of n2, which is in use
-    arithmetic: {before: null, after: null}
-    next_step: Keep that CA in the bundle until every host has a certificate from another CA.
 error:
   description: Details of the file that could not be parsed. See RV(quorum.etcd.etcd_member#module:error) for the
     structure.
   type: dict
   returned: when a file contains no certificate
-  sample:
-    code: tls_error
-    message: "server.crt of n1: it contains no certificate in PEM format"
-    next_step: Provide a file of PEM certificates.
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.etcd_certificate_plan import plan_for_hosts

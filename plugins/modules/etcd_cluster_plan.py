@@ -365,40 +365,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Plan the deployment
-  quorum.etcd.etcd_cluster_plan:
-    endpoints:
-      - http://10.0.0.1:2379
-      - http://10.0.0.2:2379
-      - http://10.0.0.3:2379
-    hosts:
-      # The return value `host` of quorum.etcd.etcd_host_info, for each host
-      - name: n1
-        peer_urls: [http://10.0.0.1:2380]
-        data_dir: {state: data, member_id: 8211f1d0f64f3269, cluster_id: 8a8f1b6a3b2a5d1c}
-        running: true
-      - name: n2
-        peer_urls: [http://10.0.0.2:2380]
-        data_dir: {state: absent}
-        running: false
-  diff: true
-  register: planned
-
-- name: Plan an upgrade
-  quorum.etcd.etcd_cluster_plan:
-    endpoints:
-      - http://10.0.0.1:2379
-    hosts:
-      - name: n1
-        peer_urls: [http://10.0.0.1:2380]
-        data_dir: {state: data, member_id: 8211f1d0f64f3269, cluster_id: 8a8f1b6a3b2a5d1c}
-        running: true
-    upgrade_to: 3.5.30
-  diff: true
-
-- name: Show the plan
-  ansible.builtin.debug:
-    var: planned.text
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -407,9 +374,6 @@ plan:
   type: list
   elements: dict
   returned: success
-  sample:
-    - action: add_learner
-      member: {id: null, name: n4, peer_urls: [https://10.0.0.4:2380]}
   contains:
     action:
       description:
@@ -417,12 +381,10 @@ plan:
           V(move_leader), V(remove), V(restart), V(take_snapshot), V(upgrade), V(enable_downgrade) or V(downgrade).
       type: str
       returned: always
-      sample: add_learner
     member:
       description: The ID, name and peer URLs of the affected member, where known.
       type: dict
       returned: always
-      sample: {id: null, name: n4, peer_urls: [https://10.0.0.4:2380]}
 sequence:
   description:
     - The steps in RV(plan) to run sequentially after the hosts in RV(bootstrap) or RV(start) have been started.
@@ -431,120 +393,97 @@ sequence:
   type: list
   elements: dict
   returned: success
-  sample:
-    - action: promote
-      member: {id: 8211f1d0f64f3269, name: n4, peer_urls: [https://10.0.0.4:2380]}
 complete:
   description: Whether RV(plan) is complete. If not, start the members in RV(start) and run the module again.
   type: bool
   returned: success
-  sample: true
 bootstrap:
   description: Names of the hosts that bootstrap a new cluster with RV(initial_cluster).
   type: list
   elements: str
   returned: success
-  sample: []
 start:
   description: Names of the members that have their data and only need to be started. They are started all at once.
   type: list
   elements: str
   returned: success
-  sample: []
 wipe:
   description: Names of the hosts whose stale data must be wiped.
   type: list
   elements: str
   returned: success
-  sample: []
 restart:
   description: Names of the members that run with outdated settings, the leader last.
   type: list
   elements: str
   returned: success
-  sample: []
 upgrade:
   description: Names of the members that do not run O(upgrade_to), the leader last.
   type: list
   elements: str
   returned: success
-  sample: []
 snapshots:
   description: Members that take a snapshot before their upgrade, with O(take_snapshots).
   type: list
   elements: dict
   returned: success
-  sample: []
   contains:
     name:
       description: Name of the member.
       type: str
       returned: always
-      sample: n1
     entry:
       description: Index of the last entry that the snapshot must include.
       type: int
       returned: always
-      sample: 8
     snapshot_count:
       description: The C(snapshot-count) value that makes the member take a snapshot on its next start.
       type: int
       returned: always
-      sample: 1
 checks:
   description: The results of the checks before an upgrade or a join.
   type: list
   elements: dict
   returned: success, and if an upgrade or a join is refused
-  sample:
-    - {host: n1, check: 3.7 can read its log, outcome: passes, code: null}
   contains:
     host:
       description: Name of the member. V(null) for a check of the whole cluster.
       type: str
       returned: always
-      sample: n1
     check:
       description: The name of the check.
       type: str
       returned: always
-      sample: 3.7 can read its log
     outcome:
       description: V(passes) if the check passed, V(would be put right) if the plan fixes the problem, or
         V(stands in the way) if the problem blocks the operation.
       type: str
       returned: always
-      sample: passes
     code:
       description: The refusal code. V(null) if the check passed.
       type: str
       returned: always
-      sample: null
 downgrade:
   description: Names of the members that do not run O(downgrade_to), the leader last.
   type: list
   elements: str
   returned: success
-  sample: []
 restore:
   description: Names of the members to restore from O(restore_from).
   type: list
   elements: str
   returned: success
-  sample: []
 rejection:
   description: The error, in the form of RV(error), if the plan was made without the cluster because its members reject
     the login or the TLS handshake. Otherwise V(null).
   type: dict
   returned: success
-  sample: {code: auth_failed}
   version_added: 0.3.0
 deferred:
   description: The members outside O(limit) that would otherwise be restarted or upgraded.
   type: list
   elements: str
   returned: success
-  sample: []
   version_added: 0.2.0
 unlisted:
   description: The members that are not in O(hosts) and are kept. See RV(quorum.etcd.etcd_member#module:members) for the
@@ -552,88 +491,60 @@ unlisted:
   type: list
   elements: dict
   returned: success
-  sample: []
 initial_cluster:
   description: The value of C(ETCD_INITIAL_CLUSTER) for a new cluster of these hosts.
   type: str
   returned: success
-  sample: n1=https://10.0.0.1:2380,n2=https://10.0.0.2:2380
 healthy:
   description: Whether the cluster responds, has quorum, and has only healthy members.
   type: bool
   returned: success
-  sample: true
 connected:
   description: Names of the members that are healthy, ignoring the V(NOSPACE) alarm.
   type: list
   elements: str
   returned: success
-  sample: [n1, n2, n3]
 cluster_id:
   description: The cluster ID in hexadecimal. V(null) if no cluster responds.
   type: str
   returned: success
-  sample: 8a8f1b6a3b2a5d1c
 leader:
   description: The current leader, or V(null) if there is none. See RV(quorum.etcd.etcd_member#module:leader) for the
     structure.
   type: dict
   returned: success
-  sample: null
 members:
   description: All members. See RV(quorum.etcd.etcd_member#module:members) for the structure.
   type: list
   elements: dict
   returned: success
-  sample: []
 quorum:
   description: The quorum size and fault tolerance. See RV(quorum.etcd.etcd_member#module:quorum) for the structure.
   type: dict
   returned: success
-  sample: {voters: 3, size: 2, healthy: 3, fault_tolerance: 1}
 text:
   description:
     - The plan as text, at most 80 columns wide unless names and URLs are long. If an upgrade or a join is refused, only
       RV(checks) as a table.
   type: str
   returned: success, and if an upgrade or a join is refused
-  sample: |
-    No member responds, and no host has etcd data.
-
-    The plan has one move:
-        + n1  bootstrap             https://10.0.0.1:2380
-
-    Afterwards: 1 voter, quorum 1, tolerates 0
 done:
   description: Always empty, because the module changes nothing.
   type: list
   elements: dict
   returned: failure
-  sample: []
 diff:
   description: The plan as text.
   type: dict
   returned: success
-  sample: {prepared: "The plan has no moves."}
 refusal:
   description: The reason for the refusal. See RV(quorum.etcd.etcd_member#module:refusal) for the structure.
   type: dict
   returned: when there is no safe plan
-  sample:
-    code: cluster_id_mismatch
-    message: "the hosts have data from 2 different clusters, and no member responds (c1: n1, n2; c2: n3)"
-    arithmetic: {before: null, after: null}
-    next_step: Remove the other clusters' hosts from the group, or delete their data directories if they are not needed.
 error:
   description: Details of a connection or server error. See RV(quorum.etcd.etcd_member#module:error) for the structure.
   type: dict
   returned: on failures other than a refusal
-  sample:
-    code: timeout
-    message: "requesting the status of http://10.0.0.1:2379: connected, but timed out waiting for a complete response; a
-      new cluster is only created if every endpoint refuses the connection"
-    next_step: Check what runs at these addresses, and whether this host can reach them. Firewalls must allow each
-      host's client and peer ports (2379 and 2380 by default).
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_cluster_plan

@@ -58,19 +58,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Install a member's peer key and certificate
-  quorum.etcd.etcd_host_files:
-    directories:
-      - path: /etc/etcd/pki
-    files:
-      - path: /etc/etcd/pki/peer.key
-        owner: etcd
-        mode: "0600"
-      - path: /etc/etcd/pki/peer.crt
-        content: "{{ lookup('ansible.builtin.file', 'files/n1-peer.crt', rstrip=false) }}"
-        owner: etcd
-    secrets:
-      /etc/etcd/pki/peer.key: "{{ lookup('ansible.builtin.file', 'files/n1-peer.key', rstrip=false) }}"
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -79,17 +67,11 @@ changed_paths:
   type: list
   elements: str
   returned: success
-  sample: [/etc/etcd/pki/peer.key, /etc/etcd/pki/peer.crt]
 diff:
   description: The differences, each with its path in the headers. Secret content is never included.
   type: list
   elements: dict
   returned: success
-  sample:
-    - before_header: /etc/etcd/etcd.env
-      after_header: /etc/etcd/etcd.env
-      before: "ETCD_NAME=n0\n"
-      after: "ETCD_NAME=n1\n"
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_host_files

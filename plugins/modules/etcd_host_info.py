@@ -314,17 +314,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Gather this host's etcd state
-  quorum.etcd.etcd_host_info:
-    name: n1
-    peer_urls:
-      - https://10.0.0.1:2380
-    data_dir: /var/lib/etcd/default
-  register: found
-
-- name: Fail if the host already has etcd data
-  ansible.builtin.assert:
-    that: found.host.data_dir.state in ['absent', 'empty']
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -332,64 +322,34 @@ host:
   description: The host state, for use in O(quorum.etcd.etcd_cluster_plan#module:hosts).
   type: dict
   returned: success
-  sample:
-    name: n1
-    peer_urls: [https://10.0.0.1:2380]
-    client_urls: [https://10.0.0.1:2379]
-    data_dir:
-      path: /var/lib/etcd
-      wal_dir: /var/lib/etcd/member/wal
-      state: data
-      member_id: 8211f1d0f64f3269
-      cluster_id: 8a8f1b6a3b2a5d1c
-      storage_version: null
-      cluster_version: null
-      reason: null
-    running: true
-    outdated: []
-    first_start: null
-    raft_files: null
-    release: 3.6.16
   contains:
     name:
       description: The value of O(name).
       type: str
       returned: always
-      sample: n1
     peer_urls:
       description: The value of O(peer_urls).
       type: list
       elements: str
       returned: always
-      sample: [https://10.0.0.1:2380]
     client_urls:
       description: The value of O(client_urls).
       type: list
       elements: str
       returned: always
-      sample: [https://10.0.0.1:2379]
     data_dir:
       description: Information on the data directory.
       type: dict
       returned: always
-      sample:
-        path: /var/lib/etcd
-        wal_dir: /var/lib/etcd/member/wal
-        state: data
-        member_id: 8211f1d0f64f3269
-        cluster_id: 8a8f1b6a3b2a5d1c
-        reason: null
       contains:
         path:
           description: The value of O(data_dir).
           type: str
           returned: always
-          sample: /var/lib/etcd
         wal_dir:
           description: The WAL directory, which is O(wal_dir) or else C(member/wal) in the data directory.
           type: str
           returned: always
-          sample: /var/lib/etcd/member/wal
         state:
           description:
             - One of V(absent), V(empty), V(data), V(incomplete), V(staged) and V(unreadable).
@@ -398,37 +358,30 @@ host:
             - A database without its WAL is incomplete, and so is a log in O(wal_dir) without its database.
           type: str
           returned: always
-          sample: data
         member_id:
           description: ID of the member to which the data belongs, in hexadecimal. V(null) if there is no data.
           type: str
           returned: always
-          sample: 8211f1d0f64f3269
         cluster_id:
           description: ID of the cluster to which the data belongs, in hexadecimal. V(null) if there is no data.
           type: str
           returned: always
-          sample: 8a8f1b6a3b2a5d1c
         storage_version:
           description: The storage version in the database. V(null) while etcd runs, and for etcd before 3.6.
           type: str
           returned: always
-          sample: null
         cluster_version:
           description: The cluster version in the database. V(null) while etcd runs.
           type: str
           returned: always
-          sample: null
         reason:
           description: Why the data directory is incomplete, staged or unreadable. Otherwise V(null).
           type: str
           returned: always
-          sample: null
     running:
       description: Whether the service is running.
       type: bool
       returned: always
-      sample: true
     outdated:
       description:
         - Names of the environment variables that require a restart to take effect. The entry V(etcd) means that the
@@ -437,119 +390,84 @@ host:
       type: list
       elements: str
       returned: always
-      sample: []
     changes:
       description: The old and the new value of each flag in which O(settings) differ from the current settings. V(null)
         means that the flag is not set.
       type: dict
       returned: always
-      sample: {snapshot-count: [null, "5000"]}
       version_added: 0.2.0
     release:
       description: The etcd version of O(program). V(null) if the binary does not exist.
       type: str
       returned: always
-      sample: 3.6.16
     first_start:
       description: The member's bootstrap settings. V(null) before they are written and after the member first becomes
         ready.
       type: dict
       returned: always
-      sample: null
       contains:
         initial_cluster:
           description: The value of C(ETCD_INITIAL_CLUSTER).
           type: str
           returned: always
-          sample: n1=https://10.0.0.1:2380
         state:
           description: The value of C(ETCD_INITIAL_CLUSTER_STATE).
           type: str
           returned: always
-          sample: new
     past:
       description: The host's previous member configuration.
       type: dict
       returned: always
-      sample:
-        files: [/etc/etcd/etcd.env]
-        data_dir: /var/lib/etcd
-        process_data_dir: /var/lib/etcd
-        holds_data: true
-        wal_dir: /var/lib/etcd/member/wal
-        process_wal_dir: /var/lib/etcd/member/wal
-        holds_log: true
-        unfinished: false
       contains:
         files:
           description: The files in O(member_files) that exist.
           type: list
           elements: str
           returned: always
-          sample: [/etc/etcd/etcd.env]
         data_dir:
           description: The data directory configured in O(settings_file), or V(null) if there is none.
           type: str
           returned: always
-          sample: /var/lib/etcd
         process_data_dir:
           description: The data directory of the running process. V(null) if unknown, as with a configuration file.
           type: str
           returned: always
-          sample: /var/lib/etcd
         holds_data:
           description: Whether RV(host.past.data_dir) is non-empty.
           type: bool
           returned: always
-          sample: true
         wal_dir:
           description: The WAL directory configured in O(settings_file), by default C(member/wal) in the data directory.
             V(null) if unknown.
           type: str
           returned: always
-          sample: /var/lib/etcd/member/wal
         process_wal_dir:
           description: The WAL directory of the running process. V(null) if unknown.
           type: str
           returned: always
-          sample: /var/lib/etcd/member/wal
         holds_log:
           description: Whether there is a WAL in RV(host.past.wal_dir).
           type: bool
           returned: always
-          sample: true
         unfinished:
           description: Whether O(unfinished_file) exists.
           type: bool
           returned: always
-          sample: false
     raft_files:
       description: A summary of the Raft snapshots and the WAL. V(null) unless O(raft_files=true).
       type: dict
       returned: always
-      sample:
-        snapshot_index: 0
-        last_v2_request_index: 4
-        last_v2_read_index: 0
-        v2_keys: []
-        last_index: 9
-        last_change_index: 3
-        stored_index: 9
-        removed: []
-        reason: null
       contains:
         snapshot_index:
           description: Index of the newest snapshot that etcd would start from. V(0) when there is none.
           type: int
           returned: always
-          sample: 0
         last_v2_request_index:
           description:
             - Index of the last entry after that snapshot that etcd 3.7 cannot read. V(0) when there is none.
             - etcd up to 3.5 writes such entries at every start of a member. etcd 3.6 reads them; 3.7 may panic.
           type: int
           returned: always
-          sample: 4
         last_v2_read_index:
           description:
             - Index of the last v2 API read after that snapshot, or V(0) if there is none.
@@ -557,7 +475,6 @@ host:
               etcd 3.6 panics on these entries.
           type: int
           returned: always
-          sample: 0
         v2_keys:
           description:
             - The first five v2 store keys in the snapshot or WAL that prevent etcd 3.6 from starting.
@@ -565,74 +482,55 @@ host:
           type: list
           elements: str
           returned: always
-          sample: []
         last_index:
           description: Index of the last WAL entry.
           type: int
           returned: always
-          sample: 9
         last_change_index:
           description: Index of the last membership change after that snapshot, or V(0) if there is none.
           type: int
           returned: always
-          sample: 3
         stored_index:
           description:
             - Index of the last entry applied to the database, or V(0) if unknown.
             - etcd 3.4 only updates this index when a key is written.
           type: int
           returned: always
-          sample: 9
         removed:
           description: IDs of the members that the database records as removed. etcd 3.6 and later reject these members.
           type: list
           elements: str
           returned: always
-          sample: []
         reason:
           description: The error if the files cannot be read, otherwise V(null).
           type: str
           returned: always
-          sample: null
 service:
   description: The systemd unit.
   type: dict
   returned: success
-  sample:
-    known: true
-    enabled: true
-    state: active
-    need_daemon_reload: false
-    unchanged_since_start: true
-    sandboxing: true
-    marks: {}
   contains:
     known:
       description: Whether systemd has loaded the unit.
       type: bool
       returned: always
-      sample: true
     masked:
       description: Whether the unit is masked, so that systemd does not start it.
       type: bool
       returned: always
-      sample: false
       version_added: 0.3.0
     enabled:
       description: Whether the unit starts at boot.
       type: bool
       returned: always
-      sample: true
     state:
       description: The unit state as reported by systemd.
       type: str
       returned: always
-      sample: active
     need_daemon_reload:
       description: Whether the unit files have changed since systemd loaded them.
       type: bool
       returned: always
-      sample: false
     unchanged_since_start:
       description:
         - Whether a restart would start what is running, so that a trial start could find nothing new.
@@ -644,146 +542,120 @@ service:
         - It is V(false) if any of this cannot be determined, and always with O(supervisor).
       type: bool
       returned: always
-      sample: true
       version_added: 0.2.0
     dependents:
       description: The active units that systemd stops together with the service, and those that a run has stopped so.
       type: list
       elements: str
       returned: always
-      sample: [patroni.service]
       version_added: 0.2.0
     dependents_recorded:
       description: Whether a run has stopped the service and has not started its dependents again.
       type: bool
       returned: always
-      sample: false
       version_added: 0.2.0
     hardening:
       description: The names of the sandbox directives in the unit file, without those of drop-ins.
       type: list
       elements: str
       returned: if the unit has a file in C(/etc/systemd/system)
-      sample: [NoNewPrivileges, ProtectSystem]
       version_added: 0.5.0
     sandboxing:
       description: Whether systemd can filter a service's system calls. This is not possible in unprivileged containers.
       type: bool
       returned: always
-      sample: true
     marks:
       description: The C(QUORUM_ETCD_*) environment variables of the process. They identify the unit and CA bundles that
         it was started with.
       type: dict
       returned: always
-      sample: {}
 disks:
   description: The file system of the database, then that of the WAL if it is another one. Sizes are in bytes.
   type: list
   elements: dict
   returned: success
-  sample: [{path: /var/lib/etcd, size: 10737418240, free: 8589934592, free_inodes: 655000, read_only: false}]
   version_added: 0.3.0
   contains:
     path:
       description: The data or WAL directory. If it does not exist, its nearest parent is measured.
       type: str
       returned: always
-      sample: /var/lib/etcd
     size:
       description: The size of the file system. V(null) if it reports none.
       type: int
       returned: always
-      sample: 10737418240
     free:
       description: The space that the owner of the database can use. V(null) if the file system reports no size.
       type: int
       returned: always
-      sample: 8589934592
     free_inodes:
       description: The number of free inodes. V(null) if the file system does not count them.
       type: int
       returned: always
-      sample: 655000
     read_only:
       description: Whether the file system is mounted read-only.
       type: bool
       returned: always
-      sample: false
     database_size:
       description: The space that the database occupies. V(null) for the separate file system of the WAL.
       type: int
       returned: always
-      sample: 20480
     leftovers:
       description: The sizes of the database copies of running or failed defragmentations, by path.
       type: dict
       returned: always
-      sample: {/var/lib/etcd/member/snap/db.tmp.1804289383: 8388608}
     wal_spare:
       description: The space that etcd has allocated for its next WAL file. V(null) if the WAL is elsewhere.
       type: int
       returned: always
-      sample: 64000000
 trust:
   description: The certificates in each of O(trust_files), and their digest. V(null) without that option.
   type: dict
   returned: success
-  sample: {bundles: [], mark: 5d1c8b7f3a20e946}
   version_added: 0.2.0
 system:
   description: Accounts and packages of the host.
   type: dict
   returned: success
-  sample: {user: true, group: true, not_held: [etcd-server], python: /usr/bin/python3}
   contains:
     user:
       description: Whether O(system_user) exists.
       type: bool
       returned: always
-      sample: true
     group:
       description: Whether O(system_group) exists.
       type: bool
       returned: always
-      sample: true
     not_held:
       description: The O(packages) that are installed with C(dpkg) and not on hold. Always empty on hosts without
         C(dpkg).
       type: list
       elements: str
       returned: always
-      sample: [etcd-server]
     python:
       description: Path to the Python interpreter that runs the module.
       type: str
       returned: always
-      sample: /usr/bin/python3
 version:
   description: The version of the etcd binary. V(null) if the binary does not exist.
   type: str
   returned: success
-  sample: 3.5.16
 evidence:
   description:
     - The input of the role's diagnosis, such as the last fatal log line, recent crashes, certificate dates and
       unreachable peer ports. Its keys are not a stable interface. V(null) without O(evidence).
   type: dict
   returned: success
-  sample: {pid: 0, exit_reason: "walpb: crc mismatch", crashes: []}
   version_added: 0.3.0
 time:
   description: The host's time, in seconds since the epoch.
   type: float
   returned: success
-  sample: 1767225600.25
   version_added: 0.3.0
 history:
   description: What the host remembers about its cluster. V(null) without O(history_file).
   type: dict
   returned: success
-  sample:
-    {record: null, error: null, unit_name: orders, set_aside_ids: [], revision: 42, lost_votes: [], snapshot_voters: []}
   version_added: 0.3.0
   contains:
     record:
@@ -795,66 +667,52 @@ history:
           description: The name of the cluster.
           type: str
           returned: success
-          sample: orders
         cluster_id:
           description: The ID of the cluster.
           type: str
           returned: success
-          sample: cdf818194e3a8c32
         replaced_ids:
           description: The IDs of the clusters that it has replaced.
           type: list
           elements: str
           returned: success
-          sample: []
         trusted_cas:
           description: The CAs in the bundles, each as the name of the bundle and the SHA-256 of its public key.
           type: list
           elements: str
           returned: success
-          sample: []
         incoming_cas:
           description: The trusted CAs that an unfinished rotation has added.
           type: list
           elements: str
           returned: success
-          sample: []
         retired_cas:
           description: The CAs that were trusted before.
           type: list
           elements: str
           returned: success
-          sample: []
         inputs:
           description: The names of the role variables of the deployment, and the files from which they were loaded.
           type: dict
           returned: if they were recorded
           version_added: 0.4.0
-          sample:
-            variables: [etcd_cluster_backup_schedule]
-            overrides: {}
-            invocations: [{playbooks: [site.yml], inventories: [hosts.yml], extra_files: []}]
     error:
       description: The C(code), C(message) and C(next_step) if the record cannot be read, otherwise V(null).
       type: dict
       returned: success
-      sample: {code: record_unreadable}
     unit_name:
       description: The cluster name in the role's unit. V(null) without that unit.
       type: str
       returned: success
-      sample: orders
     set_aside_ids:
       description: The IDs of the clusters whose data a restore has replaced on this host.
       type: list
       elements: str
       returned: success
-      sample: []
     revision:
       description: The revision in the database. V(null) if it cannot be read.
       type: int
       returned: success
-      sample: 42
     lost_votes:
       description: The IDs of the members that the database lists as voting members, but as learners in Raft's
         configuration, unless the Raft snapshot or the WAL shows their promotion. etcd 3.7 does not keep that
@@ -862,7 +720,6 @@ history:
       type: list
       elements: str
       returned: success
-      sample: []
       version_added: 0.5.0
     snapshot_voters:
       description: The IDs of the voters in the newest Raft snapshot; empty if there is none. V(null) if it is
@@ -870,106 +727,78 @@ history:
       type: list
       elements: str
       returned: success
-      sample: []
       version_added: 0.6.0
 set_aside:
   description: The directories in which restores have kept the previous data.
   type: list
   elements: str
   returned: success
-  sample: [/var/lib/etcd/member-before-restore-20260101T000000Z]
   version_added: 0.2.0
 files:
   description: The SHA-256 checksums of O(files), by path. V(null) for a file that does not exist.
   type: dict
   returned: success
-  sample: {/etc/etcd/pki/ca.crt: null}
 access:
   description: The owner, group and mode of O(files) and O(directories), by path. V(null) for one that does not exist.
   type: dict
   returned: success
-  sample: {/etc/etcd/etcd.env: "root:etcd 0640"}
   version_added: 0.2.0
 contents:
   description: The contents of the files in O(read), by path. V(null) for a file that does not exist.
   type: dict
   returned: success
-  sample: {/etc/etcd/pki/ca.crt: null}
 certificates:
   description: The certificates in O(certificates), in the same order.
   type: list
   elements: dict
   returned: success
-  sample:
-    - path: /etc/etcd/pki/server.crt
-      due: it expires in 12 days
-      given: null
-      usable: true
   contains:
     path:
       description: Path to the certificate.
       type: str
       returned: always
-      sample: /etc/etcd/pki/server.crt
     due:
       description: The reason why renewal is due, or V(null) if it is not.
       type: str
       returned: always
-      sample: it expires in 12 days
     given:
       description: The value of O(certificates[].given).
       type: str
       returned: always
-      sample: null
     usable:
       description: Whether the certificate exists, is readable, has not expired and matches its key.
       type: bool
       returned: always
-      sample: true
 jobs:
   description:
     - The status of each of O(jobs), by name. V(null) if its timer does not exist.
     - It has the keys of RV(backups), the name of the C(unit), and the other fields of the job's status file.
   type: dict
   returned: success
-  sample:
-    maintain: {unit: etcd-maintain, active: true, late: false, working: true, error: null, succeeded_at: 1798329600}
   version_added: 0.2.0
 backups:
   description: The status of scheduled backups. V(null) if O(backup_timer) does not exist.
   type: dict
   returned: success
-  sample:
-    active: true
-    enabled: true
-    starts_member: false
-    late: false
-    working: true
-    error: null
-    newest: &newest {path: /var/backups/etcd/2026-12-18T03-02-11Z.db, size: 20480032, taken_at: "2026-12-18T03:02:11Z"}
   contains:
     active:
       description: Whether the timer is enabled and active with its current unit file.
       type: bool
       returned: always
-      sample: true
     enabled:
       description: Whether the timer is enabled. It is active only while its member runs.
       type: bool
       returned: always
-      sample: true
       version_added: 0.3.0
     starts_member:
       description: Whether starting the timer would start etcd, as with the timers of earlier releases.
       type: bool
       returned: always
-      sample: false
       version_added: 0.3.0
     settings:
       description: What the timer does with each backup.
       type: dict
       returned: if the timer's settings can be read
-      sample: {recipients: [], copies_offsite: false, rehearses: false, keep: 7, keep_days: 0}
       version_added: 0.5.0
       contains:
         recipients:
@@ -977,102 +806,83 @@ backups:
           type: list
           elements: str
           returned: always
-          sample: []
         copies_offsite:
           description: Whether it has an off-site command.
           type: bool
           returned: always
-          sample: false
         rehearses:
           description: Whether it rehearses a restore.
           type: bool
           returned: always
-          sample: false
         keep:
           description: The number of backups that it keeps.
           type: int
           returned: always
-          sample: 7
         keep_days:
           description: The age in days after which it deletes backups, or V(0).
           type: int
           returned: always
-          sample: 0
     late:
       description: Whether a backup started but recorded no result within its timeout.
       type: bool
       returned: always
-      sample: false
     working:
       description: Whether a backup was taken and the last one succeeded, including its rehearsal and off-site copy.
       type: bool
       returned: always
-      sample: true
     error:
       description: Why the last backup failed, or why C(last_run.json) cannot be read. V(null) otherwise.
       type: str
       returned: always
-      sample: null
     unreadable:
       description: V(true), because the result of the last run is unknown.
       type: bool
       returned: if C(last_run.json) cannot be read
       version_added: 0.5.0
-      sample: true
     newest:
       description: The latest backup, or V(null) if there is none. See RV(quorum.etcd.etcd_snapshot#module:snapshot) for
         the structure.
       type: dict
       returned: always
-      sample: *newest
     rehearsed:
       description: The time (C(at)) and the backup (C(path)) of the last successful restore rehearsal.
       type: dict
       returned: if a rehearsal has succeeded
-      sample: {at: "2026-12-18T03:02:14Z", path: /var/backups/etcd/2026-12-18T03-02-11Z.db}
     rehearsal_error:
       description: The error from the last rehearsal.
       type: str
       returned: if it failed
-      sample: "/var/backups/etcd/2026-12-18T03-02-11Z.db: ..."
     offsite_error:
       description: The error from the last off-site command.
       type: str
       returned: if it failed
-      sample: rclone exited with code 1.
     damaged_members:
       description: Names of the members whose database the last backup found damaged.
       type: list
       elements: str
       returned: if there are any
-      sample: [n2]
 expiring:
   description: The certificates in O(expiry_files) that expire within O(expires_within_days).
   type: list
   elements: dict
   returned: success
-  sample: [{path: /etc/etcd/pki/ca.crt, ca: true, common_name: orders ca, days: 12}]
   contains:
     path:
       description: Path to the file.
       type: str
       returned: always
-      sample: /etc/etcd/pki/ca.crt
     ca:
       description: Whether it is a CA certificate.
       type: bool
       returned: always
-      sample: true
     common_name:
       description: The common name in the certificate. Empty when it has none.
       type: str
       returned: always
-      sample: orders ca
     days:
       description: Whole days until it expires. Negative when it has expired.
       type: int
       returned: always
-      sample: 12
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_host_info

@@ -155,27 +155,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Acquire the lease, waiting up to ten minutes for another run
-  quorum.etcd.etcd_host_lease:
-    name: etcd
-    wait_timeout: 600
-
-- name: Verify that this run still holds the lease
-  quorum.etcd.etcd_host_lease:
-    name: etcd
-    state: renewed
-
-- name: Renew the lease unless it was renewed recently
-  quorum.etcd.etcd_host_lease:
-    name: etcd
-    state: renewed
-    last: "{{ lease }}"
-  register: lease
-
-- name: Release the lease
-  quorum.etcd.etcd_host_lease:
-    name: etcd
-    state: absent
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -183,51 +163,29 @@ holder:
   description: The run that holds the lease or, in check mode, would hold it. V(null) after the lease is released.
   type: dict
   returned: on success, or if another run holds the lease
-  sample:
-    run_id: 5d1c8b7f3a20e946
-    host: ci-7
-    user: alice
-    playbook: quorum.etcd.restart
-    play: Restart the etcd members
-    since: 2026-11-27 18:40:12 UTC
-    process: 4711
-    process_start: "3664635"
-    boot_id: 591e255e-951d-407a-a90a-1b80662c1140
-    pid_namespace: pid:[4026531836]
 directory:
   description: The lease directory on the host.
   type: str
   returned: when this run holds the lease
-  sample: /run/quorum-etcd
   version_added: 0.2.0
 previous_run:
   description: The ID of the run that had the lease last, before this task. Empty if there was none.
   type: str
   returned: when this run holds the lease
-  sample: 0c6f2a9d41b7e385
   version_added: 0.2.0
 flush_error:
   description: The path that could not be written to disk, and the cause.
   type: str
   returned: when O(flush) has failed
-  sample: '/etc/etcd: Input/output error'
   version_added: 0.6.0
 renewed:
   description: The host name and the controller's time at the last renewal. Used by O(last).
   type: dict
   returned: on success, if the controller has a clock that advances during suspend
-  sample: {host: n1, at: 3716.2}
 refusal:
   description: The reason for the refusal. See RV(quorum.etcd.etcd_member#module:refusal) for the structure.
   type: dict
   returned: when another run holds the lease, or the lease file is unreadable or has a newer format
-  sample:
-    code: run_in_progress
-    message: 'another run is changing this cluster: quorum.etcd.restart (play "Restart the etcd members"), run by alice
-      on ci-7 since 2026-11-27 18:40:12 UTC as process 4711'
-    arithmetic: {before: null, after: null}
-    next_step: Run this again when it has finished, or wait for it (wait_timeout). If it was killed, its lease expires
-      in 312 s.
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_host_lease

@@ -88,29 +88,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Plan the recovery of a cluster
-  quorum.etcd.etcd_recovery_plan:
-    endpoints:
-      - http://10.0.0.1:2379
-    hosts:
-      - name: n1
-        running: false
-        state: data
-        # The return value `directory` of quorum.etcd.etcd_data_dir_info
-        directory:
-          cluster_id: 8a8f1b6a3b2a5d1c
-          member_id: 8211f1d0f64f3269
-          last_term: 4
-          last_index: 1206
-          members: &members
-            - id: 8211f1d0f64f3269
-              name: n1
-              peer_urls: [http://10.0.0.1:2380]
-              client_urls: [http://10.0.0.1:2379]
-              is_learner: false
-          members_at_last_index: *members
-    unreachable: [n2, n3]
-    survivor: n1
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -121,64 +99,36 @@ action:
     - V(nothing) means that all hosts have healthy members.
   type: str
   returned: success
-  sample: recover
 survivor:
   description: The name of the member whose data is used. V(null) if no data is needed.
   type: str
   returned: success
-  sample: n1
 database_only:
   description: Whether the survivor's WAL cannot be replayed to its end. Pass this to
     M(quorum.etcd.etcd_data_dir_snapshot).
   type: bool
   returned: success
-  sample: false
 text:
   description: A human-readable summary of the surviving data on each host and the possible data loss.
   type: str
   returned: on success, and on refusal unless the cluster still has quorum
-  sample: |
-    HOST  ETCD         ROLE   TERM  LAST ENTRY  COMMITTED  REVISION
-    n1    stopped      voter  4     1206        1205       980
-    n2    unreachable  -      -     -           -          -
-    n3    unreachable  -      -     -           -          -
-
-    n1 has the most recent log: entry 1206 of term 4.
-
-    A write was acknowledged once 2 of 3 voters had it in their logs. The logs of
-    n2, n3 cannot be read. Writes stored only there are lost: usually just the
-    latest ones, but more if n1 was disconnected or stopped earlier.
 done:
   description: Always empty, because the module changes nothing.
   type: list
   elements: dict
   returned: failure
-  sample: []
 diff:
   description: The surviving data on each host.
   type: dict
   returned: success
-  sample: {prepared: ""}
 refusal:
   description: The reason for the refusal. See RV(quorum.etcd.etcd_member#module:refusal) for the structure.
   type: dict
   returned: when the operation is refused
-  sample:
-    code: recovery_unconfirmed
-    message: there is no quorum without n2, n3, whose data cannot be read; n1 has the newest data left
-    arithmetic:
-      before: {voters: 3, size: 2, healthy: 1, fault_tolerance: 0}
-      after: null
-    next_step: "Only if n2, n3 will never return, create a new cluster with survivor: n1"
 error:
   description: Details of a connection or server error. See RV(quorum.etcd.etcd_member#module:error) for the structure.
   type: dict
   returned: on failures other than a refusal
-  sample:
-    code: tls_error
-    message: "requesting the status of https://10.0.0.1:2379: the server's certificate has expired"
-    next_step: Check this host's clock, and renew the certificate (on a cluster of the role,
-      quorum.etcd.rotate_certificates).
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.arguments import (

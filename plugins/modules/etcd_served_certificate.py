@@ -101,17 +101,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Verify that the member serves its new certificate and its peers accept it
-  quorum.etcd.etcd_served_certificate:
-    certificates:
-      - certificate: /etc/etcd/pki/peer.crt
-        key: /etc/etcd/pki/peer.key
-        ca_cert: /etc/etcd/pki/peer-ca.crt
-        served_at:
-          - https://10.0.0.1:2380
-        accepted_by:
-          - https://10.0.0.2:2380
-          - https://10.0.0.3:2380
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -120,30 +110,20 @@ served:
   type: list
   elements: dict
   returned: success
-  sample:
-    - url: https://10.0.0.1:2380
-      fingerprint: 5d2b7c37d1f7a3ba2d31a5fdf0bbd6d0c5f3ba8c4d5e1f0a9b8c7d6e5f4a3b2c
   contains:
     url:
       description: The client or peer URL.
       type: str
       returned: always
-      sample: https://10.0.0.1:2380
     fingerprint:
       description: The SHA-256 fingerprint of the served certificate.
       type: str
       returned: always
-      sample: 5d2b7c37d1f7a3ba2d31a5fdf0bbd6d0c5f3ba8c4d5e1f0a9b8c7d6e5f4a3b2c
 error:
   description: The URL that failed verification, and the cause. See RV(quorum.etcd.etcd_member#module:error) for the
     structure.
   type: dict
   returned: when a URL does not serve or accept the certificate
-  sample:
-    code: tls_error
-    message: "https://10.0.0.2:2380 does not accept /etc/etcd/pki/peer.crt: [SSL: TLSV1_ALERT_UNKNOWN_CA] tlsv1 alert
-      unknown ca"
-    next_step: Check that member's log (journalctl --unit etcd) and its configured TLS files, then run this again.
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import etcd_served_certificate

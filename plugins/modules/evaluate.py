@@ -39,19 +39,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Evaluate the addresses and fail if the port is undefined
-  quorum.etcd.evaluate:
-    variables: [host, url]
-    problems: problems
-  register: addresses
-  vars:
-    host: "{{ inventory_hostname }}.example.org"
-    url: "https://{{ host }}:{{ port }}"
-    problems: "{{ [] if port is defined else ['Set port.'] }}"
-
-- name: Show the URL
-  quorum.etcd.show:
-    text: "{{ addresses.evaluated.url }}"
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -59,5 +47,4 @@ evaluated:
   description: The values, indexed by variable name.
   type: dict
   returned: success
-  sample: {host: n1.example.org, url: "https://n1.example.org:2379"}
 """

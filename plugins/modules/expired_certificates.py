@@ -48,10 +48,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Sign a certificate again
-  quorum.etcd.expired_certificates:
-    sign: ["{{ lookup('ansible.builtin.file', 'server.crt') }}"]
-    ca_key: /srv/etcd-ca/ca.key
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -60,7 +57,6 @@ signed:
   type: list
   elements: dict
   returned: success
-  sample: [{certificate: "-----BEGIN CERTIFICATE-----...", problem: ""}]
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import expired_certificates

@@ -40,10 +40,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Remove a timer
-  quorum.etcd.host_cleanup:
-    units: [etcd-backup.timer]
-    paths: [/etc/systemd/system/etcd-backup.timer]
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -52,13 +49,11 @@ deleted:
   type: list
   elements: str
   returned: success
-  sample: [/etc/systemd/system/etcd-backup.timer]
 remaining:
   description: What remains of O(kept) and in the directories of O(if_empty).
   type: list
   elements: str
   returned: success
-  sample: [/etc/etcd/notes.txt]
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import host_cleanup

@@ -50,11 +50,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Copy a snapshot
-  quorum.etcd.host_copy:
-    src: /srv/backups/monday.db
-    dest: /var/lib/etcd/data/restore.snapshot
-    mode: "0600"
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -62,7 +58,6 @@ dest:
   description: The file on the host.
   type: str
   returned: success
-  sample: /var/lib/etcd/data/restore.snapshot
 """
 
 import os

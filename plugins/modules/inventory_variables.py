@@ -38,12 +38,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Save the data directory
-  quorum.etcd.inventory_variables:
-    directory: "{{ inventory_dir }}"
-    groups:
-      etcd:
-        etcd_cluster_data_dir: /var/lib/etcd
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -52,10 +47,8 @@ files:
   type: list
   elements: str
   returned: success
-  sample: [/srv/inventory/group_vars/etcd.yml]
 text:
   description: The added variables, as YAML with the name of each file in a comment.
   type: str
   returned: success
-  sample: "# group_vars/etcd.yml\netcd_cluster_data_dir: /var/lib/etcd\n"
 """

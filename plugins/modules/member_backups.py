@@ -80,10 +80,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: List the backups
-  quorum.etcd.member_backups:
-    state: listed
-    directory: /var/backups/etcd
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -92,37 +89,30 @@ backups:
   type: list
   elements: dict
   returned: when O(state=listed)
-  sample: [{path: /var/backups/etcd/2026-12-18T03-02-11Z.db, revision: 980, key_count: 412}]
 contents:
   description: The last entry, the size, the key count and the hash of the root password.
   type: dict
   returned: with RV(snapshot)
-  sample: {raft_index: 1002, database_size: 20480000, key_count: 412, root_hash: null}
 earlier:
   description: The restore records, the saved replay results, and the initial revision of the last restore.
   type: dict
   returned: when O(state=restored)
-  sample: {records: [], saved: [], initial_revision: 1000000980}
 file:
   description: The size, the time and the record of the file at O(path). V(null) if there is none.
   type: dict
   returned: when O(state=listed)
-  sample: {size: 20480032, modified: 1797562931.5, record: "", is_replayed: false}
 problem:
   description: Why O(directory) or O(path) cannot be read. Empty otherwise.
   type: str
   returned: when O(state=listed)
-  sample: ""
 snapshot:
   description: As in M(quorum.etcd.etcd_snapshot). V(null) for a file that must first be decrypted or unpacked.
   type: dict
   returned: when O(state=described)
-  sample: {revision: 980}
 staged_size:
   description: The size of the file to fetch.
   type: int
   returned: when O(dest) is set
-  sample: 20480032
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import member_backups

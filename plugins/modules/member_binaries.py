@@ -63,12 +63,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Install etcd
-  quorum.etcd.member_binaries:
-    archive: /srv/etcd-v3.6.18-linux-amd64.tar.gz
-    checksum: "{{ lookup('ansible.builtin.file', '/srv/checksum') }}"
-    staging_dir: /usr/local/bin/.quorum-etcd
-    dest: /usr/local/bin
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -77,12 +72,10 @@ binaries:
   type: list
   elements: str
   returned: on success, except in check mode
-  sample: [etcd, etcdctl, etcdutl]
 version:
   description: The version that etcd reports.
   type: str
   returned: on success, except in check mode
-  sample: 3.6.16
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import member_binaries

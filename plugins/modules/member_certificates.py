@@ -97,14 +97,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Issue a client certificate
-  quorum.etcd.member_certificates:
-    organization: orders
-    days: 365
-    certificates:
-      - {unit: client, common_name: app, usages: [clientAuth], ca_cert: /srv/ca/ca.crt, ca_key: /srv/ca/ca.key}
-  register: issued
-  no_log: true
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -113,13 +106,11 @@ certificates:
   type: list
   elements: str
   returned: success
-  sample: ["-----BEGIN CERTIFICATE-----..."]
 private_keys:
   description: Their keys in PEM format.
   type: list
   elements: str
   returned: success
-  sample: ["..."]
 """
 
 from ansible.module_utils.basic import AnsibleModule

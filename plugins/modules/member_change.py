@@ -164,21 +164,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Stage new settings
-  quorum.etcd.member_change:
-    record: /etc/etcd/change.json
-    state: staged
-    program: /usr/bin/etcd
-    settings_file: /etc/etcd/etcd.env
-    data_dir: /var/lib/etcd/data
-    files:
-      - path: /etc/etcd/etcd.env
-        content: "{{ lookup('ansible.builtin.template', 'etcd.env.j2') }}"
-
-- name: Discard the staged settings
-  quorum.etcd.member_change:
-    record: /etc/etcd/change.json
-    state: absent
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -186,43 +172,33 @@ pending:
   description: Whether a change is still in progress on the host.
   type: bool
   returned: success
-  sample: true
 staged:
   description: Maps live paths to the staged files that will replace them.
   type: dict
   returned: success
-  sample: {/etc/etcd/etcd.env: /etc/etcd/.etcd.env.staged}
 record:
   description: Path to the change record.
   type: str
   returned: success
-  sample: /etc/etcd/change.json
 service:
   description: The unit that the change belongs to.
   type: str
   returned: success
-  sample: etcd
 changed_paths:
   description: The directories and files that differ from the live ones.
   type: list
   elements: str
   returned: when O(state=staged)
-  sample: [/etc/etcd/etcd.env]
 diff:
   description: Each difference, without the contents of secrets.
   type: list
   elements: dict
   returned: when O(state=staged)
-  sample: []
 error:
   description: Why the member did not start. The code is V(rolled_back), V(rollback_failed), V(rollback_unsafe) or
     V(restart_failed).
   type: dict
   returned: when a start failed
-  sample:
-    code: restart_failed
-    message: "start etcd: discovery failed: member count is unequal"
-    next_step: "The full log is on this host: journalctl --unit etcd."
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import member_change

@@ -61,10 +61,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Set the data aside
-  quorum.etcd.member_data:
-    data_dir: /var/lib/etcd/data
-    keep_as: -before-wipe-20261218T020000Z
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -72,39 +69,32 @@ damage:
   description: Why the keys cannot be read. Empty if the database is intact, or cannot be opened.
   type: str
   returned: when O(digest) is set
-  sample: "/var/lib/etcd/data/member/snap/db: page 7 has an invalid header"
 data:
   description: The directories, IDs, revisions, database size and first v2 keys. Unreadable values are V(null).
   type: dict
   returned: unless O(keep_as), O(count_keys), O(digest) or O(remove_leftovers) is set
-  sample: {directories: [/var/lib/etcd/data/member], cluster_id: cdf818194e3a8c32, revision: 980}
 digests:
   description: The digest for each requested revision that the database has.
   type: dict
   returned: when O(digest) is set
-  sample: {"980": 2cf24dba5fb0a30e26e83b2ac5b9e29e1b161e5c1fa7425e73043362938b9824}
 disks:
   description: The file systems afterwards. See RV(quorum.etcd.etcd_host_info#module:disks).
   type: list
   elements: dict
   returned: when O(remove_leftovers) is set
-  sample: [{path: /var/lib/etcd/data, free: 8589934592}]
 key_count:
   description: The number of keys. V(null) if the database is damaged or in use.
   type: int
   returned: when O(count_keys) is set
-  sample: 412
 kept:
   description: The new directories.
   type: list
   elements: str
   returned: when O(keep_as) is set
-  sample: [/var/lib/etcd/data/member-before-wipe-20261218T020000Z]
 was_copied:
   description: Whether the member has received its database from a leader. V(null) if the WAL does not show that.
   type: bool
   returned: when O(digest) is set
-  sample: false
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import member_data

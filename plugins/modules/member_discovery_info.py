@@ -85,9 +85,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Find the etcd instances
-  quorum.etcd.member_discovery_info:
-  register: found
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -96,149 +94,120 @@ instances:
   type: list
   elements: dict
   returned: success
-  sample: []
   contains:
     supervisor:
       description: What runs the instance. C(kind) is V(systemd), V(static_pod) or V(none), and C(name) is the name of
         the unit or the path of the manifest.
       type: dict
       returned: always
-      sample: {kind: systemd, name: etcd}
     distribution:
       description: V(k3s) or V(RKE2) for the etcd of these distributions, otherwise empty.
       type: str
       returned: always
-      sample: k3s
     managed:
       description: Whether the role wrote the unit.
       type: bool
       returned: always
-      sample: false
     running:
       description: Whether it has a process.
       type: bool
       returned: always
-      sample: true
     enabled:
       description: Whether it starts at boot.
       type: bool
       returned: always
-      sample: true
     settings:
       description: The flags in effect.
       type: dict
       returned: always
-      sample: {name: etcd1, data-dir: /var/lib/etcd}
     detached:
       description: The database and WAL files that were deleted, moved or replaced while the process has them open.
       type: list
       elements: str
       returned: always
-      sample: [/var/lib/etcd/member/snap/db]
     started_by_role:
       description: Whether the process was started from the role's unit, which may have been overwritten since.
       type: bool
       returned: always
-      sample: true
     cluster_name:
       description: The name that the cluster was deployed with. Empty unless the role manages the unit.
       type: str
       returned: always
-      sample: orders
       version_added: 0.5.0
     config_dir:
       description: The directory of the settings file. Empty unless the role manages the unit.
       type: str
       returned: always
-      sample: /etc/etcd
     unit_binary:
       description: The program that the unit starts. Empty without a unit.
       type: str
       returned: always
-      sample: /usr/bin/etcd
     binary_paths:
       description: The files and symbolic links whose replacement would change its binary. Empty if they are unknown.
       type: list
       elements: str
       returned: always
-      sample: [/opt/etcd-3.6/etcd, /usr/local/bin/etcd]
     started_by:
       description: For a stopped unit, the units whose start also starts it.
       type: list
       elements: str
       returned: always
-      sample: [multi-user.target]
 proxies:
   description: The C(binary_paths) of each unit that runs etcd but no member, such as a gRPC proxy.
   type: dict
   returned: success
-  sample: {etcd-proxy: [/usr/bin/etcd]}
 unknown:
   description: The units, pods and processes that may run a member, but whose settings cannot be determined. They have
     the keys of RV(instances), and the cause in C(problem).
   type: list
   elements: dict
   returned: success
-  sample: [{supervisor: {kind: systemd, name: etcd}, problem: its command computes a setting at startup}]
 timers:
   description: The timers of other tools whose services mention etcd.
   type: list
   elements: str
   returned: success
-  sample: [etcd-defrag.timer]
 masked:
   description: The masked units among O(service) and those of the instances.
   type: list
   elements: str
   returned: success
-  sample: [etcd]
 backup_units:
   description: The unit files of other tools that have the names of the role's timers and their services.
   type: list
   elements: str
   returned: success
-  sample: [/etc/systemd/system/etcd-backup.timer]
 scripts:
   description: The path of the role's etcdctl script for each unit. It is empty if the script cannot be installed.
   type: dict
   returned: success
-  sample: {etcd: /usr/local/bin/etcdctl.sh}
 system:
   description: The architecture, and the name, IDs and version of the distribution.
   type: dict
   returned: success
-  sample: {architecture: x86_64, name: Ubuntu 24.04 LTS, ids: [ubuntu, debian], version: "24.04"}
 lease:
   description: The last run that took the lease, and whether it has not released it. V(null) without O(lease).
   type: dict
   returned: success
-  sample: {run_id: 5d1c8b7f3a20e946, held: false}
 was_uninstalled:
   description: Whether O(uninstalled_file) exists.
   type: bool
   returned: success
-  sample: false
 data_dirs:
   description: The directories in O(data_dirs) that contain a database with keys.
   type: list
   elements: str
   returned: success
-  sample: [/var/lib/etcd]
 address:
   description: The IP address of the role's member. V(null) without O(urls), if no member is configured, if the host no
     longer has the address, or if it is a loopback or IPv6 link-local address.
   type: str
   returned: success
-  sample: 10.0.0.1
 interfaces:
   description: The host's C(addresses), the C(routes) of its main table, and the networks that it treats as C(local).
     V(null) if the kernel cannot be queried.
   type: dict
   returned: success
-  sample:
-    addresses: [{address: 10.0.0.1/24, interface: eth0, label: eth0, secondary: false}]
-    routes: [{destination: 0.0.0.0/0, interface: eth0, gateway: 10.0.0.254, source: "", metric: 0}]
-    local: [10.0.0.1/32]
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import member_discovery_info

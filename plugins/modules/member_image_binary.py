@@ -37,11 +37,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Copy the binary
-  quorum.etcd.member_image_binary:
-    image: example.org/etcd:3.6.4-0
-    data_dir: /var/lib/etcd
-    dest: /var/lib/quorum-etcd/3.6.4-0/etcd
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -49,7 +45,6 @@ diff:
   description: The state before and after the task.
   type: dict
   returned: success
-  sample: {before: "", after: "/var/lib/quorum-etcd/3.6.4-0/etcd"}
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module.commands import runner_of

@@ -70,10 +70,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Write the planned keys
-  quorum.etcd.member_keys:
-    state: written
-    path: "{{ planned.staged }}"
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -81,23 +78,19 @@ outcomes:
   description: The number of keys and some of their names, for each outcome.
   type: dict
   returned: success
-  sample: {create: {count: 1, names: [/orders/17]}}
 owned:
   description: The planned Kubernetes objects that may have owners, and the holders of kube-controller-manager's lease.
   type: list
   elements: dict
   returned: when O(state=planned)
-  sample: [{keys: {count: 1, names: [/registry/pods/shop/web]}, holder: cp1_b, source_holder: cp1_a}]
 managers:
   description: The holder of that lease in the source, for each key prefix of Kubernetes in hexadecimal.
   type: dict
   returned: when O(state=planned)
-  sample: {2f72656769737472792f: cp1_a}
 staged:
   description: The temporary file with the result.
   type: str
   returned: when O(keep_staged=true)
-  sample: /root/.ansible/tmp/ansible-tmp-1/etcd-backup.db
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import member_keys

@@ -101,19 +101,7 @@ seealso:
 """
 
 EXAMPLES = r"""
-- name: Test a staged binary with staged settings
-  quorum.etcd.member_preflight:
-    program: /usr/bin/etcd
-    user: etcd
-    service: etcd
-    settings_file: /etc/etcd/etcd.env
-    staged:
-      /usr/bin/etcd: /usr/bin/.etcd.staged
-      /etc/etcd/etcd.env: /etc/etcd/.etcd.env.staged
-
-- name: Check a backup schedule
-  quorum.etcd.member_preflight:
-    calendar: Mon-Fri 03:00
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -122,10 +110,6 @@ error:
     structure.
   type: dict
   returned: when a check failed
-  sample:
-    code: preflight_failed
-    message: "cannot listen on http://10.0.0.1:9100: Address already in use"
-    next_step: Correct etcd_cluster_metrics_urls.
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import member_preflight

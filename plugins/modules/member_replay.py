@@ -110,9 +110,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Describe the WAL
-  quorum.etcd.member_replay:
-    data_dir: /var/lib/etcd/data
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -120,38 +118,31 @@ archive:
   description: The entries and the period that the increments cover, and any gap.
   type: dict
   returned: when O(state=collected)
-  sample: {count: 12, last_index: 1210, gap: ""}
 difference:
   description: The evidence that the member has another history than the backup. Empty without any.
   type: str
   returned: when O(state=searched)
-  sample: ""
 found:
   description: The notable groups of deletions, and the writes to O(patterns). V(null) if the WAL is not usable.
   type: dict
   returned: when O(state=searched)
-  sample: {deletions: [], writes: [], write_count: 0}
 gap:
   description: Why the WAL does not continue the backup. Empty if it does.
   type: str
   returned: when O(state=searched)
-  sample: ""
 history:
   description: Digests of some writes in the member's database, to compare with a backup on the controller.
   type: dict
   returned: when O(state=searched)
-  sample: {compacted: 0, records: [], creation: ""}
 logs:
   description: The IDs, the last entry and the commit index of each WAL.
   type: list
   elements: dict
   returned: when O(state=described)
-  sample: [{directory: /var/lib/etcd/data/member/wal, last_index: 1210, commit: 1210}]
 staged:
   description: The temporary file with the result.
   type: str
   returned: when O(keep_staged=true)
-  sample: /root/.ansible/tmp/ansible-tmp-1/etcd-backup.db
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import member_replay

@@ -87,11 +87,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Stop the etcd of a kubeadm node
-  quorum.etcd.member_service:
-    state: stopped
-    manifest: /etc/kubernetes/manifests/etcd.yaml
-    data_dir: /var/lib/etcd
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -100,12 +96,10 @@ kept:
   type: list
   elements: str
   returned: when O(state=restored)
-  sample: [/var/lib/etcd/data/member-before-restore-20261218T020000Z]
 diff:
   description: The state before and after the task.
   type: dict
   returned: success, except with O(state=dependents_recorded) or if the data is already restored
-  sample: {before: "etcd: started", after: "etcd: stopped"}
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import member_service

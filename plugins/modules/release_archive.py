@@ -50,12 +50,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Download etcd
-  quorum.etcd.release_archive:
-    version: 3.6.18
-    architecture: amd64
-    mirror: https://github.com/etcd-io/etcd/releases/download
-    dest: ~/.cache/quorum.etcd
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -63,12 +58,10 @@ path:
   description: The archive on the controller.
   type: str
   returned: success
-  sample: /home/alice/.cache/quorum.etcd/etcd-v3.6.16-linux-amd64.tar.gz
 checksum:
   description: The checksum of the archive.
   type: str
   returned: success
-  sample: sha256:9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import release_archive

@@ -35,9 +35,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Check that a host is reachable
-  quorum.etcd.role_check:
-    name: reachable_hosts
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -45,19 +43,17 @@ value:
   description: The value.
   type: raw
   returned: on success, if O(value) is set
-  sample: {prepare: false, change: true}
 msg:
   description: The problems, one per line.
   type: str
   returned: failure
-  sample: "Refused (host_unreachable): no host in the group etcd is reachable. Check the network and Ansible's login."
 """
 
 from ansible.module_utils.basic import AnsibleModule
 
 
 def main() -> None:
-    """The action plugin of the same name does the work on the controller. This only validates the arguments."""
+    """Validates the arguments. The action plugin of the same name runs the check on the controller."""
     spec = {"name": {"type": "str", "required": True}, "value": {"type": "str"}}
     AnsibleModule(argument_spec=spec, supports_check_mode=True).exit_json(changed=False)
 

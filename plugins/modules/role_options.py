@@ -56,10 +56,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Validate the role variables
-  quorum.etcd.role_options:
-    entry_point: status
-  register: etcd_cluster__options
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -67,10 +64,8 @@ default_address:
   description: The address that was found for the host. Empty if C(etcd_cluster_address) is set.
   type: str
   returned: success
-  sample: 10.0.0.1
 evaluated:
   description: The values of the variables in O(evaluate), by name.
   type: dict
   returned: success
-  sample: {etcd_cluster__unit_mark: 5f1d2c0a9b3e4d67}
 """

@@ -30,9 +30,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Restart the member of the current move
-  quorum.etcd.role_step:
-    name: members.restart
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -41,10 +39,8 @@ because:
   type: list
   elements: str
   returned: if the step has conditions
-  sample: [a change was interrupted on this host]
 ran_on:
   description: The host on which the modules ran.
   type: str
   returned: if that is not the host of the task
-  sample: etcd2
 """

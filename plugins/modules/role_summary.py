@@ -24,8 +24,7 @@ options: {}
 """
 
 EXAMPLES = r"""
-- name: Show the summary
-  quorum.etcd.role_summary:
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -33,10 +32,8 @@ summary:
   description: The summary as data.
   type: dict
   returned: success
-  sample: {playbook: restart, changes: ["Restarted n1, n2, n3."], next_steps: []}
 reported:
   description: Identifies the results that the summary has covered. The contents are private.
   type: dict
   returned: success
-  sample: {}
 """

@@ -49,14 +49,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Reset the root password
-  quorum.etcd.root_password_reset:
-    endpoints:
-      - https://10.0.0.1:2379
-    ca_cert: /etc/etcd/pki/ca.crt
-    identity: "{{ issued.certificates[0] ~ issued.private_keys[0] }}"
-    cluster_id: cdf818194e3a8c32
-    root_password: "{{ vaulted_password }}"
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""
@@ -64,7 +57,6 @@ diff:
   description: The authentication state before and after the task.
   type: dict
   returned: success
-  sample: {before: "", after: ""}
 """
 
 from ansible_collections.quorum.etcd.plugins.module_utils._module import root_password_reset

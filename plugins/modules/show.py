@@ -26,15 +26,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Query the cluster
-  quorum.etcd.etcd_cluster_info:
-    endpoints:
-      - http://10.0.0.1:2379
-  register: cluster
-
-- name: Show the cluster status as a table
-  quorum.etcd.show:
-    text: "{{ cluster | quorum.etcd.status_table }}"
+# Use the quorum.etcd.etcd_cluster role instead.
 """
 
 RETURN = r"""

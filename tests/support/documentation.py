@@ -61,6 +61,10 @@ class Documented:
     returns: Mapping[str, Any]
     fragments: Sequence[str]
 
+    @property
+    def is_internal(self) -> bool:
+        return self.documentation["short_description"].startswith("Internal: ")
+
 
 class _SpecificationSeen(BaseException):
     """Aborts a module's main() once it has passed its arguments to AnsibleModule."""
@@ -193,17 +197,17 @@ def errors_of_arguments(name: str, arguments: Mapping[str, Any] | None, partial:
 _RELATIONS = ("mutually_exclusive", "required_together", "required_one_of", "required_if", "required_by")
 
 
-def gaps_in_returns(returns: Mapping[str, Any], inside: str = "") -> list[str]:
-    """Missing RETURN fields: description and type for all keys, and at the top level also `returned` and `sample`."""
+def gaps_in_returns(returns: Mapping[str, Any], inside: str = "", needs_samples: bool = True) -> list[str]:
+    """Returns the missing fields of RETURN. Only top-level keys need `returned` and a sample."""
     gaps = []
     for key, entry in returns.items():
         wanted = ["description", "type"] if inside else ["description", "type", "returned"]
         gaps += [f"{inside}{key}: no {field}" for field in wanted if not entry.get(field)]
-        if not inside and "sample" not in entry:
+        if needs_samples and "sample" not in entry:
             gaps.append(f"{key}: no sample")
         if "sample" in entry:
             gaps += contradictions(entry["sample"], {key: entry}, key, inside)
-        gaps += gaps_in_returns(entry.get("contains") or {}, f"{inside}{key}.")
+        gaps += gaps_in_returns(entry.get("contains") or {}, f"{inside}{key}.", needs_samples=False)
     return gaps
 
 

@@ -26,6 +26,7 @@ from tests.support.documentation import (
     read,
 )
 from tests.support.fast_yaml import load_yaml
+from tools.interface.extract import PRIVATE_PLUGINS
 
 ROOT = Path(__file__).resolve().parents[2]
 MODULES = [path.stem for path in module_files()]
@@ -68,17 +69,22 @@ def test_every_module_documents_its_attributes(documented):
 def test_a_module_is_marked_internal_unless_it_is_listed_for_users(documented):
     page = (ROOT / "docs/reference/plugins.md").read_text()
     for_users, _heading, internal = page.partition("## Building blocks of the role")
-    is_internal = documented.documentation["short_description"].startswith("Internal: ")
-    assert f"| `{documented.name}` |" in (internal if is_internal else for_users)
-    assert is_internal == ("quorum.etcd._building_block" in documented.fragments)
+    assert f"| `{documented.name}` |" in (internal if documented.is_internal else for_users)
+    assert documented.is_internal == ("quorum.etcd._building_block" in documented.fragments)
+
+
+@pytest.mark.parametrize("name", sorted(PRIVATE_PLUGINS))
+def test_a_private_module_is_marked_internal(name):
+    assert '\nshort_description: "Internal: ' in (ROOT / f"plugins/modules/{name}.py").read_text()
 
 
 def test_every_module_has_version_added(documented):
     assert documented.documentation["version_added"]
 
 
-def test_examples_exist_and_show_the_module(documented):
-    assert f"quorum.etcd.{documented.name}" in {action_of(task) for task in examples_of(documented)}
+def test_only_modules_for_users_have_examples(documented):
+    actions = {action_of(task) for task in examples_of(documented)}
+    assert (f"quorum.etcd.{documented.name}" in actions) == (not documented.is_internal)
 
 
 def test_examples_use_fully_qualified_names(documented):
@@ -104,7 +110,7 @@ def test_defaults_in_examples_are_options_of_the_modules(documented):
 
 
 def test_returns_are_documented_in_full(documented):
-    assert gaps_in_returns(documented.returns) == []
+    assert gaps_in_returns(documented.returns, needs_samples=not documented.is_internal) == []
 
 
 def test_every_option_is_documented_and_the_reverse(documented):
