@@ -1,6 +1,7 @@
 ---
 release_summary: >-
-  The published plays of ``etcd_member`` verify their goal, and its refusals name what the task lacks. The main Molecule
-  scenarios use the playbooks of the Docker driver, and the others run their ``prepare.yml``, ``side_effect.yml`` and
-  ``cleanup.yml``. The collection supports ansible-core 2.14 and newer, and what a run reports as done survives a power
-  loss. Before you upgrade, read ``docs/reference/upgrade-notes.md``.
+  A WAL archive saves the writes between backups, so that a restore can reach a given time, also on new hosts. The new
+  playbook ``restore_keys`` undoes a deletion, and verifies that Kubernetes keeps the restored objects. The collection
+  supports ansible-core 2.14 and newer, and what a run reports as done survives a power loss. The published plays of
+  ``etcd_member`` verify their goal, and the main Molecule scenarios use the playbooks of the Docker driver.
+  Before you upgrade, read ``docs/reference/upgrade-notes.md``.
