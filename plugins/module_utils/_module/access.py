@@ -24,7 +24,7 @@ COMMON: dict[str, dict[str, t.Any]] = {
 
 
 def plan_data(plan: AccessPlan, before: str, after: str, check_mode: bool) -> Result:
-    """`before` and `after` are the two sides of the diff."""
+    """Returns the result fields for a planned change to a user or role. `before` and `after` are the diff's sides."""
     steps = [step_data(Step(step.action)) for step in plan.steps]
     return {
         "changed": before != after,

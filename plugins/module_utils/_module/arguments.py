@@ -19,20 +19,24 @@ from .etcd_module import KEEP_EMPTY
 
 
 def set_in_environment(variable: str) -> str:
-    """Fallback that treats an empty variable as unset, because AWX sets every variable of a credential type."""
+    """Returns the value of an environment variable. Raises AnsibleFallbackNotFound if it is unset or empty."""
     value = os.environ.get(variable)
+    # AWX sets every variable of a credential type, so an empty variable counts as unset.
     if not value:
         raise AnsibleFallbackNotFound
     return value
 
 
 def _uses_etcdctl_variables() -> bool:
-    """Guards the imports of etcdctl_variables, which most tasks do not need."""
+    """Returns whether any ETCDCTL_* variable is set. Most tasks have none, and need not import etcdctl_variables."""
     return any(name.startswith("ETCDCTL_") for name in os.environ)
 
 
 def endpoints_from_environment(variable: str) -> str:
-    """Fallback for the endpoints: the variable, else the default endpoint with TLS if other variables enable it."""
+    """Returns the endpoints in `variable`, or else etcdctl's default endpoint if other variables enable TLS.
+
+    Raises AnsibleFallbackNotFound if neither applies.
+    """
     if not _uses_etcdctl_variables():
         raise AnsibleFallbackNotFound
     from .etcdctl_variables import default_endpoint  # pylint: disable=import-outside-toplevel
@@ -44,7 +48,10 @@ def endpoints_from_environment(variable: str) -> str:
 
 
 def timeout_from_environment(*variables: str) -> float:
-    """Fallback for the request timeout: etcdctl's timeouts, which are Go durations."""
+    """Returns the request timeout in seconds from etcdctl's timeout variables, which are Go durations.
+
+    Raises AnsibleFallbackNotFound if none is set to a valid duration.
+    """
     if not any(map(os.environ.get, variables)):
         raise AnsibleFallbackNotFound
     from .etcdctl_variables import request_timeout  # pylint: disable=import-outside-toplevel
@@ -56,16 +63,21 @@ def timeout_from_environment(*variables: str) -> float:
 
 
 def user_from_environment(variable: str) -> str:
-    """Fallback for a user name. As in etcdctl, the value is `user:password` only if there is no other password."""
+    """Returns the user name in an environment variable. Raises AnsibleFallbackNotFound if there is none."""
     name = os.environ.get(variable, "")
-    name = name if os.environ.get("ETCDCTL_PASSWORD") else name.partition(":")[0]
+    # As in etcdctl, the value is `user:password` only if there is no other password.
+    if not os.environ.get("ETCDCTL_PASSWORD"):
+        name = name.partition(":")[0]
     if not name:
         raise AnsibleFallbackNotFound
     return name
 
 
 def password_from_environment(variable: str, user_variable: str) -> str:
-    """Fallback for a password: its own variable, else the password in `user:password`."""
+    """Returns the password in `variable`, or else from the `user:password` in `user_variable`.
+
+    Raises AnsibleFallbackNotFound if there is none.
+    """
     password = os.environ.get(variable) or os.environ.get(user_variable, "").partition(":")[2]
     if not password:
         raise AnsibleFallbackNotFound
@@ -114,7 +126,7 @@ WAIT: dict[str, dict[str, t.Any]] = {
 }
 
 # Minimum values. Ansible validates the types of options, but not their ranges.
-_AT_LEAST: dict[str, float] = {
+_MINIMUM_VALUES: dict[str, float] = {
     "bump_revision": 0,
     "min_revision": 0,
     "request_timeout": 0.1,
@@ -130,22 +142,23 @@ _AT_LEAST: dict[str, float] = {
 
 
 def out_of_range(params: t.Mapping[str, t.Any]) -> str:
-    """The error message for a numeric option that is out of range; empty if all are valid."""
-    for name, least in _AT_LEAST.items():
-        given = params.get(name)
-        if given is not None and not least <= given < float("inf"):
-            return f"{name} is {given:g}: it must be a number of at least {least:g}"
+    """Returns the error message for the first numeric option that is out of range; empty if all are valid."""
+    for name, minimum in _MINIMUM_VALUES.items():
+        value = params.get(name)
+        if value is not None and not minimum <= value < float("inf"):
+            return f"{name} is {value:g}: it must be a number of at least {minimum:g}"
     return ""
 
 
 def connection_of(params: t.Mapping[str, t.Any]) -> Connection:
-    """The connection that a task's parameters describe. Raises EtcdError and InvalidEndpoint."""
+    """Returns the connection that a task's parameters describe. Raises EtcdError and InvalidEndpoint."""
     options: dict[str, t.Any] = {name: params.get(name) for name in CONNECTION}
     options["endpoints"] = tuple(url.strip() for url in options["endpoints"] if url.strip())
     if not options["endpoints"]:
         raise InvalidEndpoint("endpoints is empty: list at least one client URL, such as http://127.0.0.1:2379")
     if not options["username"]:
-        options["username"] = options["password"] = None
+        options["username"] = None
+        options["password"] = None
     password_file = options.pop("root_password_file")
     if password_file and not options["username"]:
         options.update(root_login(password_file))
@@ -159,7 +172,7 @@ def connection_of(params: t.Mapping[str, t.Any]) -> Connection:
 
 
 def environment_warnings(params: t.Mapping[str, t.Any]) -> list[str]:
-    """Warnings about ETCDCTL_* variables that are set but not honored; none for a task without connection options."""
+    """Returns warnings about ETCDCTL_* variables that are set but ignored; none without connection options."""
     if not CONNECTION.keys() <= params.keys() or not _uses_etcdctl_variables():
         return []
     from .etcdctl_variables import ignored  # pylint: disable=import-outside-toplevel

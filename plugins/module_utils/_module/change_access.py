@@ -24,7 +24,10 @@ _WAITS_PER_TASK = 4
 
 @contextlib.contextmanager
 def opened(module: AnsibleModule, record: str) -> t.Iterator[Change]:
-    """The locked change. A file error fails the module."""
+    """Yields the change to a member's files that the file `record` tracks, while holding its lock.
+
+    A file error fails the module.
+    """
     try:
         with open_change(record, module.params["service"], _WAITS_PER_TASK * module.params["wait_timeout"]) as change:
             yield change
@@ -35,13 +38,13 @@ def opened(module: AnsibleModule, record: str) -> t.Iterator[Change]:
 
 
 def require_lease(module: AnsibleModule, unit: str) -> None:
-    """The run that started this task may have been killed while it waited, and another may have taken over.
+    """Raises Refused unless this playbook run still holds the host's run lease for the unit.
 
-    Raises Refused.
+    The run that started this task may have been killed while it waited, and another may have taken over.
     """
     try:
         refusal = lease_file.change(
-            lease_file.DIRECTORY, unit, lambda found, _now: check_still_held(found, module.params["run_id"]), check=True
+            lease_file.DIRECTORY, unit, lambda lease, _now: check_still_held(lease, module.params["run_id"]), check=True
         )
     except lease_file.LeaseProblem as problem:
         module.fail_json(msg=f"{problem}.")

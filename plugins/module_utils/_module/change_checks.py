@@ -18,18 +18,20 @@ if t.TYPE_CHECKING:
 
 
 def check_certificates(module: AnsibleModule, staged: t.Mapping[str, str]) -> None:
-    """Raises Refused."""
+    """Raises Refused if a certificate is unusable. `staged` maps paths to the new files to check in their place."""
     from .._operations.tls.certificate_files import read_unchanged  # pylint: disable=import-outside-toplevel
     from .etcd_certificate_check import CERTIFICATE, check_files  # pylint: disable=import-outside-toplevel
 
-    certificates = [validated(module, CERTIFICATE, one) for one in module.params["certificates"]]
-    for one in certificates:
-        one.update({name: staged.get(one[name], one[name]) for name in ("certificate", "key", "ca_cert")})
+    certificates = [validated(module, CERTIFICATE, options) for options in module.params["certificates"]]
+    for options in certificates:
+        for name in ("certificate", "key", "ca_cert"):
+            path = options[name]
+            options[name] = staged.get(path, path)
     check_files(certificates, read_unchanged)
 
 
 def run_preflight(module: AnsibleModule, staged: t.Mapping[str, str]) -> list[str]:
-    """Returns warnings. Raises EtcdError."""
+    """Runs the checks of member_preflight with the staged files, and returns their warnings. Raises EtcdError."""
     from .member_preflight import OPTIONS, preflight  # pylint: disable=import-outside-toplevel
 
     options = validated(module, OPTIONS, {**module.params["preflight"], "staged": staged})
@@ -37,7 +39,7 @@ def run_preflight(module: AnsibleModule, staged: t.Mapping[str, str]) -> list[st
 
 
 def verify_handshakes(module: AnsibleModule) -> None:
-    """Raises EtcdError, InvalidEndpoint."""
+    """Verifies the certificates in the option `handshakes` over TLS. Raises EtcdError, InvalidEndpoint."""
     from .etcd_served_certificate import OPTIONS, verify_served_certificates  # pylint: disable=import-outside-toplevel
 
     verify_served_certificates(validated(module, OPTIONS, module.params["handshakes"]))

@@ -62,56 +62,86 @@ OPTIONS: dict[str, t.Any] = {
 
 
 def deliver(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:
-    """Raises EtcdError."""
-    dest, files, secrets = params["dest"], params["files"], params["secrets"]
-    for name in (name for name in (*files, *secrets) if "/" in name):
-        raise EtcdError(PREFLIGHT_FAILED, f"{name} is not a file name", next_step="Put the directory in dest.")
-    reload = {
-        name: params[name] for name in ("live_files", "reload_command", "force_reload", "health_command", "flags")
-    }
-    client = Client(dest, params["owner"], files, secrets, manifest=params["manifest"] or "", **reload)
+    """Installs a client's files and reloads it, or with `request_reload` only schedules a reload. Raises EtcdError."""
+    client = _client_of(params)
     try:
-        found = {"installed": os.path.exists(f"{dest}/{ENVIRONMENT_FILE}"), **_certificate(params)}
-        found.update(_processes(params))
+        client_state = {
+            "installed": os.path.exists(f"{params['dest']}/{ENVIRONMENT_FILE}"),
+            **_describe_certificate(params),
+            **_describe_processes(params),
+        }
         delivery = Delivery(client, run)
         if params.get("request_reload"):
-            return {"changed": found["installed"] and delivery.request_reload(check_mode)}
-        warning = "" if check_mode else _apply(delivery, params)
+            return {"changed": client_state["installed"] and delivery.request_reload(check_mode)}
+        warning = "" if check_mode else _apply_delivery(delivery, params)
     except HostFileProblem as problem:
         raise EtcdError(PREFLIGHT_FAILED, problem.cause, next_step=f"{problem.next_step}.") from problem
     except OSError as error:
         message = f"cannot access {error.filename}: {error.strerror}"
         raise EtcdError(PREFLIGHT_FAILED, message, next_step="Check the path, and run the task with become.") from error
-    renews = [f"{dest}/{CERTIFICATE_FILE} needs a new certificate: {found['due']}."] if found["due"] else []
-    is_renewed = check_mode and renews and params["certificate"]["ca"]
-    notes = [*renews, *(["The client is reloaded."] if delivery.needs_reload else [])]
+
+    renewal_reason = client_state["due"]
+    would_renew = check_mode and renewal_reason and params["certificate"]["ca"]
+    can_test_access = client_state["installed"] and not renewal_reason
     return {
-        **found,
-        "changed": bool(delivery.differences or delivery.needs_reload or is_renewed),
-        "access_problem": _access_problem(params) if found["installed"] and not found["due"] else "",
-        "changed_paths": list(dict.fromkeys(one.path for one in delivery.differences)),
+        **client_state,
+        "changed": bool(delivery.differences or delivery.needs_reload or would_renew),
+        "access_problem": _access_problem(params) if can_test_access else "",
+        "changed_paths": list(dict.fromkeys(difference.path for difference in delivery.differences)),
         "interrupted": delivery.was_interrupted,
         "reloaded": delivery.needs_reload and not warning,
-        "diff": [*map(diff_of, delivery.differences), *({"prepared": note + "\n"} for note in notes)],
+        "diff": _delivery_diff(delivery, params["dest"], renewal_reason),
         "warnings": [warning] if warning else [],
     }
 
 
+def _client_of(params: t.Mapping[str, t.Any]) -> Client:
+    """Returns the client that the options describe. Raises EtcdError if a file name contains a directory."""
+    for name in (*params["files"], *params["secrets"]):
+        if "/" in name:
+            raise EtcdError(PREFLIGHT_FAILED, f"{name} is not a file name", next_step="Put the directory in dest.")
+    return Client(
+        params["dest"],
+        params["owner"],
+        params["files"],
+        params["secrets"],
+        manifest=params["manifest"] or "",
+        live_files=params["live_files"],
+        reload_command=params["reload_command"],
+        force_reload=params["force_reload"],
+        health_command=params["health_command"],
+        flags=params["flags"],
+    )
+
+
+def _delivery_diff(delivery: Delivery, dest: str, renewal_reason: str) -> list[Result]:
+    """Returns the diffs of the client's files, followed by notes about a certificate renewal and a reload."""
+    diffs = [diff_of(difference) for difference in delivery.differences]
+    if renewal_reason:
+        diffs.append({"prepared": f"{dest}/{CERTIFICATE_FILE} needs a new certificate: {renewal_reason}.\n"})
+    if delivery.needs_reload:
+        diffs.append({"prepared": "The client is reloaded.\n"})
+    return diffs
+
+
 def _access_problem(params: t.Mapping[str, t.Any]) -> str:
+    """Returns why the client cannot read its key prefixes; empty if it can, or if the option `access` is unset."""
     access = params.get("access")
     if not access:
         return ""
     # Imported lazily, because only a restore needs the etcd client.
     from .._operations.clients.access import access_problem  # pylint: disable=import-outside-toplevel
 
-    login, timeout = access["login"] or "", params["request_timeout"]
+    login = access["login"] or ""
+    timeout = params["request_timeout"]
     return access_problem(params["dest"], access["endpoints"], login, access["prefixes"], timeout)
 
 
-def _apply(delivery: Delivery, params: t.Mapping[str, t.Any]) -> str:
-    """The history is saved first, so that an interruption cannot lose what the running processes started with."""
+def _apply_delivery(delivery: Delivery, params: t.Mapping[str, t.Any]) -> str:
+    """Installs the files, reloads the client and updates its history. Returns a warning or an empty string."""
     if params["processes"] is None:
         return delivery.apply(params["wait_timeout"])
+    # The history is saved first, so that an interruption cannot lose what the running processes started with.
     History(params["dest"], params["processes"]["type"]).save()
     try:
         return delivery.apply(params["wait_timeout"])
@@ -119,26 +149,33 @@ def _apply(delivery: Delivery, params: t.Mapping[str, t.Any]) -> str:
         History(params["dest"], params["processes"]["type"]).save()
 
 
-def _processes(params: t.Mapping[str, t.Any]) -> Result:
-    dest, wanted = params["dest"], params["processes"]
-    if wanted is None:
+def _describe_processes(params: t.Mapping[str, t.Any]) -> Result:
+    """Returns the client's installed endpoints and running processes; both empty without the option `processes`."""
+    dest = params["dest"]
+    options = params["processes"]
+    if options is None:
         return {"endpoints": [], "processes": []}
-    history = History(dest, wanted["type"])
-    urls = [*wanted["endpoints"], *(url for _written, text in history.endpoints for url in text.split(","))]
+    history = History(dest, options["type"])
+    urls = list(options["endpoints"])
+    for _written_at, endpoints in history.endpoints:
+        urls += endpoints.split(",")
     addresses = set(map(address_of, urls))
-    client = Delivered(wanted["type"], dest, params["reload_command"], addresses, history.endpoints, history.bundles)
+    client = Delivered(options["type"], dest, params["reload_command"], addresses, history.endpoints, history.bundles)
     return {
         "endpoints": history.installed.split(",") if history.installed else [],
-        "processes": client_processes(running_processes(addresses, wanted["seconds"]), client),
+        "processes": client_processes(running_processes(addresses, options["seconds"]), client),
     }
 
 
-def _certificate(params: t.Mapping[str, t.Any]) -> Result:
-    dest, wanted, bundle = params["dest"], params["certificate"], params["files"].get(CA_FILE)
-    if wanted is None:
+def _describe_certificate(params: t.Mapping[str, t.Any]) -> Result:
+    """Returns the result fields that say whether the client's certificate needs renewal, and whether TLS works."""
+    dest = params["dest"]
+    options = params["certificate"]
+    bundle = params["files"].get(CA_FILE)
+    if options is None:
         return {"due": "", "can_wait": False, "loses_trust": False, "tls_problem": ""}
-    urls = wanted["accepted_by"]
-    renewal = renewal_of(dest, wanted["ca"], wanted["common_name"], wanted["renew_before_days"], time.time())
+    urls = options["accepted_by"]
+    renewal = renewal_of(dest, options["ca"], options["common_name"], options["renew_before_days"], time.time())
     return {
         "due": renewal.reason,
         "can_wait": renewal.can_wait,

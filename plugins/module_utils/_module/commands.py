@@ -16,9 +16,12 @@ if t.TYPE_CHECKING:
 
     from .._operations.host.programs import Runner
 
+# The exit code of a shell for a missing program.
+_COMMAND_NOT_FOUND = 127
+
 
 def runner_of(module: AnsibleModule) -> Runner:
-    """Wraps the module's run_command. A missing program returns the same exit code as in a shell."""
+    """Returns a function that runs a command through the module, and returns its exit code, stdout and stderr."""
 
     environment = {"PATH": search_path(), **architecture_environment(os.uname().machine)}
 
@@ -26,6 +29,6 @@ def runner_of(module: AnsibleModule) -> Runner:
         try:
             return module.run_command(command, environ_update=environment, handle_exceptions=False)  # type: ignore[no-any-return]
         except OSError as error:
-            return 127, "", str(error)
+            return _COMMAND_NOT_FOUND, "", str(error)
 
     return run

@@ -26,24 +26,25 @@ def manage_alarms(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     with EndpointPool(connection_of(params)) as pool:
         if params["state"] == "listed":
             cluster = observe_with_quotas(pool)
-            nothing = Outcome(cluster, cluster, Plan(), (), (), (), ())
-            return _result(nothing, check_mode)
-        allowed = DisarmOptions(params["compact"], frozenset(params["accept"]))
-        planner = within_space(params, lambda cluster, done: _disarming(pool, cluster, allowed, done))
-        with under_lease(params, check_mode, planner) as plan:
-            outcome = maintain(pool, plan, params["wait_timeout"], check_mode, observe_with_quotas)
-    return _result(outcome, check_mode)
+            unchanged = Outcome(cluster, cluster, Plan(), (), (), (), ())
+            return _module_result(unchanged, check_mode)
+        options = DisarmOptions(params["compact"], frozenset(params["accept"]))
+        planner = within_space(params, lambda cluster, done: _plan_with_hashes(pool, cluster, options, done))
+        with under_lease(params, check_mode, planner) as leased_planner:
+            outcome = maintain(pool, leased_planner, params["wait_timeout"], check_mode, observe_with_quotas)
+    return _module_result(outcome, check_mode)
 
 
-def _disarming(pool: EndpointPool, cluster: Cluster, allowed: DisarmOptions, done: t.Sequence[Step]) -> Verdict:
+def _plan_with_hashes(pool: EndpointPool, cluster: Cluster, options: DisarmOptions, done: t.Sequence[Step]) -> Verdict:
+    """Plans how to disarm the alarms. With a CORRUPT alarm, it first queries the members' keyspace hashes."""
     hashes: list[Hash] = []
     if has_alarm(cluster, CORRUPT):
         comparison = compare_keyspaces(pool, cluster)
-        hashes = [Hash(one.member_id, one.hash, one.compact_revision) for one in comparison.hashes]
-    return plan_disarming(cluster, allowed, hashes, done)
+        hashes = [Hash(reply.member_id, reply.hash, reply.compact_revision) for reply in comparison.hashes]
+    return plan_disarming(cluster, options, hashes, done)
 
 
-def _result(outcome: Outcome, check_mode: bool) -> Result:
+def _module_result(outcome: Outcome, check_mode: bool) -> Result:
     after = outcome.after
     return {
         **maintenance_data(outcome, check_mode),

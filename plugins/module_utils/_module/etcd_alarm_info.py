@@ -19,23 +19,25 @@ from .results import Result
 
 
 def list_alarms(params: t.Mapping[str, t.Any]) -> Result:
-    """Raises Refused, EtcdError, InvalidEndpoint."""
+    """Returns the cluster's alarms and the status of its members. Raises Refused, EtcdError, InvalidEndpoint."""
     with EndpointPool(connection_of(params)) as pool:
         return {"changed": False, **alarm_data(observe_with_quotas(pool))}
 
 
 def observe_with_quotas(pool: EndpointPool) -> Cluster:
+    """Returns the cluster state, including the storage quotas from the members' metrics."""
     return with_metrics(pool, observe(pool))
 
 
 def alarm_data(cluster: Cluster) -> Result:
+    """Returns the result fields that describe the cluster, its members and their alarms."""
+    alarms = []
+    for alarm in alarms_of(cluster):
+        member = cluster.member(alarm.member_id)
+        alarms.append({"kind": alarm.kind, "member": member_data(cluster, member) if member else None})
     return {
         **cluster_data(cluster),
         "members": [member_status_data(cluster, member) for member in sorted_members(cluster)],
-        "alarms": [
-            {"kind": alarm.kind, "member": member_data(cluster, member) if member else None}
-            for alarm in alarms_of(cluster)
-            for member in (cluster.member(alarm.member_id),)
-        ],
+        "alarms": alarms,
         "text": alarms_text(cluster),
     }

@@ -18,36 +18,50 @@ from .results import Result, failure
 
 
 def stage_backup(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Takes a snapshot to `staging`. Raises Refused, EtcdError, InvalidEndpoint."""
+    """Saves a snapshot at `staging`, or checks the backup `src`. Raises Refused, EtcdError, InvalidEndpoint."""
     path = params["staging"]
     if not check_mode:
         remove_abandoned(path)
     if params["src"]:
-        return {"changed": False, "removed": [], "damaged_members": [], **_existing(params)}
-    provide = (etcd_data_dir_snapshot if params["data_dir"] else etcd_snapshot).provide_snapshot
-    fixed = {"dest": path, "state": "present", "force": True, "keep": None, "keep_days": None}
-    # etcd_data_dir_snapshot runs its own rehearsal, without which it refuses a running member.
-    options = {**params, **fixed, "rehearse_with": params["rehearse_with"] if params["data_dir"] else None}
-    taken = {"rehearsed": False, "damaged_members": [], **provide(options, check_mode)}
-    if params["rehearse_with"] and not check_mode:
-        taken.update({"rehearsed": True} if params["data_dir"] else _rehearse(path, params["rehearse_with"]))
-    if not check_mode:
-        give_to_owner(path, os.path.dirname(path))
-    return taken
+        return {"changed": False, "removed": [], "damaged_members": [], **_check_existing_backup(params)}
+    result = {"rehearsed": False, "damaged_members": [], **_take_snapshot(params, path, check_mode)}
+    if check_mode:
+        return result
+    if params["rehearse_with"]:
+        if params["data_dir"]:
+            # The rehearsal was part of taking the snapshot.
+            result["rehearsed"] = True
+        else:
+            result.update(_try_rehearsal(path, params["rehearse_with"]))
+    give_to_owner(path, os.path.dirname(path))
+    return result
 
 
-def _existing(params: t.Mapping[str, t.Any]) -> Result:
-    """The action plugin calls the module before and after it copies `src` to the host."""
+def _take_snapshot(params: t.Mapping[str, t.Any], path: str, check_mode: bool) -> Result:
+    """Saves a snapshot at `path`: from `data_dir` if that is set, and otherwise from the running cluster."""
+    options = {**params, "dest": path, "state": "present", "force": True, "keep": None, "keep_days": None}
+    if params["data_dir"]:
+        # etcd_data_dir_snapshot runs its own rehearsal, without which it refuses a running member.
+        return etcd_data_dir_snapshot.provide_snapshot(options, check_mode)
+    return etcd_snapshot.provide_snapshot({**options, "rehearse_with": None}, check_mode)
+
+
+def _check_existing_backup(params: t.Mapping[str, t.Any]) -> Result:
+    """Checks the disk space for the backup `src` if `staging_size` is set, and otherwise rehearses its restore.
+
+    The action plugin calls the module before and after it copies `src` to the host.
+    """
     if params["staging_size"]:
         require_disk_space(params["staging"], params["staging_size"])
         return {"rehearsed": False}
-    return _rehearse(params["staging"], params["rehearse_with"])
+    return _try_rehearsal(params["staging"], params["rehearse_with"])
 
 
-def _rehearse(path: str, program: str) -> Result:
-    """A failure is returned, so that the action plugin can keep the backup before it fails the task."""
+def _try_rehearsal(path: str, program: str) -> Result:
+    """Rehearses a restore of the snapshot. Returns `rehearsed`, and the refusal if the rehearsal has failed."""
     try:
         rehearse(read_snapshot(path), program)
     except Refused as refused:
+        # Not raised, so that the action plugin can keep the backup before it fails the task.
         return {"rehearsed": False, **failure(refused)}
     return {"rehearsed": True}

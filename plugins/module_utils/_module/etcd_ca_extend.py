@@ -34,7 +34,7 @@ _LAST_SECOND = 253402300799
 
 
 def extend_ca(module: AnsibleModule) -> None:
-    """Exits with the expiry date, or fails without a change."""
+    """Extends the CA certificate if needed, and exits the module with its expiry date, or fails without a change."""
     path = module.params["path"]
     try:
         module.exit_json(**_extend_if_due(module, path, time.time()))
@@ -47,18 +47,19 @@ def extend_ca(module: AnsibleModule) -> None:
 
 
 def _extend_if_due(module: AnsibleModule, path: str, now: float) -> Result:
+    """Extends the CA certificate at `path` if it expires within `expires_within_days`. Returns the module's result."""
     params = module.params
     if not 0 <= params["expires_within_days"] < params["days"]:
         raise CannotExtend("expires_within_days must be at least 0 and less than days. Correct one of them.")
-    data = read_bytes(path)
-    not_after = read_certificate(data).not_after
+    old_certificate = read_bytes(path)
+    not_after = read_certificate(old_certificate).not_after
     is_due = not_after <= now + params["expires_within_days"] * SECONDS_PER_DAY
     if is_due:
         not_after = min(int(now) + params["days"] * SECONDS_PER_DAY, _LAST_SECOND)
         key_path = os.path.splitext(path)[0] + ".key"
         key_text = params["key_content"] or read_bytes(key_path).decode("utf-8", "ignore")
         key = CaKey(key_path, protection_of(key_text))
-        text = extend(path, data, key, key_text, params["passphrase"] or "", not_after)
+        new_certificate = extend(path, old_certificate, key, key_text, params["passphrase"] or "", not_after)
         if not module.check_mode:
-            replace_file(os.path.realpath(path), text, 0o644, keep_access=True)
+            replace_file(os.path.realpath(path), new_certificate, 0o644, keep_access=True)
     return {"changed": is_due, "not_after": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(not_after))}

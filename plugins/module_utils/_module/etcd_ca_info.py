@@ -44,16 +44,22 @@ class UnusableFiles(Exception):
 
 
 def describe_cas(module: AnsibleModule) -> None:
+    """Reads the CAs, and ends the module with the result."""
     result = read_cas(module.params)
     for warning in result.pop("warnings", ()):
         module.warn(warning)
-    (module.fail_json if result.pop("failed", False) else module.exit_json)(**result)
+    if result.pop("failed", False):
+        module.fail_json(**result)
+    else:
+        module.exit_json(**result)
 
 
 def read_cas(params: t.Mapping[str, t.Any]) -> Result:
-    """The module's result. It has failed if a file of the CAs cannot be read."""
+    """Returns the module's result: the state of the CAs, or `failed` and `msg` if one of their files is unusable."""
     try:
-        return {"changed": False, **(_given(params) if params["files"] or params["bundles"] else _private(params))}
+        if params["files"] or params["bundles"]:
+            return {"changed": False, **_describe_supplied_cas(params)}
+        return {"changed": False, **_describe_private_cas(params)}
     except OSError as error:
         next_step = "Change its owner, or run this as a user with read access."
         message = f"{error.filename} cannot be read: {error.strerror}. {next_step}"
@@ -62,20 +68,22 @@ def read_cas(params: t.Mapping[str, t.Any]) -> Result:
         return {"failed": True, "msg": str(problem)}
 
 
-def _given(params: t.Mapping[str, t.Any]) -> Result:
+def _describe_supplied_cas(params: t.Mapping[str, t.Any]) -> Result:
+    """Returns the result fields for the user's own CAs, from the option `files` or `bundles`."""
     if params["files"]:
-        certificates = _given_files(params["files"])
+        certificates = _read_supplied_files(params["files"])
     else:
         certificates = {
-            name.replace("_", "-"): _bundle(f"bundles.{name}", text.encode("utf-8", "ignore"))
+            name.replace("_", "-"): _normalize_bundle(f"bundles.{name}", text.encode("utf-8", "ignore"))
             for name, text in params["bundles"].items()
         }
-    return {**_data(given_cas(certificates)), "certificates": certificates, **_NO_DIRECTORY}
+    return {**_ca_state_data(given_cas(certificates)), "certificates": certificates, **_NO_DIRECTORY}
 
 
-def _given_files(files: t.Mapping[str, str]) -> dict[str, str]:
+def _read_supplied_files(files: t.Mapping[str, str]) -> dict[str, str]:
+    """Returns the PEM text of the user's CA files, by CA name. Raises UnusableFiles if a file is missing."""
     paths = {name: files[name.replace("-", "_")] for name in CAS}
-    certificates = _certificates(paths)
+    certificates = _read_certificates(paths)
     absent = [path for name, path in paths.items() if name not in certificates]
     if absent:
         verb = "does" if len(absent) == 1 else "do"
@@ -83,14 +91,15 @@ def _given_files(files: t.Mapping[str, str]) -> dict[str, str]:
     return certificates
 
 
-def _private(params: t.Mapping[str, t.Any]) -> Result:
+def _describe_private_cas(params: t.Mapping[str, t.Any]) -> Result:
+    """Returns the result fields for the CAs that the role manages in the directory `path`."""
     ca_dir = params["path"]
-    former = {path: _certificates_in(path) for path in params["former_paths"] if path != ca_dir}
-    certificates = _certificates({name: os.path.join(ca_dir, name + ".crt") for name in CA_PATHS})
+    former_certificates = {path: _certificates_in(path) for path in params["former_paths"] if path != ca_dir}
+    certificates = _read_certificates({name: os.path.join(ca_dir, name + ".crt") for name in CA_PATHS})
     ca = private_cas(certificates)
     directory = observe_ca_directory(ca_dir, certificates, params["passphrase"] or "", params["decrypted_keys"])
     return {
-        **_data(ca),
+        **_ca_state_data(ca),
         "certificates": certificates,
         "keys": {name: key.protection for name, key in directory.keys.items()},
         "exposed": list(directory.exposed),
@@ -99,7 +108,7 @@ def _private(params: t.Mapping[str, t.Any]) -> Result:
         "creation_problems": creation_problems(directory),
         "usable": usable_cas(directory, ca),
         "warnings": list(warnings_of(directory, ca)),
-        "elsewhere": {path: text for path, text in former.items() if text},
+        "elsewhere": {path: text for path, text in former_certificates.items() if text},
     }
 
 
@@ -114,20 +123,21 @@ _NO_DIRECTORY: t.Mapping[str, t.Any] = {
 }
 
 
-def _certificates(paths: t.Mapping[str, str]) -> dict[str, str]:
-    """The contents of the files that exist."""
-    found = {}
+def _read_certificates(paths: t.Mapping[str, str]) -> dict[str, str]:
+    """Returns the PEM text of each file that exists, by name. Raises UnusableFiles if one is encrypted or invalid."""
+    contents = {}
     for name, path in paths.items():
         with contextlib.suppress(FileNotFoundError):
-            found[name] = read_bytes(path)
-    encrypted = [paths[name] for name, data in found.items() if is_vault(data.decode("latin-1"))]
+            contents[name] = read_bytes(path)
+    encrypted = [paths[name] for name, data in contents.items() if is_vault(data.decode("latin-1"))]
     if encrypted:
         files = " ".join(encrypted)
         raise UnusableFiles(f"Certificates are public and must not be encrypted. Run ansible-vault decrypt {files}.")
-    return {name: _bundle(paths[name], data) for name, data in found.items()}
+    return {name: _normalize_bundle(paths[name], data) for name, data in contents.items()}
 
 
-def _bundle(source: str, data: bytes) -> str:
+def _normalize_bundle(source: str, data: bytes) -> str:
+    """Returns a CA bundle as normalized PEM text. Raises UnusableFiles, whose message names `source`."""
     try:
         return normalize(data, BUNDLE)
     except PemError as error:
@@ -138,14 +148,15 @@ def _bundle(source: str, data: bytes) -> str:
 
 
 def _certificates_in(ca_dir: str) -> str:
-    """The certificates of all CAs in a directory. Unreadable files are assumed not to belong to the role."""
+    """Returns the certificates of all CAs in a directory as one text; empty if a file is unusable."""
     try:
-        return "\n".join(_certificates({name: os.path.join(ca_dir, name + ".crt") for name in CA_PATHS}).values())
+        return "\n".join(_read_certificates({name: os.path.join(ca_dir, name + ".crt") for name in CA_PATHS}).values())
     except (OSError, UnusableFiles):
+        # Unreadable files are assumed not to belong to the role.
         return ""
 
 
-def _data(ca: CaState) -> Result:
+def _ca_state_data(ca: CaState) -> Result:
     return {
         "exists": ca.exists,
         "stage": ca.stage,

@@ -51,7 +51,7 @@ def main() -> None:
 
 
 def check_certificates(params: t.Mapping[str, t.Any]) -> Result:
-    """Succeeds if the certificates are usable. Raises Refused with all problems."""
+    """Checks that the certificates are usable, and returns the module's result. Raises Refused with all problems."""
     if params["wanted"] is not None:
         return _check_trust(params)
     check_files(params["certificates"], read_unchanged)
@@ -59,17 +59,17 @@ def check_certificates(params: t.Mapping[str, t.Any]) -> Result:
 
 
 def check_files(certificates: t.Iterable[t.Mapping[str, t.Any]], read: Reader) -> None:
-    """Raises Refused with all problems."""
+    """Checks each certificate against its key, CA, names and usages. Raises Refused with all problems."""
     uses = [
         CertificateUse(
-            certificate=one["certificate"],
-            key=one["key"],
-            ca_cert=one["ca_cert"],
-            names=tuple(name.strip("[]") for name in one["names"]),
-            usages=tuple(one["usages"]),
-            is_anonymous=one["anonymous"],
+            certificate=options["certificate"],
+            key=options["key"],
+            ca_cert=options["ca_cert"],
+            names=tuple(name.strip("[]") for name in options["names"]),
+            usages=tuple(options["usages"]),
+            is_anonymous=options["anonymous"],
         )
-        for one in certificates
+        for options in certificates
     ]
     problems = find_problems(uses, time.time(), read)
     if problems:
@@ -79,17 +79,28 @@ def check_files(certificates: t.Iterable[t.Mapping[str, t.Any]], read: Reader) -
 
 
 def _check_trust(params: t.Mapping[str, t.Any]) -> Result:
-    """The check of the deprecated options `wanted` and `hosts`. Raises Refused, EtcdError."""
-    refusal = check_mutual_trust(_tls_files(params["wanted"]), [_tls_files(host) for host in params["hosts"]])
+    """Checks that the hosts in the deprecated options `wanted` and `hosts` trust each other's certificates.
+
+    Raises Refused, EtcdError.
+    """
+    refusal = check_mutual_trust(
+        _parse_tls_files(params["wanted"]), [_parse_tls_files(host) for host in params["hosts"]]
+    )
     if refusal is not None:
         raise Refused(refusal)
     return {"changed": False}
 
 
-def _tls_files(host: t.Mapping[str, t.Any]) -> TlsFiles:
-    def chains(files: t.Container[str]) -> dict[str, Chain]:
+def _parse_tls_files(host: t.Mapping[str, t.Any]) -> TlsFiles:
+    """Parses the texts of a host's certificates and CA bundles. Raises EtcdError."""
+
+    def parse_chains(file_names: t.Container[str]) -> dict[str, Chain]:
         return {
-            file: read_chain(host["name"], file, text) for file, text in host["files"].items() if text and file in files
+            file: read_chain(host["name"], file, text)
+            for file, text in host["files"].items()
+            if text and file in file_names
         }
 
-    return TlsFiles(host["name"], chains(BUNDLE_OF), chains(BUNDLE_OF.values()), host.get("current", True))
+    certificates = parse_chains(BUNDLE_OF.keys())
+    ca_bundles = parse_chains(BUNDLE_OF.values())
+    return TlsFiles(host["name"], certificates, ca_bundles, host.get("current", True))

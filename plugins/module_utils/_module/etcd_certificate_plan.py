@@ -27,20 +27,30 @@ from .results import Result
 
 
 def plan_for_hosts(params: t.Mapping[str, t.Any], now: float | None = None) -> Result:
-    """Returns the certificate plan. Raises Refused, EtcdError."""
+    """Returns which hosts need new certificates or CA bundles, as the module's result. Raises Refused, EtcdError."""
     certificates = params["ca_certificates"]
     # Only the role knows which CAs can sign.
-    usable = params.get("usable", CA_PATHS)
-    ca = private_cas(certificates, params["elsewhere"], usable) if params["private"] else given_cas(certificates)
-    hosts = [_host(found) for found in params["hosts"]]
+    usable_ca_names = params.get("usable", CA_PATHS)
+    if params["private"]:
+        ca_state = private_cas(certificates, params["elsewhere"], usable_ca_names)
+    else:
+        ca_state = given_cas(certificates)
+    hosts = [_parse_host(host_info) for host_info in params["hosts"]]
     intent = Intent(params["private"], params["renew"], params["keep_old_ca"], params["pause"])
-    plan = plan_certificates(ca, hosts, intent, functools.partial(_read_intact, intent.is_private), now or time.time())
+    chain_reader = functools.partial(_read_intact_chain, intent.is_private)
+    plan = plan_certificates(ca_state, hosts, intent, chain_reader, now or time.time())
     if isinstance(plan, Refusal):
         raise Refused(plan)
-    return {"changed": False, "stage": ca.stage, **_data(plan, hosts, params["hosts"])}
+    return {"changed": False, "stage": ca_state.stage, **_plan_data(plan, hosts, params["hosts"])}
 
 
-def _data(plan: CertificatePlan, hosts: t.Sequence[HostCertificates], found: t.Sequence[Result]) -> Result:
+def _plan_data(plan: CertificatePlan, hosts: t.Sequence[HostCertificates], host_infos: t.Sequence[Result]) -> Result:
+    """Returns the result fields for a plan. `host_infos` are the results of etcd_host_info, in the order of `hosts`."""
+    due_files = []
+    for host in plan.hosts:
+        for file, reason in host.reasons.items():
+            due_files.append({"name": host.name, "file": file, "reason": reason})
+    keyless_field = {"keyless": plan.keyless._asdict()} if plan.keyless else {}
     return {
         "hosts": [
             {
@@ -60,70 +70,75 @@ def _data(plan: CertificatePlan, hosts: t.Sequence[HostCertificates], found: t.S
         "restart_together": list(plan.recovery.restart),
         "ca_problem": " ".join(f"{cause} {ROTATE_FIRST}" for cause in plan.recovery.causes),
         "ca_causes": list(plan.recovery.causes),
-        "due": [
-            {"name": host.name, "file": file, "reason": reason}
-            for host in plan.hosts
-            for file, reason in host.reasons.items()
-        ],
-        **({"keyless": plan.keyless._asdict()} if plan.keyless else {}),
+        "due": due_files,
+        **keyless_field,
         "warnings": list(plan.warnings),
         "switches_ca": plan.switches_ca,
         "has_arrived": plan.has_arrived,
         "text": plan.text,
-        "planned_hosts": [{**one["host"], "outdated": list(plan.outdated(host))} for host, one in zip(hosts, found)],
+        "planned_hosts": [
+            {**host_info["host"], "outdated": list(plan.outdated(host))} for host, host_info in zip(hosts, host_infos)
+        ],
     }
 
 
-def _host(found: t.Mapping[str, t.Any]) -> HostCertificates:
+def _parse_host(host_info: t.Mapping[str, t.Any]) -> HostCertificates:
     """Parses a result of etcd_host_info. Raises EtcdError for any other input."""
     try:
-        contents = {_file(path): text for path, text in found["contents"].items() if text is not None}
-        there = {_file(path) for path, checksum in found["files"].items() if checksum is not None}
+        contents = {_file_name(path): text for path, text in host_info["contents"].items() if text is not None}
+        existing_files = {_file_name(path) for path, checksum in host_info["files"].items() if checksum is not None}
         return HostCertificates(
-            name=found["host"]["name"],
-            is_running=found["host"]["running"],
-            mark=found["service"]["marks"].get("QUORUM_ETCD_TRUST", ""),
-            outdated=tuple(found["host"]["outdated"]),
+            name=host_info["host"]["name"],
+            is_running=host_info["host"]["running"],
+            mark=host_info["service"]["marks"].get("QUORUM_ETCD_TRUST", ""),
+            outdated=tuple(host_info["host"]["outdated"]),
             files=contents,
-            missing=tuple(file for file in LEAF_FILES if file not in there),
-            due={_kind(one["path"]): one["due"] for one in found["certificates"] if one["due"]},
-            given={_file(one["path"]): one["given"] for one in found["certificates"] if one["given"]},
-            unusable=tuple(_kind(one["path"]) for one in found["certificates"] if not one["usable"]),
-            expiring=tuple(expiring_on(found)),
-            starts_at_boot=found["service"].get("enabled", False) and found["host"]["data_dir"]["state"] == DATA,
+            missing=tuple(file for file in LEAF_FILES if file not in existing_files),
+            due={_certificate_kind(cert["path"]): cert["due"] for cert in host_info["certificates"] if cert["due"]},
+            given={_file_name(cert["path"]): cert["given"] for cert in host_info["certificates"] if cert["given"]},
+            unusable=tuple(_certificate_kind(cert["path"]) for cert in host_info["certificates"] if not cert["usable"]),
+            expiring=tuple(expiring_on(host_info)),
+            starts_at_boot=host_info["service"].get("enabled", False)
+            and host_info["host"]["data_dir"]["state"] == DATA,
         )
     except (AttributeError, KeyError, TypeError) as problem:
         message = f"an item of hosts is not a result of etcd_host_info: {problem!r} is missing or has the wrong type"
         raise EtcdError(errors.SERVER_ERROR, message, next_step="Pass the registered results unchanged.") from problem
 
 
-def _file(path: str) -> str:
+def _file_name(path: str) -> str:
     return path.rpartition("/")[2]
 
 
-def _kind(path: str) -> str:
-    kind = _file(path).rpartition(".")[0]
-    return kind if kind in CA_OF else path
+def _certificate_kind(path: str) -> str:
+    """Returns a certificate's file name without the extension, or its whole path if that name is no known kind."""
+    kind = _file_name(path).rpartition(".")[0]
+    if kind in CA_OF:
+        return kind
+    return path
 
 
-def _read_intact(is_private: bool, name: str, file: str, text: str) -> Chain:
-    """Like read_chain, but skips the damaged parts of a CA bundle. For private CAs the result may be empty."""
+def _read_intact_chain(is_private: bool, host_name: str, file: str, text: str) -> Chain:
+    """Parses the certificates in a host's file, skipping the damaged parts of a CA bundle.
+
+    Raises EtcdError for any other damaged file, and for a bundle without an intact part unless the CAs are private.
+    """
     try:
-        return read_chain(name, file, text)
+        return read_chain(host_name, file, text)
     except EtcdError:
         intact: Chain = ()
         for block, _ending in certificate_texts(text):
             with contextlib.suppress(EtcdError):
-                intact += read_chain(name, file, block)
+                intact += read_chain(host_name, file, block)
         if file in BUNDLE_OF.values() and (intact or is_private):
             return intact
         raise
 
 
-def read_chain(name: str, file: str, text: str) -> Chain:
-    """The certificates in the text of a host's file. Raises EtcdError."""
+def read_chain(host_name: str, file: str, text: str) -> Chain:
+    """Parses the certificates in the text of a host's file. Raises EtcdError."""
     try:
-        return tuple(signed(one) for one in read_certificates(text.encode("utf-8")))
+        return tuple(signed(certificate) for certificate in read_certificates(text.encode("utf-8")))
     except InvalidCertificate as problem:
-        message = f"{file} of {name}: {problem}"
+        message = f"{file} of {host_name}: {problem}"
         raise EtcdError(errors.TLS_ERROR, message, next_step="Provide a file of PEM certificates.") from problem

@@ -62,28 +62,35 @@ def describe_cluster(params: t.Mapping[str, t.Any]) -> Result:
 
     Raises EtcdError, InvalidEndpoint, and Refused if the desired members are invalid or login is impossible.
     """
-    desired = params["desired_members"]
-    wanted = None if desired is None else _wanted(desired)
+    desired_members = None
+    if params["desired_members"] is not None:
+        desired_members = _parse_desired_members(params["desired_members"])
     connection = connection_of(params)
+    optional_fields: Result = {}
     with EndpointPool(connection) as pool:
-        cluster = _observe(pool)
-        revisions = compare_revisions(pool, cluster)
+        cluster = _observe_in_detail(pool)
+        revision_findings = compare_revisions(pool, cluster)
         comparison = compare_keyspaces(pool, cluster) if params["hash"] else None
-        counted = {"key_count": _key_count(pool, cluster)} if params.get("count_keys") else {}
+        if params.get("count_keys"):
+            optional_fields["key_count"] = _key_count(pool, cluster)
     expiring = expiring_certificates(connection, cluster, params["expires_within_days"])
-    known = {(one.code, one.member) for one in revisions}
-    hashes = _hash_concerns(cluster, comparison) if comparison else ()
-    found = [*revisions, *(one for one in hashes if (one.code, one.member) not in known), *concerns(cluster, expiring)]
-    return {
-        "changed": False,
-        **_cluster_state(cluster, found),
-        **counted,
-        **({} if comparison is None else {"hash": _hash_data(comparison, revisions)}),
-        **({} if wanted is None else _plan_membership(cluster, wanted)),
-    }
+
+    problems = list(revision_findings)
+    if comparison is not None:
+        reported = {(finding.code, finding.member) for finding in revision_findings}
+        hash_findings = _hash_concerns(cluster, comparison)
+        problems += [finding for finding in hash_findings if (finding.code, finding.member) not in reported]
+        optional_fields["hash"] = _hash_data(comparison, revision_findings)
+    problems += concerns(cluster, expiring)
+
+    result = {"changed": False, **_cluster_state(cluster, problems), **optional_fields}
+    if desired_members is not None:
+        result.update(_plan_membership(cluster, desired_members))
+    return result
 
 
-def _observe(pool: EndpointPool) -> Cluster:
+def _observe_in_detail(pool: EndpointPool) -> Cluster:
+    """Returns the cluster state, including broken peer links, metrics and slow disks."""
     try:
         cluster = observe(pool, all_links=True)
     except Refused as refused:
@@ -92,72 +99,86 @@ def _observe(pool: EndpointPool) -> Cluster:
 
 
 def _key_count(pool: EndpointPool, cluster: Cluster) -> int | None:
+    """Returns the number of keys in the cluster, or None if no voting member reports it."""
     endpoint = pool.voter_of(cluster)
+    if not endpoint:
+        return None
     try:
-        return endpoint.count_keys(b"\0", b"\0") if endpoint else None
+        # In etcd's API, this range means all keys.
+        return endpoint.count_keys(b"\0", b"\0")
     except EtcdError:
         return None
 
 
-def _cluster_state(cluster: Cluster, found: t.Sequence[Finding]) -> Result:
+def _cluster_state(cluster: Cluster, problems: t.Sequence[Finding]) -> Result:
+    """Returns the result fields for the members and the cluster's health. `problems` are reported as concerns."""
     context = advice_context()
     # Not a concern, because nothing is known to be wrong.
     unverified = list(unverified_links(cluster))
-    measured = performance_findings(cluster, time.time())
+    performance = performance_findings(cluster, time.time())
     # A concern refers to its cause for the next step, so the cause is a concern too.
-    causes = [finding for finding in measured if any(map(finding.is_cause_of, found))]
-    concerning = causes_first([*causes, *found])
-    findings = causes_first([*causes, *found, *unverified, *(finding for finding in measured if finding not in causes)])
+    causes = [finding for finding in performance if any(map(finding.is_cause_of, problems))]
+    all_concerns = causes_first([*causes, *problems])
+    other_performance = [finding for finding in performance if finding not in causes]
+    findings = causes_first([*causes, *problems, *unverified, *other_performance])
     return {
         **cluster_data(cluster),
         "members": [member_status_data(cluster, member) for member in sorted_members(cluster)],
         "has_quorum": cluster.has_quorum,
         **versions_data(cluster),
         "healthy": is_healthy_cluster(cluster) and not cluster.disconnected_pairs,
-        "concerns": [{"code": concern.code, "message": concern.text(context)} for concern in concerning],
+        "concerns": [{"code": concern.code, "message": concern.text(context)} for concern in all_concerns],
         "findings": [finding.module_data(context) for finding in findings],
         # The role reports them itself.
-        "warnings": [concern.text(context) for concern in (*concerning, *unverified) if context == MODULE],
+        "warnings": [concern.text(context) for concern in (*all_concerns, *unverified) if context == MODULE],
         "initial_cluster": initial_cluster(cluster, initial_cluster_names(cluster)),
         "initial_cluster_state": EXISTING,
     }
 
 
 def _hash_concerns(cluster: Cluster, comparison: KeyspaceComparison) -> list[Finding]:
+    """Returns findings for keyspace hashes that have failed, could not be compared, or differ between members."""
     if comparison.broken:
-        return [consistency.hash_failed(name_of(cluster, number), error) for number, error in comparison.broken.items()]
+        return [
+            consistency.hash_failed(name_of(cluster, member_id), error)
+            for member_id, error in comparison.broken.items()
+        ]
     if not comparison.is_complete:
         errors = (error.message for error in comparison.failures.values())
-        return [consistency.not_compared(next(errors, "the members were at different revisions in each attempt"))]
-    hashes = {one.member_id: one.hash for one in comparison.hashes}
+        reason = next(errors, "the members were at different revisions in each attempt")
+        return [consistency.not_compared(reason)]
+    hashes = {reply.member_id: reply.hash for reply in comparison.hashes}
     return list(consistency.hash_differences(cluster, hashes, comparison.revision))
 
 
-def _hash_data(comparison: KeyspaceComparison, revisions: t.Sequence[Finding]) -> Result:
-    """The hashes end at the lowest revision, so they are equal if a member has lost only the latest writes."""
+def _hash_data(comparison: KeyspaceComparison, revision_findings: t.Sequence[Finding]) -> Result:
+    """Returns the result field `hash`: each member's keyspace hash, and whether the members have the same data."""
+    # The hashes end at the lowest revision, so they are equal if a member has lost only the latest writes.
+    revisions_differ = any(finding.code == "data_differs" for finding in revision_findings)
     return {
         "revision": comparison.revision,
-        "consistent": all(one.code != "data_differs" for one in revisions) and comparison.is_consistent,
-        "hashes": {hex_id(one.member_id): one.hash for one in comparison.hashes},
-        "errors": {hex_id(number): error.message for number, error in comparison.failures.items()},
+        "consistent": not revisions_differ and comparison.is_consistent,
+        "hashes": {hex_id(reply.member_id): reply.hash for reply in comparison.hashes},
+        "errors": {hex_id(member_id): error.message for member_id, error in comparison.failures.items()},
     }
 
 
-def _wanted(desired: t.Sequence[t.Mapping[str, t.Any]]) -> tuple[tuple[str, tuple[str, ...]], ...]:
-    """Names and normalised peer URLs. Raises Refused."""
+def _parse_desired_members(desired: t.Sequence[t.Mapping[str, t.Any]]) -> tuple[tuple[str, tuple[str, ...]], ...]:
+    """Returns the name and normalized peer URLs of each member. Raises Refused for an invalid URL."""
     # Imported lazily: every import slows each task, and most tasks request no plan.
     from .identity_options import peer_urls_of  # pylint: disable=import-outside-toplevel
 
-    return tuple((one["name"], peer_urls_of(one["peer_urls"])) for one in desired)
+    return tuple((member["name"], peer_urls_of(member["peer_urls"])) for member in desired)
 
 
-def _plan_membership(cluster: Cluster, wanted: tuple[tuple[str, tuple[str, ...]], ...]) -> Result:
+def _plan_membership(cluster: Cluster, desired: tuple[tuple[str, tuple[str, ...]], ...]) -> Result:
+    """Returns the allowed moves toward the desired (name, peer URLs) members, and the first refusal, if any."""
     from .._core.deploy.convergence import DesiredMember, moves  # pylint: disable=import-outside-toplevel
     from .._core.output.report import move_data, refusal_data  # pylint: disable=import-outside-toplevel
 
-    planned = moves(cluster, tuple(DesiredMember(name, urls) for name, urls in wanted))
-    blocked = next((move.refusal for move in planned if move.refusal is not None), None)
+    planned_moves = moves(cluster, tuple(DesiredMember(name, urls) for name, urls in desired))
+    first_refusal = next((move.refusal for move in planned_moves if move.refusal is not None), None)
     return {
-        "plan": [move_data(move) for move in planned if move.refusal is None],
-        "refusal": refusal_data(blocked) if blocked else None,
+        "plan": [move_data(move) for move in planned_moves if move.refusal is None],
+        "refusal": refusal_data(first_refusal) if first_refusal else None,
     }

@@ -130,13 +130,14 @@ def main() -> None:
 
 def plan_deployment(params: t.Mapping[str, t.Any]) -> Result:
     """Plans the moves that make the cluster match the hosts. Raises Refused, EtcdError, InvalidEndpoint."""
-    hosts = tuple(host_of(one) for one in params["hosts"])
-    duplicated = check_hosts_distinct((one["name"], one) for one in params["hosts"])
-    if duplicated:
-        raise Refused(duplicated)
-    planner = _within(params["limit"], hosts, planner_of(params, hosts))
-    decision = _decide(params, lambda cluster: check_endpoints_distinct(cluster) or planner(cluster))
-    result = result_of(decision, hosts, [DueCertificate(**one) for one in params["certificates"]])
+    hosts = tuple(host_of(host_data) for host_data in params["hosts"])
+    refusal = check_hosts_distinct((host_data["name"], host_data) for host_data in params["hosts"])
+    if refusal:
+        raise Refused(refusal)
+    planner = _limit_planner(params["limit"], hosts, planner_of(params, hosts))
+    decision = _run_planner(params, lambda cluster: check_endpoints_distinct(cluster) or planner(cluster))
+    due_certificates = [DueCertificate(**certificate) for certificate in params["certificates"]]
+    result = result_of(decision, hosts, due_certificates)
     names = [host.name for host in hosts]
     if params["rebuild"] and params["rebuild"] not in names:
         result["warnings"].append(
@@ -147,24 +148,31 @@ def plan_deployment(params: t.Mapping[str, t.Any]) -> Result:
     return result
 
 
-def _within(limit: t.Sequence[str], hosts: t.Sequence[Host], planner: Planner) -> Planner:
+def _limit_planner(limit: t.Sequence[str], hosts: t.Sequence[Host], planner: Planner) -> Planner:
+    """Returns a planner that changes only the hosts in `limit`, if any. Raises Refused for an unknown name."""
+    if not limit:
+        return planner
     names = [host.name for host in hosts]
-    for name in (name for name in limit if name not in names):
-        raise Refused(
-            Refusal(MEMBER_NOT_FOUND, f"no host is named {name}", f"Set limit to some of: {', '.join(names)}.")
-        )
-    return (lambda cluster: limited(planner(cluster), limit)) if limit else planner
+    for name in limit:
+        if name not in names:
+            raise Refused(
+                Refusal(MEMBER_NOT_FOUND, f"no host is named {name}", f"Set limit to some of: {', '.join(names)}.")
+            )
+    return lambda cluster: limited(planner(cluster), limit)
 
 
-def _decide(params: t.Mapping[str, t.Any], planner: Planner) -> Decision:
+def _run_planner(params: t.Mapping[str, t.Any], planner: Planner) -> Decision:
+    """Runs the planner on the observed cluster, or with `assume_stopped` without contacting etcd. Raises Refused."""
     if params["assume_stopped"]:
         verdict = planner(None)
         if isinstance(verdict, Refusal):
             raise Refused(verdict)
         return Decision(None, verdict)
     connection = connection_of(params)
-    known = tuple(url for host in params["hosts"] for url in host["client_urls"])
-    with EndpointPool(replace(connection, endpoints=(*connection.endpoints, *known))) as pool:
+    endpoints = list(connection.endpoints)
+    for host in params["hosts"]:
+        endpoints += host["client_urls"]
+    with EndpointPool(replace(connection, endpoints=tuple(endpoints))) as pool:
         return decide(pool, planner, params["wait_timeout"])
 
 
@@ -174,15 +182,16 @@ _APPLIED_MEMBER_FIELDS = ("id", "name", "peer_urls", "client_urls")
 
 
 def _refuse_masked(result: Result, password: str) -> None:
-    """Raises Refused if Ansible would mask part of a value that is needed to apply the plan."""
-    read = [result[name] for name in _APPLIED_FIELDS]
-    read += [member[name] for member in result["members"] for name in _APPLIED_MEMBER_FIELDS]
-    if is_masked(read, password):
+    """Raises Refused if a value that is needed to apply the plan contains the password, which Ansible would mask."""
+    needed_values = [result[name] for name in _APPLIED_FIELDS]
+    for member in result["members"]:
+        needed_values += [member[name] for name in _APPLIED_MEMBER_FIELDS]
+    if is_masked(needed_values, password):
         raise Refused(masked_result("cannot plan the cluster", "the plan"))
 
 
 def planner_of(params: t.Mapping[str, t.Any], hosts: tuple[Host, ...]) -> Planner:
-    """Selects the planner: upgrade or downgrade if a version is requested, otherwise deployment."""
+    """Returns the planner for the requested upgrade, downgrade or restore, or by default for a deployment."""
     accept = frozenset(params["accept"])
     if params["upgrade_to"] is not None:
         return lambda cluster: upgrade(cluster, hosts, params["upgrade_to"], accept, params["take_snapshots"])
@@ -194,8 +203,9 @@ def planner_of(params: t.Mapping[str, t.Any], hosts: tuple[Host, ...]) -> Planne
         from .restoration import restoration_planner  # pylint: disable=import-outside-toplevel
 
         return restoration_planner(params, hosts, overrides)
-    decide_for = deploy_dual_scheme if params["serve_both"] else deploy
-    return lambda cluster: decide_for(cluster, hosts, overrides)
+    if params["serve_both"]:
+        return lambda cluster: deploy_dual_scheme(cluster, hosts, overrides)
+    return lambda cluster: deploy(cluster, hosts, overrides)
 
 
 def _overrides_of(params: t.Mapping[str, t.Any], accept: frozenset[str]) -> Overrides:
@@ -210,90 +220,97 @@ def _overrides_of(params: t.Mapping[str, t.Any], accept: frozenset[str]) -> Over
     )
 
 
-def host_of(found: t.Mapping[str, t.Any]) -> Host:
+def host_of(host: t.Mapping[str, t.Any]) -> Host:
     """Parses a host from the result of etcd_host_info. Raises Refused."""
-    data, first = found["data_dir"], found["first_start"]
+    data_dir = host["data_dir"]
+    first_start = None
+    if host["first_start"]:
+        first_start = InitialClusterConfig(host["first_start"]["initial_cluster"], host["first_start"]["state"])
     return Host(
-        name=found["name"],
-        peer_urls=peer_urls_of(found["peer_urls"]),
+        name=host["name"],
+        peer_urls=peer_urls_of(host["peer_urls"]),
         data_dir=DataDir(
-            state=data["state"],
-            member_id=_number(data["member_id"]),
-            cluster_id=_number(data["cluster_id"]),
-            reason=data["reason"] or "",
-            path=data["path"] or "",
-            wal_dir=data["wal_dir"] or "",
-            storage_version=data["storage_version"] or "",
-            cluster_version=data["cluster_version"] or "",
+            state=data_dir["state"],
+            member_id=_parse_hex_id(data_dir["member_id"]),
+            cluster_id=_parse_hex_id(data_dir["cluster_id"]),
+            reason=data_dir["reason"] or "",
+            path=data_dir["path"] or "",
+            wal_dir=data_dir["wal_dir"] or "",
+            storage_version=data_dir["storage_version"] or "",
+            cluster_version=data_dir["cluster_version"] or "",
         ),
-        is_running=found["running"],
-        outdated=tuple(found["outdated"]),
-        first_start=InitialClusterConfig(first["initial_cluster"], first["state"]) if first else None,
-        past=_prior_config(found["past"] or {}),
-        raft_files=_raft_files(found["raft_files"]) if found["raft_files"] else None,
-        release=found["release"] or "",
-        changes=tuple(SettingChange(flag, *values) for flag, values in (found.get("changes") or {}).items()),
-        notes=tuple(found.get("notes") or ()),
+        is_running=host["running"],
+        outdated=tuple(host["outdated"]),
+        first_start=first_start,
+        past=_parse_prior_config(host["past"] or {}),
+        raft_files=_parse_raft_files(host["raft_files"]) if host["raft_files"] else None,
+        release=host["release"] or "",
+        changes=tuple(SettingChange(flag, *values) for flag, values in (host.get("changes") or {}).items()),
+        notes=tuple(host.get("notes") or ()),
     )
 
 
-def _raft_files(found: t.Mapping[str, t.Any]) -> RaftFiles:
+def _parse_raft_files(fields: t.Mapping[str, t.Any]) -> RaftFiles:
     return RaftFiles(
-        snapshot_index=found["snapshot_index"],
-        last_v2_request_index=found["last_v2_request_index"],
-        last_v2_read_index=found["last_v2_read_index"],
-        v2_keys=tuple(found["v2_keys"]),
-        last_index=found["last_index"],
-        last_change_index=found["last_change_index"],
-        stored_index=found["stored_index"],
-        removed=tuple(map(_number, found["removed"])),
-        reason=found["reason"] or "",
+        snapshot_index=fields["snapshot_index"],
+        last_v2_request_index=fields["last_v2_request_index"],
+        last_v2_read_index=fields["last_v2_read_index"],
+        v2_keys=tuple(fields["v2_keys"]),
+        last_index=fields["last_index"],
+        last_change_index=fields["last_change_index"],
+        stored_index=fields["stored_index"],
+        removed=tuple(map(_parse_hex_id, fields["removed"])),
+        reason=fields["reason"] or "",
     )
 
 
-def _prior_config(found: t.Mapping[str, t.Any]) -> PriorConfig:
+def _parse_prior_config(fields: t.Mapping[str, t.Any]) -> PriorConfig:
     return PriorConfig(
-        files=tuple(found.get("files") or ()),
-        data_dir=found.get("data_dir") or "",
-        process_data_dir=found.get("process_data_dir") or "",
-        holds_data=bool(found.get("holds_data")),
-        wal_dir=found.get("wal_dir") or "",
-        process_wal_dir=found.get("process_wal_dir") or "",
-        holds_log=bool(found.get("holds_log")),
-        is_unfinished=bool(found.get("unfinished")),
+        files=tuple(fields.get("files") or ()),
+        data_dir=fields.get("data_dir") or "",
+        process_data_dir=fields.get("process_data_dir") or "",
+        holds_data=bool(fields.get("holds_data")),
+        wal_dir=fields.get("wal_dir") or "",
+        process_wal_dir=fields.get("process_wal_dir") or "",
+        holds_log=bool(fields.get("holds_log")),
+        is_unfinished=bool(fields.get("unfinished")),
     )
 
 
-def _number(text: str | None) -> int:
-    return int(text, 16) if text else 0
+def _parse_hex_id(text: str | None) -> int:
+    if text:
+        return int(text, 16)
+    return 0
 
 
 def result_of(decision: Decision, hosts: tuple[Host, ...], due: t.Sequence[DueCertificate]) -> Result:
-    cluster, deployment = decision.cluster, decision.deployment
+    """Returns the module's result for a plan. `due` are the certificates that need renewal."""
+    cluster = decision.cluster
+    deployment = decision.deployment
     text = plan_text(cluster, hosts, deployment, due)
     return {
         "changed": bool(deployment.moves or due),
-        **(cluster_data(cluster) if cluster else {"cluster_id": None, "leader": None, "members": [], "quorum": None}),
+        **_cluster_fields(cluster),
         "healthy": cluster is not None and is_healthy_cluster(cluster),
         "rejection": failure(decision.rejection)["error"] if decision.rejection else None,
-        "connected": _connected(cluster) if cluster else [],
+        "connected": _connected_names(cluster),
         "plan": [move_data(move) for move in deployment.moves],
         "sequence": [move_data(move) for move in deployment.sequence],
-        "bootstrap": _names(deployment, BOOTSTRAP),
-        "wipe": _names(deployment, WIPE),
+        "bootstrap": _names_with_action(deployment, BOOTSTRAP),
+        "wipe": _names_with_action(deployment, WIPE),
         "start": list(deployment.starts),
-        "restart": _names(deployment, RESTART),
-        "restore": _names(deployment, RESTORE),
-        "upgrade": _names(deployment, UPGRADE),
+        "restart": _names_with_action(deployment, RESTART),
+        "restore": _names_with_action(deployment, RESTORE),
+        "upgrade": _names_with_action(deployment, UPGRADE),
         "snapshots": [
-            {"name": one.member.name, "entry": one.entry, "snapshot_count": one.snapshot_count}
-            for one in deployment.snapshots
+            {"name": snapshot.member.name, "entry": snapshot.entry, "snapshot_count": snapshot.snapshot_count}
+            for snapshot in deployment.snapshots
         ],
-        "checks": [finding_data(one) for one in deployment.findings],
-        "downgrade": _names(deployment, DOWNGRADE),
+        "checks": [finding_data(finding) for finding in deployment.findings],
+        "downgrade": _names_with_action(deployment, DOWNGRADE),
         "complete": deployment.is_complete,
-        "initial_cluster": ",".join(sorted(f"{host.name}={url}" for host in hosts for url in host.peer_urls)),
-        "unlisted": _unlisted(cluster, deployment),
+        "initial_cluster": _initial_cluster(hosts),
+        "unlisted": _unlisted_members(cluster, deployment),
         "deferred": list(deployment.deferred),
         "text": text,
         "diff": {"prepared": text},
@@ -301,15 +318,35 @@ def result_of(decision: Decision, hosts: tuple[Host, ...], due: t.Sequence[DueCe
     }
 
 
-def _connected(cluster: Cluster) -> list[str]:
-    """A member that raised NOSPACE counts as unhealthy, but is still connected to its peers."""
+def _cluster_fields(cluster: Cluster | None) -> t.Mapping[str, t.Any]:
+    if cluster is None:
+        return {"cluster_id": None, "leader": None, "members": [], "quorum": None}
+    return cluster_data(cluster)
+
+
+def _initial_cluster(hosts: t.Iterable[Host]) -> str:
+    """Returns the value of etcd's --initial-cluster for these hosts."""
+    entries = []
+    for host in hosts:
+        entries += [f"{host.name}={url}" for url in host.peer_urls]
+    return ",".join(sorted(entries))
+
+
+def _connected_names(cluster: Cluster | None) -> list[str]:
+    """Returns the names of the members that are healthy, apart from a NOSPACE alarm."""
+    if cluster is None:
+        return []
+    # A member that raised NOSPACE counts as unhealthy, but is still connected to its peers.
     cluster = without_nospace(cluster)
     return [member.name for member in cluster.members if is_healthy(cluster, member)]
 
 
-def _names(deployment: Deployment, action: str) -> list[str]:
+def _names_with_action(deployment: Deployment, action: str) -> list[str]:
     return [move.name for move in deployment.moves if move.action == action]
 
 
-def _unlisted(cluster: Cluster | None, deployment: Deployment) -> list[Result]:
-    return [member_data(cluster, member) for member in deployment.unlisted] if cluster else []
+def _unlisted_members(cluster: Cluster | None, deployment: Deployment) -> list[Result]:
+    """Returns the result entries for the cluster's members that match none of the listed hosts."""
+    if cluster is None:
+        return []
+    return [member_data(cluster, member) for member in deployment.unlisted]

@@ -29,46 +29,52 @@ def main() -> None:
 
 def describe_data_dir(params: t.Mapping[str, t.Any]) -> Result:
     """Returns the state of the data directory."""
-    found = read_with_replay(params["data_dir"], params["wal_dir"] or "", params["count_keys"])
-    as_they_are = asdict(found)
+    directory = read_with_replay(params["data_dir"], params["wal_dir"] or "", params["count_keys"])
+    alarms = None
+    if directory.alarms is not None:
+        alarms = [{"member_id": hex_id(member_id), "alarm": alarm} for member_id, alarm in directory.alarms]
     return {
         "changed": False,
         "directory": {
-            **as_they_are,
-            "cluster_id": _id(found.cluster_id),
-            "member_id": _id(found.member_id),
-            "vote": _id(found.vote),
-            "known_commit": found.known_commit,
-            "torn": found.torn or None,
-            "members": _members(found.members),
-            "removed": _ids(found.removed),
-            "members_at_last_index": _members(found.members_at_last_index),
-            "stored_members": _members(found.stored_members),
-            "stored_removed": _ids(found.stored_removed),
-            "v2_keys": _texts(found.v2_keys),
-            "users": _texts(found.users),
-            "roles": _texts(found.roles),
-            "alarms": None
-            if found.alarms is None
-            else [{"member_id": hex_id(member), "alarm": alarm} for member, alarm in found.alarms],
-            "damaged": list(found.damaged),
+            **asdict(directory),
+            "cluster_id": _hex_id_or_none(directory.cluster_id),
+            "member_id": _hex_id_or_none(directory.member_id),
+            "vote": _hex_id_or_none(directory.vote),
+            "known_commit": directory.known_commit,
+            "torn": directory.torn or None,
+            "members": _members_data(directory.members),
+            "removed": _hex_ids_or_none(directory.removed),
+            "members_at_last_index": _members_data(directory.members_at_last_index),
+            "stored_members": _members_data(directory.stored_members),
+            "stored_removed": _hex_ids_or_none(directory.stored_removed),
+            "v2_keys": _list_or_none(directory.v2_keys),
+            "users": _list_or_none(directory.users),
+            "roles": _list_or_none(directory.roles),
+            "alarms": alarms,
+            "damaged": list(directory.damaged),
         },
     }
 
 
-def _id(value: int | None) -> str | None:
-    return hex_id(value) if value else None
+def _hex_id_or_none(value: int | None) -> str | None:
+    if value:
+        return hex_id(value)
+    return None
 
 
-def _ids(values: tuple[int, ...] | None) -> list[str] | None:
-    return None if values is None else [hex_id(value) for value in values]
+def _hex_ids_or_none(values: tuple[int, ...] | None) -> list[str] | None:
+    if values is None:
+        return None
+    return [hex_id(value) for value in values]
 
 
-def _texts(values: tuple[str, ...] | None) -> list[str] | None:
-    return None if values is None else list(values)
+def _list_or_none(values: tuple[str, ...] | None) -> list[str] | None:
+    if values is None:
+        return None
+    return list(values)
 
 
-def _members(members: tuple[Member, ...] | None) -> list[Result] | None:
+def _members_data(members: tuple[Member, ...] | None) -> list[Result] | None:
     if members is None:
         return None
     return [

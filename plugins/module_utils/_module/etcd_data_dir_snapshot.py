@@ -18,15 +18,17 @@ def provide_snapshot(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     """Creates the snapshot, or verifies the existing one. Raises Refused, EtcdError."""
     path = os.path.abspath(params["dest"])
     exists = os.path.lexists(path)
-    is_due = params["force"] or not exists
+    needs_snapshot = params["force"] or not exists
     member = StoppedMember(params["data_dir"], params["wal_dir"] or "", params["program"], params["database_only"])
-    snapshot, warnings = (
-        save_stopped_member(member, path, params["wait_timeout"], check_mode, params["rehearse_with"])
-        if is_due
-        else (read_snapshot(path), [])
-    )
+    if needs_snapshot:
+        snapshot, warnings = save_stopped_member(
+            member, path, params["wait_timeout"], check_mode, params["rehearse_with"]
+        )
+    else:
+        snapshot = read_snapshot(path)
+        warnings = []
     return {
-        "changed": is_due,
+        "changed": needs_snapshot,
         "snapshot": snapshot_data(snapshot) if snapshot else None,
         "diff": {"before": f"{path}\n" if exists else "", "after": f"{path}\n"},
         "warnings": [*warnings, *record_warnings(snapshot or path)],

@@ -19,18 +19,19 @@ from .results import Result
 
 def defragment(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     """Defragments the members that exceed the thresholds. Raises ApplyFailed, InvalidEndpoint."""
-    names, accept = params["members"] or (), frozenset(params["accept"])
+    names = params["members"] or ()
+    accept = frozenset(params["accept"])
     threshold = Threshold(params["threshold"], params["min_size"])
     planner = within_space(params, lambda cluster, done: plan_defragmentation(cluster, names, threshold, accept, done))
-    with EndpointPool(connection_of(params)) as pool, under_lease(params, check_mode, planner) as plan:
-        outcome = maintain(pool, plan, params["wait_timeout"], check_mode)
+    with EndpointPool(connection_of(params)) as pool, under_lease(params, check_mode, planner) as leased_planner:
+        outcome = maintain(pool, leased_planner, params["wait_timeout"], check_mode)
     return {
         **maintenance_data(outcome, check_mode),
         # Not named `skipped`, because Ansible would report the task as skipped.
         "left_alone": [_skip_data(skip) for skip in skipped_members(outcome.before, names, threshold, outcome.done)],
         "diff": {
-            "before": _sizes(outcome.before),
-            "after": _sizes(outcome.after) + check_mode_diff(outcome, check_mode),
+            "before": _sizes_text(outcome.before),
+            "after": _sizes_text(outcome.after) + check_mode_diff(outcome, check_mode),
         },
     }
 
@@ -39,11 +40,13 @@ def _skip_data(skip: Skip) -> Result:
     return {"id": hex_id(skip.member.member_id), "name": skip.member.name, "reason": skip.reason}
 
 
-def _sizes(cluster: Cluster) -> str:
-    lines = [
-        f"{member.label}: {status.db_size} bytes, {status.db_size_in_use} in use"
-        for member in sorted_members(cluster)
-        for status in (cluster.status_of(member.member_id),)
-        if status
-    ]
-    return "\n".join([*lines, f"leader: {cluster.leader.label if cluster.leader else 'none'}", ""])
+def _sizes_text(cluster: Cluster) -> str:
+    """Returns one side of the diff: the database size of each member that has responded, and the leader."""
+    lines = []
+    for member in sorted_members(cluster):
+        status = cluster.status_of(member.member_id)
+        if status:
+            lines.append(f"{member.label}: {status.db_size} bytes, {status.db_size_in_use} in use\n")
+    leader = cluster.leader.label if cluster.leader else "none"
+    lines.append(f"leader: {leader}\n")
+    return "".join(lines)

@@ -19,14 +19,15 @@ from .results import Result, waits_data
 
 
 def ensure_downgrade(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Ensures the requested state. Raises ApplyFailed, Refused, EtcdError, InvalidEndpoint."""
+    """Validates, enables, cancels or waits for a downgrade. Raises ApplyFailed, Refused, EtcdError, InvalidEndpoint."""
     operation = _OPERATIONS[params["state"]]
     minor = rules.parse_target(params["release"] or "")
     if minor is None and params["state"] != "cancelled":
         raise Refused(rules.invalid_target(params["release"]))
     with EndpointPool(connection_of(params)) as pool:
+        # Only a cancellation can lack a target version, and it ignores the placeholder.
         outcome = operation(pool, minor or (0, 0), params["wait_timeout"], check_mode)
-    return _result(outcome, changes=params["state"] != "validated")
+    return _module_result(outcome, only_validates=params["state"] == "validated")
 
 
 _OPERATIONS: t.Mapping[str, t.Callable[[EndpointPool, Minor, float, bool], Outcome]] = {
@@ -37,9 +38,13 @@ _OPERATIONS: t.Mapping[str, t.Callable[[EndpointPool, Minor, float, bool], Outco
 }
 
 
-def _result(outcome: Outcome, changes: bool) -> Result:
-    cluster = outcome.after if changes else outcome.before
-    steps = outcome.steps if changes else ()
+def _module_result(outcome: Outcome, only_validates: bool) -> Result:
+    """Returns the module's result. A validation reports the unchanged cluster, and no planned steps."""
+    cluster = outcome.after
+    steps = outcome.steps
+    if only_validates:
+        cluster = outcome.before
+        steps = ()
     return {
         "changed": bool(steps),
         "target": cluster.downgrade_target or None,

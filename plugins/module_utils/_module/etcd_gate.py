@@ -35,7 +35,7 @@ def main() -> None:
 
 
 def pass_gate(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Waits for the requested state. Raises ApplyFailed, EtcdError, InvalidEndpoint."""
+    """Waits for `state`, such as until a member can stop safely. Raises ApplyFailed, EtcdError, InvalidEndpoint."""
     goal = Goal(params["state"], Identity(name=params["name"] or ""), accept=frozenset(params["accept"]))
     with EndpointPool(connection_of(params)) as pool:
         if params["state"] != STOPPABLE:

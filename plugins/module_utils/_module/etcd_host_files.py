@@ -78,54 +78,80 @@ def main() -> None:
 
 
 def provided(params: t.Mapping[str, t.Any], run: Runner, check: bool) -> Result:
-    """The account, the directories and the files. Raises HostFileProblem."""
+    """Creates or updates the account, directories and files. Returns the module's result. Raises HostFileProblem."""
     # Invalid paths fail before the account is created.
     settled(params, check=True)
-    created = ensure_account(run, **params["account"], check=check) if params["account"] else []
+    account_changes = ensure_account(run, **params["account"], check=check) if params["account"] else []
     result = settled(params, check)
-    return {**result, "changed": result["changed"] or bool(created), "diff": [*map(diff_of, created), *result["diff"]]}
+    return {
+        **result,
+        "changed": result["changed"] or bool(account_changes),
+        "diff": [*map(diff_of, account_changes), *result["diff"]],
+    }
 
 
 def wanted_files(params: t.Mapping[str, t.Any]) -> tuple[list[Directory], list[File], list[Rename]]:
-    """Raises HostFileProblem."""
+    """Returns the directories, files and renames that the options request. Raises HostFileProblem if one is invalid."""
     secrets = params["secrets"]
-    directories = [Directory(one["path"], _access(one), one["exclusive"]) for one in params["directories"]]
-    files = [_file(one, secrets) for one in params["files"]]
-    for path in sorted({*secrets} - {file.path for file in files}):
-        raise HostFileProblem(f"{path} is in secrets but not in files", "List it in both")
-    return directories, files, [Rename(**one) for one in params["renames"]]
+    directories = [
+        Directory(options["path"], _parse_access(options), options["exclusive"]) for options in params["directories"]
+    ]
+    files = [_parse_file(options, secrets) for options in params["files"]]
+    unlisted_paths = set(secrets) - {file.path for file in files}
+    if unlisted_paths:
+        raise HostFileProblem(f"{min(unlisted_paths)} is in secrets but not in files", "List it in both")
+    return directories, files, [Rename(**options) for options in params["renames"]]
 
 
 def settled(params: t.Mapping[str, t.Any], check: bool) -> Result:
+    """Applies the options `directories`, `files` and `renames`, and returns the changes. `check` only reports them."""
     directories, files, renames = wanted_files(params)
     differences = ensure_files(directories, files, check, renames)
     paths = list(dict.fromkeys(difference.path for difference in differences))
     return {"changed": bool(paths), "changed_paths": paths, "diff": [diff_of(difference) for difference in differences]}
 
 
-def _access(one: t.Mapping[str, t.Any]) -> Access:
-    if not re.fullmatch("0?[0-7]{3}", one["mode"]):
+def _parse_access(options: t.Mapping[str, t.Any]) -> Access:
+    """Returns the owner, group and mode in a path's options. Raises HostFileProblem for an invalid mode."""
+    if not re.fullmatch("0?[0-7]{3}", options["mode"]):
         raise HostFileProblem(
-            f"{one['path']}: the mode {one['mode']} is not a three-digit octal number", "Use a mode such as 0644"
+            f"{options['path']}: the mode {options['mode']} is not a three-digit octal number",
+            "Use a mode such as 0644",
         )
-    return Access(one["owner"], one["group"], int(one["mode"], 8))
+    return Access(options["owner"], options["group"], int(options["mode"], 8))
 
 
-def _file(one: t.Mapping[str, t.Any], secrets: t.Mapping[str, str]) -> File:
-    path = one["path"]
-    given = {"content": one["content"], "program": one["program"], "secret": secrets.get(path)}
-    found = [kind for kind, content in given.items() if content is not None]
-    if len(found) != 1:
-        seen = f"both {' and '.join(found)}" if found else "neither content nor secret"
-        raise HostFileProblem(f"{path} has {seen}", "Set exactly one")
-    kind, content = found[0], str(given[found[0]])
+def _parse_file(options: t.Mapping[str, t.Any], secrets: t.Mapping[str, str]) -> File:
+    """Parses an entry of the option `files`. Raises HostFileProblem unless it has exactly one source of content."""
+    path = options["path"]
+    sources = {"content": options["content"], "program": options["program"], "secret": secrets.get(path)}
+    kinds = [kind for kind, content in sources.items() if content is not None]
+    if not kinds:
+        raise HostFileProblem(f"{path} has neither content nor secret", "Set exactly one")
+    if len(kinds) > 1:
+        raise HostFileProblem(f"{path} has both {' and '.join(kinds)}", "Set exactly one")
+    kind = kinds[0]
+    content = str(sources[kind])
     if kind == "program":
-        return File(path, base64.b64decode(content), _access(one), kind)
-    return File(path, content.encode("utf-8"), _access(one), "" if kind == "content" else kind)
+        return File(path, base64.b64decode(content), _parse_access(options), kind)
+    if kind == "secret":
+        return File(path, content.encode("utf-8"), _parse_access(options), kind)
+    return File(path, content.encode("utf-8"), _parse_access(options), "")
 
 
 def diff_of(difference: Difference) -> Result:
-    before, after = ("" if text is None else text for text in (difference.before, difference.after))
-    line = "" if difference.is_content else "\n"
-    headers = {"before_header": difference.path, "after_header": difference.path}
-    return {**headers, "before": before and before + line, "after": after and after + line}
+    """Returns a difference in Ansible's diff format."""
+    # File contents have their own line endings.
+    ending = "" if difference.is_content else "\n"
+
+    def side(text: str | None) -> str:
+        if not text:
+            return ""
+        return text + ending
+
+    return {
+        "before_header": difference.path,
+        "after_header": difference.path,
+        "before": side(difference.before),
+        "after": side(difference.after),
+    }

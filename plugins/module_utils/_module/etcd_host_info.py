@@ -126,90 +126,134 @@ def main() -> None:
 
 
 def describe_host(params: t.Mapping[str, t.Any], run: Runner) -> Result:
-    """Returns the state of the host."""
-    began, service = time.time(), _service(params, run)
+    """Returns the state of the host's etcd service, data directory, files, certificates and scheduled jobs."""
+    began = time.time()
+    service = _find_etcd_service(params, run)
     if params["evidence"] and params["settings_file"]:
-        params = {**params, "settings_file": _settings_in_use(params["settings_file"], service)}
+        params = {**params, "settings_file": _settings_file_in_use(params["settings_file"], service)}
     # The environment of another tool's process says nothing about the role's settings.
-    pid = 0 if params["supervisor"] else service.pid
-    launch = running_launch(pid) if pid else None
+    managed_pid = 0 if params["supervisor"] else service.pid
+    launch = running_launch(managed_pid) if managed_pid else None
     # A unit that has started a container may have no process of its own.
     is_running = bool(service.pid) or (bool(params["supervisor"]) and is_in_use(params["data_dir"]))
-    first_start = read_environment_file(params["first_start_file"]) if params["first_start_file"] else {}
+    first_start = _read_variables(params["first_start_file"])
     # The version that a restart would start, which may differ from the running one.
     release = binary_version(run, params["program"])
-    bundles = [certificates_only(read_text(path)) for path in params["trust_files"]]
-    marks = {TRUST_MARK: bundle_digest(bundles)} if bundles else {}
-    wanted = {**environment_of(params["settings"], release), **params["environment"], **marks}
+    trust = _trust_data(params["trust_files"])
+    desired_environment = {**environment_of(params["settings"], release), **params["environment"]}
+    if trust:
+        desired_environment[TRUST_MARK] = trust["mark"]
+    wal_dir = params["wal_dir"] or ""
     return {
         "changed": False,
         "host": {
             "name": params["name"],
             "peer_urls": params["peer_urls"],
             "client_urls": params["client_urls"],
-            "data_dir": _data_dir(params["data_dir"], params["wal_dir"] or "", is_running=is_running),
+            "data_dir": _describe_data_dir(params["data_dir"], wal_dir, is_running=is_running),
             "running": is_running,
-            "outdated": outdated(pid, wanted) if pid else [],
-            "changes": _changes(params, launch, release),
-            "first_start": _first_start(first_start),
+            "outdated": outdated(managed_pid, desired_environment) if managed_pid else [],
+            "changes": _setting_changes(params, launch, release),
+            "first_start": _first_start_data(first_start),
             "past": _prior_config(params, launch),
             "release": release or None,
-            "raft_files": _raft_files(params) if params["raft_files"] else None,
+            "raft_files": _raft_files_data(params) if params["raft_files"] else None,
         },
-        "history": _history(params) if params["history_file"] else None,
-        "service": {
-            "known": service.is_known,
-            "masked": service.is_masked,
-            "enabled": service.is_enabled,
-            "state": service.state,
-            "need_daemon_reload": service.needs_reload,
-            "unchanged_since_start": bool(pid) and _is_unchanged(params, service),
-            "sandboxing": can_sandbox(),
-            "marks": marker_variables(pid) if pid else {},
-            **_dependents(params, run),
-            **_hardening(params),
-        },
-        "disks": find_disks(params["data_dir"], params["wal_dir"] or ""),
-        "trust": {"bundles": bundles, "mark": marks[TRUST_MARK]} if bundles else None,
-        "system": {
-            "user": bool(params["system_user"]) and has_user(params["system_user"]),
-            "group": bool(params["system_group"]) and has_group(params["system_group"]),
-            "not_held": packages_not_held(run, params["packages"]),
-            "python": sys.executable,
-        },
+        "history": _history_data(params) if params["history_file"] else None,
+        "service": _service_data(params, run, service, managed_pid),
+        "disks": find_disks(params["data_dir"], wal_dir),
+        "trust": trust,
+        "system": _system_data(params, run),
         "version": release or None,
         "time": time.time(),
-        "set_aside": set_aside(params["data_dir"], params["wal_dir"] or ""),
+        "set_aside": set_aside(params["data_dir"], wal_dir),
+        **_files_data(params),
+        **_jobs_data(params, run),
+        "expiring": _expiring_certificates(params),
+        "evidence": _diagnostic_evidence(params, run, service, launch, release, began) if params["evidence"] else None,
+    }
+
+
+def _trust_data(ca_files: t.Sequence[str]) -> Result | None:
+    """Returns the certificates in the CA files and their digest, or None if no file is listed."""
+    if not ca_files:
+        return None
+    bundles = [certificates_only(read_text(path)) for path in ca_files]
+    return {"bundles": bundles, "mark": bundle_digest(bundles)}
+
+
+def _service_data(params: t.Mapping[str, t.Any], run: Runner, service: Service, managed_pid: int) -> Result:
+    """Returns the state of etcd's service. `managed_pid` is 0 if etcd is stopped, or managed by another tool."""
+    return {
+        "known": service.is_known,
+        "masked": service.is_masked,
+        "enabled": service.is_enabled,
+        "state": service.state,
+        "need_daemon_reload": service.needs_reload,
+        "unchanged_since_start": bool(managed_pid) and _is_unchanged_since_start(params, service),
+        "sandboxing": can_sandbox(),
+        "marks": marker_variables(managed_pid) if managed_pid else {},
+        **_dependents_data(params, run),
+        **_hardening_data(params),
+    }
+
+
+def _system_data(params: t.Mapping[str, t.Any], run: Runner) -> Result:
+    """Returns whether etcd's user and group exist, the packages that are not on hold, and the path of Python."""
+    return {
+        "user": bool(params["system_user"]) and has_user(params["system_user"]),
+        "group": bool(params["system_group"]) and has_group(params["system_group"]),
+        "not_held": packages_not_held(run, params["packages"]),
+        "python": sys.executable,
+    }
+
+
+def _files_data(params: t.Mapping[str, t.Any]) -> Result:
+    """Returns the checksums, permissions, contents and certificate states of the requested paths."""
+    return {
         "files": {path: checksum(path) for path in params["files"]},
         "access": {
             **{path: access_of(path, follow=False) for path in params["files"]},
             **{path: access_of(path, follow=True) for path in params["directories"]},
         },
         "contents": {path: text_of(path) for path in params["read"]},
-        "certificates": [_certificate(wanted) for wanted in params["certificates"]],
-        "backups": _backup_job(run, params["backup_timer"], params["backup_dir"]) if params["backup_timer"] else None,
-        "jobs": {job["name"]: _named_job(run, job["timer"], job["directory"]) for job in params["jobs"]},
-        "expiring": [one for path in params["expiry_files"] for one in _expiring(params, path)],
-        "evidence": _evidence(params, run, service, launch, release, began) if params["evidence"] else None,
+        "certificates": [_certificate_data(options) for options in params["certificates"]],
     }
 
 
-def _settings_in_use(path: str, service: Service) -> str:
-    """The unit may read the file from another directory than that of the inventory."""
-    files = (line.rpartition(" (")[0] for line in service.shown("EnvironmentFiles").splitlines())
-    return next((one for one in files if os.path.basename(one) == os.path.basename(path)), path)
+def _jobs_data(params: t.Mapping[str, t.Any], run: Runner) -> Result:
+    """Returns the status of the scheduled backup and of the other scheduled jobs."""
+    backups = None
+    if params["backup_timer"]:
+        backups = _backup_job_status(run, params["backup_timer"], params["backup_dir"])
+    jobs = {job["name"]: _job_status_with_unit(run, job["timer"], job["directory"]) for job in params["jobs"]}
+    return {"backups": backups, "jobs": jobs}
 
 
-def _evidence(
+def _settings_file_in_use(path: str, service: Service) -> str:
+    """Returns the unit's environment file that has the same file name as `path`, or else `path`."""
+    # The unit may read the file from another directory than that of the inventory.
+    for line in service.shown("EnvironmentFiles").splitlines():
+        # systemd appends " (ignore_errors=...)" to each path.
+        environment_file = line.rpartition(" (")[0]
+        if os.path.basename(environment_file) == os.path.basename(path):
+            return environment_file
+    return path
+
+
+def _diagnostic_evidence(
     params: t.Mapping[str, t.Any], run: Runner, service: Service, launch: Launch | None, release: str, began: float
 ) -> Result:
+    """Returns the host's evidence for a diagnosis. `release` is empty if the etcd binary reports no version."""
     # Only a diagnosis needs it.
     from .._operations.evidence.collect import Subject, collect_evidence  # pylint: disable=import-outside-toplevel
 
     current = _current_settings(params, launch)
     settings = {} if CONFIG_FILE in current else current
-    failing = "" if release else params["program"]
-    subject = Subject(service, params["data_dir"], params["wal_dir"] or "", settings, params["peer_urls"], failing)
+    failing_program = "" if release else params["program"]
+    subject = Subject(
+        service, params["data_dir"], params["wal_dir"] or "", settings, params["peer_urls"], failing_program
+    )
     return dict(collect_evidence(run, params["evidence"], subject, began))
 
 
@@ -217,24 +261,33 @@ def _unit_file(params: t.Mapping[str, t.Any]) -> str:
     return f"/etc/systemd/system/{params['service']}.service"
 
 
-def _hardening(params: t.Mapping[str, t.Any]) -> Result:
-    text = read_text(_unit_file(params))
-    return {"hardening": hardening_of(text)} if text else {}
+def _hardening_data(params: t.Mapping[str, t.Any]) -> Result:
+    """Returns the field `hardening`: the directives with which the unit restricts etcd. Empty without a unit file."""
+    unit_text = read_text(_unit_file(params))
+    if not unit_text:
+        return {}
+    return {"hardening": hardening_of(unit_text)}
 
 
-def _history(params: t.Mapping[str, t.Any]) -> Result:
-    found = read_history(params["history_file"], _unit_file(params), params["data_dir"], params["wal_dir"] or "")
+def _history_data(params: t.Mapping[str, t.Any]) -> Result:
+    """Returns the host's recorded history, with the revision and the voting state from its data directory."""
+    history = read_history(params["history_file"], _unit_file(params), params["data_dir"], params["wal_dir"] or "")
     database = read_database(params["data_dir"])
-    votes = read_votes(params["data_dir"], params["wal_dir"] or "", database.lost_votes if database else ())
+    lost_in_database = database.lost_votes if database else ()
+    votes = read_votes(params["data_dir"], params["wal_dir"] or "", lost_in_database)
+    snapshot_voters = None
+    if votes.snapshot_voters is not None:
+        snapshot_voters = list(map(hex_id, votes.snapshot_voters))
     return {
-        **found,
+        **history,
         "revision": database.revision if database else None,
         "lost_votes": list(map(hex_id, votes.lost)),
-        "snapshot_voters": None if votes.snapshot_voters is None else list(map(hex_id, votes.snapshot_voters)),
+        "snapshot_voters": snapshot_voters,
     }
 
 
-def _service(params: t.Mapping[str, t.Any], run: Runner) -> Service:
+def _find_etcd_service(params: t.Mapping[str, t.Any], run: Runner) -> Service:
+    """Returns the state of etcd's systemd unit or static pod, or of a process that has neither."""
     supervisor = params["supervisor"] or {"kind": SYSTEMD, "name": params["service"]}
     if supervisor["kind"] == NONE:
         return Service(state=_RUNNING if is_in_use(params["data_dir"]) else "inactive")
@@ -246,7 +299,8 @@ def _service(params: t.Mapping[str, t.Any], run: Runner) -> Service:
     return StaticPod(supervisor["name"], params["data_dir"] or "").find()
 
 
-def _is_unchanged(params: t.Mapping[str, t.Any], service: Service) -> bool:
+def _is_unchanged_since_start(params: t.Mapping[str, t.Any], service: Service) -> bool:
+    """Returns whether etcd's binary, settings and TLS files are known to be unchanged since it started."""
     # Only a running member needs it.
     from .._operations.service import unchanged  # pylint: disable=import-outside-toplevel
 
@@ -257,15 +311,16 @@ def _is_unchanged(params: t.Mapping[str, t.Any], service: Service) -> bool:
         settings_file=params["settings_file"],
         first_start_file=params["first_start_file"],
         certificates=[
-            *(one["path"] for one in params["certificates"]),
+            *(certificate["path"] for certificate in params["certificates"]),
             *filter(os.path.exists, params["expiry_files"]),
         ],
-        keys=[one["key"] for one in params["certificates"] if one["key"]],
+        keys=[certificate["key"] for certificate in params["certificates"] if certificate["key"]],
     )
     return unchanged.is_unchanged_since_start(service, trial)
 
 
-def _dependents(params: t.Mapping[str, t.Any], run: Runner) -> Result:
+def _dependents_data(params: t.Mapping[str, t.Any], run: Runner) -> Result:
+    """Returns the result fields for the units that stop with etcd: the active ones, and those recorded at a stop."""
     supervisor = params["supervisor"] or {"kind": SYSTEMD, "name": params["service"]}
     if supervisor["kind"] != SYSTEMD:
         return {"dependents": [], "dependents_recorded": False}
@@ -277,67 +332,90 @@ def _dependents(params: t.Mapping[str, t.Any], run: Runner) -> Result:
 
 
 def _file_settings(params: t.Mapping[str, t.Any]) -> Settings:
-    variables = read_environment_file(params["settings_file"]) if params["settings_file"] else {}
-    return process_settings((), variables)
+    """Returns the etcd settings in the environment file `settings_file`."""
+    return process_settings((), _read_variables(params["settings_file"]))
+
+
+def _read_variables(environment_file: str | None) -> t.Mapping[str, str]:
+    if not environment_file:
+        return {}
+    return read_environment_file(environment_file)
 
 
 def _current_settings(params: t.Mapping[str, t.Any], launch: Launch | None) -> Settings:
-    """Those of the process, or else those with which it would start."""
-    return process_settings(launch.arguments, launch.environment) if launch else _file_settings(params)
+    """Returns the settings of the running etcd process, or else those with which it would start."""
+    if launch:
+        return process_settings(launch.arguments, launch.environment)
+    return _file_settings(params)
 
 
 def _replaced_settings(params: t.Mapping[str, t.Any], launch: Launch | None) -> Settings:
-    """What discovery has found for another tool's unit; empty once the role's unit has started the process."""
-    is_own = launch is not None and "QUORUM_ETCD_UNIT" in launch.environment
-    return {} if is_own else dict(params["replaced_settings"])
+    """Returns the discovered settings of another tool's unit; empty once the role's unit has started the process."""
+    if launch is not None and "QUORUM_ETCD_UNIT" in launch.environment:
+        return {}
+    return dict(params["replaced_settings"])
 
 
-def _changes(params: t.Mapping[str, t.Any], launch: Launch | None, release: str) -> Result:
-    old = _replaced_settings(params, launch) or _current_settings(params, launch)
-    return changed_settings(old, settings_for(params["settings"], release)) if old and params["settings"] else {}
+def _setting_changes(params: t.Mapping[str, t.Any], launch: Launch | None, release: str) -> Result:
+    """Returns the old and new value of each flag that the option `settings` changes; empty if a side is unknown."""
+    old_settings = _replaced_settings(params, launch) or _current_settings(params, launch)
+    if not old_settings or not params["settings"]:
+        return {}
+    return changed_settings(old_settings, settings_for(params["settings"], release))
 
 
-def _certificate(one: t.Mapping[str, t.Any]) -> Result:
-    wanted = CertificateSpec(
-        names=tuple(one["names"]),
-        renew_before_days=one["renew_before_days"],
-        key=one["key"] or "",
-        key_type=one["key_type"] or "",
-        ca=one["ca"] or one["authority"] or "",
-        given=one["given"] or "",
-        given_key=one["given_key"] or "",
+def _certificate_data(options: t.Mapping[str, t.Any]) -> Result:
+    """Returns why a certificate needs renewal, if it does, and whether it is still usable."""
+    spec = CertificateSpec(
+        names=tuple(options["names"]),
+        renew_before_days=options["renew_before_days"],
+        key=options["key"] or "",
+        key_type=options["key_type"] or "",
+        ca=options["ca"] or options["authority"] or "",
+        given=options["given"] or "",
+        given_key=options["given_key"] or "",
     )
     now = time.time()
-    due = certificate_due(one["path"], wanted, now)
+    renewal_reason = certificate_due(options["path"], spec, now)
     return {
-        "path": one["path"],
-        "due": due or None,
-        "given": one["given"],
-        "usable": is_usable(one["path"], wanted.key, now),
+        "path": options["path"],
+        "due": renewal_reason or None,
+        "given": options["given"],
+        "usable": is_usable(options["path"], spec.key, now),
     }
 
 
-def _expiring(params: t.Mapping[str, t.Any], path: str) -> list[Result]:
-    return [
-        {"path": path, "ca": one.is_ca, "common_name": one.common_name, "days": one.days}
-        for one in expiring(params["name"], path, params["expires_within_days"], time.time())
-    ]
+def _expiring_certificates(params: t.Mapping[str, t.Any]) -> list[Result]:
+    """Returns an entry for each certificate in `expiry_files` that expires within `expires_within_days`."""
+    entries = []
+    for path in params["expiry_files"]:
+        certificates = expiring(params["name"], path, params["expires_within_days"], time.time())
+        entries += [
+            {"path": path, "ca": certificate.is_ca, "common_name": certificate.common_name, "days": certificate.days}
+            for certificate in certificates
+        ]
+    return entries
 
 
-def _backup_job(run: Runner, timer: str, directory: str) -> Result | None:
-    found = _job(run, timer, directory)
+def _backup_job_status(run: Runner, timer: str, directory: str) -> Result | None:
+    """Returns the status and settings of the scheduled backup, or None if its timer file does not exist."""
+    status = _job_status(run, timer, directory)
     settings = backup_settings(timer)
-    if found and settings:
-        found["settings"] = settings
-    return found
+    if status and settings:
+        status["settings"] = settings
+    return status
 
 
-def _named_job(run: Runner, timer: str, directory: str) -> Result | None:
-    found = _job(run, timer, directory)
-    return found and {**found, "unit": os.path.basename(timer).rpartition(".")[0]}
+def _job_status_with_unit(run: Runner, timer: str, directory: str) -> Result | None:
+    """Returns the status and unit name of a scheduled job, or None if its timer file does not exist."""
+    status = _job_status(run, timer, directory)
+    if not status:
+        return None
+    return {**status, "unit": os.path.basename(timer).rpartition(".")[0]}
 
 
-def _job(run: Runner, timer: str, directory: str) -> Result | None:
+def _job_status(run: Runner, timer: str, directory: str) -> Result | None:
+    """Returns the state of a systemd timer and the result of its last run, or None if its file does not exist."""
     if not os.path.exists(timer):
         return None
     # Only hosts with a timer need it.
@@ -347,9 +425,10 @@ def _job(run: Runner, timer: str, directory: str) -> Result | None:
 
 
 def _prior_config(params: t.Mapping[str, t.Any], launch: Launch | None) -> Result:
-    """Evidence that the host was configured as a member before."""
-    data_dir, wal_dir = _directories(_configured_settings(params, launch))
-    process_data_dir, process_wal_dir = _directories(settings_without_file(launch) if launch else {})
+    """Returns the files and directories which show that the host was configured as a member before."""
+    data_dir, wal_dir = _data_and_wal_dirs(_configured_settings(params, launch))
+    running_settings = settings_without_file(launch) if launch else {}
+    process_data_dir, process_wal_dir = _data_and_wal_dirs(running_settings)
     return {
         "files": [path for path in params["member_files"] if os.path.exists(path)],
         "data_dir": data_dir or None,
@@ -363,15 +442,18 @@ def _prior_config(params: t.Mapping[str, t.Any], launch: Launch | None) -> Resul
 
 
 def _configured_settings(params: t.Mapping[str, t.Any], launch: Launch | None) -> Settings:
-    """Another tool may have a file at the path of the role's, whose values its unit overrides or ignores."""
+    """Returns the settings in `settings_file`, or those of another tool's unit for the same data directory."""
     in_file = _file_settings(params)
     replaced = _replaced_settings(params, launch)
     is_same_member = replaced.get("data-dir") == os.path.normpath(params["data_dir"])
-    return replaced if in_file and is_same_member else in_file
+    if in_file and is_same_member:
+        # Another tool may have a file at the path of the role's, whose values its unit overrides or ignores.
+        return replaced
+    return in_file
 
 
-def _directories(settings: Settings) -> tuple[str, str]:
-    """The data directory and the WAL directory; empty if unknown."""
+def _data_and_wal_dirs(settings: Settings) -> tuple[str, str]:
+    """Returns the data directory and the WAL directory in etcd's settings; each is empty if unknown."""
     data_dir = settings.get("data-dir", "")
     wal_dir = settings.get("wal-dir", "")
     if not (data_dir or wal_dir):
@@ -379,46 +461,59 @@ def _directories(settings: Settings) -> tuple[str, str]:
     return data_dir and os.path.normpath(data_dir), wal_directory(data_dir, wal_dir)
 
 
-def _data_dir(path: str, wal_dir: str, is_running: bool) -> Result:
-    found = inspect_data_dir(path, wal_dir)
+def _describe_data_dir(path: str, wal_dir: str, is_running: bool) -> Result:
+    """Returns the state and IDs of a data directory, and for a stopped member the versions in its database."""
+    directory = inspect_data_dir(path, wal_dir)
     # A running member reports its versions through the API, which is cheaper.
-    content = None if is_running or found.state != DATA else read_database(path)
+    database = None
+    if not is_running and directory.state == DATA:
+        database = read_database(path)
     return {
         "path": os.path.normpath(path),
         "wal_dir": wal_directory(path, wal_dir),
-        "state": found.state,
-        "member_id": hex_id(found.member_id) if found.member_id else None,
-        "cluster_id": hex_id(found.cluster_id) if found.cluster_id else None,
-        "storage_version": content.storage_version if content else None,
-        "cluster_version": content.cluster_version if content else None,
-        "reason": found.reason or None,
+        "state": directory.state,
+        "member_id": hex_id(directory.member_id) if directory.member_id else None,
+        "cluster_id": hex_id(directory.cluster_id) if directory.cluster_id else None,
+        "storage_version": database.storage_version if database else None,
+        "cluster_version": database.cluster_version if database else None,
+        "reason": directory.reason or None,
     }
 
 
-def _raft_files(params: t.Mapping[str, t.Any]) -> Result:
+def _raft_files_data(params: t.Mapping[str, t.Any]) -> Result:
+    """Returns what an upgrade must know from the Raft files and the database. `reason` says why a read has failed."""
     # Only an upgrade needs it.
     from .._operations.data.raft_files import examine_raft_files  # pylint: disable=import-outside-toplevel
 
-    found = examine_raft_files(params["data_dir"], params["wal_dir"] or "")
-    content = read_database(params["data_dir"])
-    return {
-        "snapshot_index": found.snapshot_index,
-        "last_v2_request_index": found.last_v2_request_index,
-        "last_v2_read_index": found.last_v2_read_index,
-        "v2_keys": list(found.v2_keys),
-        "last_index": found.last_index,
-        "last_change_index": found.last_change_index,
-        "stored_index": (content.consistent_index if content else None) or 0,
-        "removed": [hex_id(number) for number in (content.removed if content else None) or ()],
+    raft_files = examine_raft_files(params["data_dir"], params["wal_dir"] or "")
+    database = read_database(params["data_dir"])
+    if database:
+        stored_index = database.consistent_index or 0
+        removed_ids = database.removed or ()
+        problem = raft_files.reason or None
+    else:
+        stored_index = 0
+        removed_ids = ()
         # Without the database the removed members are unknown, and an upgrade needs them.
-        "reason": found.reason or (None if content else "the database cannot be read"),
+        problem = raft_files.reason or "the database cannot be read"
+    return {
+        "snapshot_index": raft_files.snapshot_index,
+        "last_v2_request_index": raft_files.last_v2_request_index,
+        "last_v2_read_index": raft_files.last_v2_read_index,
+        "v2_keys": list(raft_files.v2_keys),
+        "last_index": raft_files.last_index,
+        "last_change_index": raft_files.last_change_index,
+        "stored_index": stored_index,
+        "removed": [hex_id(member_id) for member_id in removed_ids],
+        "reason": problem,
     }
 
 
-def _first_start(first_start: t.Mapping[str, str]) -> Result | None:
-    if "ETCD_INITIAL_CLUSTER" not in first_start:
+def _first_start_data(variables: t.Mapping[str, str]) -> Result | None:
+    """Returns the initial cluster settings in etcd's environment variables, or None if they have none."""
+    if "ETCD_INITIAL_CLUSTER" not in variables:
         return None
     return {
-        "initial_cluster": first_start["ETCD_INITIAL_CLUSTER"],
-        "state": first_start.get("ETCD_INITIAL_CLUSTER_STATE", ""),
+        "initial_cluster": variables["ETCD_INITIAL_CLUSTER"],
+        "state": variables.get("ETCD_INITIAL_CLUSTER_STATE", ""),
     }

@@ -56,47 +56,47 @@ def main() -> None:
 
 
 def ensure_lease(module: AnsibleModule) -> None:
-    """Exits with the lease holder, or fails if another run holds the lease."""
+    """Takes, renews or releases the host's run lease, and exits the module. Fails if another run holds the lease."""
     params = module.params
-    holders: list[Holder] = []
+    previous_holders: list[Holder] = []
 
-    def decide(found: Lease | None, now: Instant) -> Decision:
-        if found:
-            holders.append(found.holder)
-        return _decided(params, holder_from_dict(params["holder"]), found, now)
+    def decide(current: Lease | None, now: Instant) -> Decision:
+        if current:
+            previous_holders.append(current.holder)
+        return _decide_lease(params, holder_from_dict(params["holder"]), current, now)
 
-    flushed: dict[str, str] = {}
+    flush_result: dict[str, str] = {}
     try:
-        _check(params)
+        _validate_options(params)
         if params["flush"] and not module.check_mode:
-            flushed = _flush(module)
+            flush_result = _flush_paths(module)
         decision = change(params["directory"], params["name"], decide, module.check_mode)
     except LeaseProblem as problem:
         module.fail_json(msg=f"{problem}.")
     if isinstance(decision, Refusal) and params["state"] == "absent":
         # There is nothing to release, and a failed cleanup would hide the result of the run.
         module.warn(warning_text(decision))
-        module.exit_json(changed=False, holder=None, **flushed)
+        module.exit_json(changed=False, holder=None, **flush_result)
     elif isinstance(decision, Refusal):
         module.fail_json(
             msg=f"Refused ({decision.code}): {decision.message}. {in_context(decision.next_step)}",
             refusal=_refusal_data(decision),
-            holder=holder_to_dict(holders[0]) if holders else None,
+            holder=holder_to_dict(previous_holders[0]) if previous_holders else None,
         )
     elif decision is None or decision.is_released:
-        module.exit_json(changed=False, holder=None, **flushed)
+        module.exit_json(changed=False, holder=None, **flush_result)
     else:
         module.exit_json(
             changed=False,
             holder=holder_to_dict(decision.holder),
             directory=params["directory"],
-            previous_run=holders[0].run_id if holders else "",
-            **flushed,
+            previous_run=previous_holders[0].run_id if previous_holders else "",
+            **flush_result,
         )
 
 
-def _flush(module: AnsibleModule) -> dict[str, str]:
-    """Returns a failure as a field of the result, so that a failed disk cannot keep the lease held."""
+def _flush_paths(module: AnsibleModule) -> dict[str, str]:
+    """Flushes the paths in the option `flush` to disk. Returns `flush_error` after a failure, and otherwise nothing."""
     try:
         flush(*module.params["flush"]["paths"])
         for directory in module.params["flush"]["trees"]:
@@ -106,12 +106,16 @@ def _flush(module: AnsibleModule) -> dict[str, str]:
             f"Cannot write {error.filename} to disk: {error.strerror}. The changes on this host may not survive a "
             "power loss. Check the kernel log and the disk."
         )
+        # Not raised, so that a failed disk cannot keep the lease held.
         return {"flush_error": f"{error.filename}: {error.strerror}"}
     return {}
 
 
 def _refusal_data(refusal: Refusal) -> dict[str, t.Any]:
-    """The same format as in `report`. Importing that would load half of the core before each move."""
+    """Returns a refusal as the result field `refusal`.
+
+    This repeats the format of `_core/output/report.py`, whose import would load half of the core before each move.
+    """
     return {
         "code": refusal.code,
         "message": refusal.message,
@@ -120,15 +124,16 @@ def _refusal_data(refusal: Refusal) -> dict[str, t.Any]:
     }
 
 
-def _decided(params: t.Mapping[str, t.Any], wanted: Holder, found: Lease | None, now: Instant) -> Decision:
+def _decide_lease(params: t.Mapping[str, t.Any], holder: Holder, current: Lease | None, now: Instant) -> Decision:
+    """Returns the lease after `holder` has released, renewed or taken it, as `state` requests, or a refusal."""
     if params["state"] == "absent":
-        return run_lease.release(found, wanted)
+        return run_lease.release(current, holder)
     if params["state"] == "renewed":
-        return run_lease.renew(found, wanted, params["ttl"], now)
-    return run_lease.take(found, wanted, params["ttl"], now, params["dead_run"])
+        return run_lease.renew(current, holder, params["ttl"], now)
+    return run_lease.take(current, holder, params["ttl"], now, params["dead_run"])
 
 
-def _check(params: t.Mapping[str, t.Any]) -> None:
+def _validate_options(params: t.Mapping[str, t.Any]) -> None:
     if not re.fullmatch(r"[A-Za-z0-9_@:][A-Za-z0-9_@:.\\-]*", params["name"]):
         raise LeaseProblem(
             f"{params['name']!r} is not a valid unit name. Use the name of the systemd unit, such as etcd"

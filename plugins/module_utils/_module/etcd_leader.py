@@ -21,28 +21,31 @@ from .results import Result
 
 
 def move_leadership(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Transfers leadership as requested. Raises Refused, ApplyFailed, EtcdError, InvalidEndpoint."""
+    """Transfers leadership to the member in the option `member`, or away from that in `away_from`.
+
+    Raises Refused, ApplyFailed, EtcdError, InvalidEndpoint.
+    """
     state = LEADER if params["member"] is not None else FOLLOWER
-    text = params["member"] or params["away_from"]
-    if not text:
+    name_or_id = params["member"] or params["away_from"]
+    if not name_or_id:
         raise Refused(
             Refusal(
                 codes.AMBIGUOUS_IDENTITY, "the member name is empty", "Set member or away_from to a member name or ID."
             )
         )
     with EndpointPool(connection_of(params)) as pool:
-        goal = Goal(state, _identity(pool, text))
+        goal = Goal(state, _resolve_identity(pool, name_or_id))
         timeout = params["wait_timeout"]
         outcome = apply(pool, goal, wait_timeout=timeout, stall_timeout=timeout, check_mode=check_mode)
     return outcome_data(outcome, check_mode)
 
 
-def _identity(pool: EndpointPool, text: str) -> Identity:
-    """Matches a member name first, and otherwise a member ID if the text is a valid one."""
+def _resolve_identity(pool: EndpointPool, name_or_id: str) -> Identity:
+    """Interprets text as a member ID if it is a valid ID and no member has that name, and otherwise as a name."""
     try:
-        readings = parse_member_id(text)
+        possible_ids = parse_member_id(name_or_id)
     except InvalidMemberIDError:
-        return Identity(name=text)
-    if any(member.name == text for member in observe(pool).members):
-        return Identity(name=text)
-    return Identity(member_ids=readings)
+        return Identity(name=name_or_id)
+    if any(member.name == name_or_id for member in observe(pool).members):
+        return Identity(name=name_or_id)
+    return Identity(member_ids=possible_ids)

@@ -21,7 +21,7 @@ from .results import Result
 
 
 def ensure_member(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Ensures the requested state. Raises Refused, ApplyFailed, EtcdError, InvalidEndpoint."""
+    """Adds, promotes, updates or removes a member. Raises Refused, ApplyFailed, EtcdError, InvalidEndpoint."""
     goal = goal_of(params, check_mode)
     with EndpointPool(connection_of(params)) as pool:
         outcome = apply(
@@ -31,8 +31,8 @@ def ensure_member(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
             stall_timeout=params["stall_timeout"],
             check_mode=check_mode,
         )
-    joining = joining_data(outcome.after, outcome.target, goal.identity.name)
-    return {**outcome_data(outcome, check_mode), **joining}
+    join_settings = joining_data(outcome.after, outcome.target, goal.identity.name)
+    return {**outcome_data(outcome, check_mode), **join_settings}
 
 
 def goal_of(params: t.Mapping[str, t.Any], check_mode: bool) -> Goal:
@@ -53,7 +53,10 @@ def goal_of(params: t.Mapping[str, t.Any], check_mode: bool) -> Goal:
 
 
 def _masking_check(params: t.Mapping[str, t.Any], identity: Identity) -> MemberCheck | None:
-    """Returns the check that Ansible masks no password in the settings that a registration returns."""
+    """Returns a check that a new member's join settings contain no password, which Ansible would mask in the result.
+
+    Returns None unless the state is `present` and the task has a password.
+    """
     passwords = [params[name] for name in ("password", "previous_password") if params.get(name)]
     if params["state"] != PRESENT or not passwords:
         return None

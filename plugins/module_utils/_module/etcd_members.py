@@ -32,14 +32,14 @@ class InventoryError(Exception):
     """The options are invalid or the cluster cannot be queried. The message is for the user."""
 
 
-def connection_options(given: t.Mapping[str, t.Any]) -> Result:
+def connection_options(options: t.Mapping[str, t.Any]) -> Result:
     """Validates the connection options as a module does, with environment fallbacks. Raises InventoryError."""
-    parameters = {name: value for name, value in given.items() if value is not None}
-    checked = ArgumentSpecValidator(CONNECTION, required_together=CONNECTION_TOGETHER).validate(parameters)
-    problem = "; ".join(checked.error_messages) or out_of_range(checked.validated_parameters)
+    parameters = {name: value for name, value in options.items() if value is not None}
+    validation = ArgumentSpecValidator(CONNECTION, required_together=CONNECTION_TOGETHER).validate(parameters)
+    problem = "; ".join(validation.error_messages) or out_of_range(validation.validated_parameters)
     if problem:
         raise InventoryError(problem)
-    return checked.validated_parameters
+    return validation.validated_parameters
 
 
 def describe_members(connection: Result) -> Result:
@@ -51,5 +51,5 @@ def describe_members(connection: Result) -> Result:
 
 
 def inventory_warnings(cluster: Result) -> list[str]:
-    """The reasons why the member list or the member names may be wrong."""
+    """Returns the reasons why the member list or the member names may be wrong."""
     return [concern["message"] for concern in cluster["concerns"] if concern["code"] in _WARNING_CODES]

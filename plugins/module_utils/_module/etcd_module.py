@@ -18,6 +18,8 @@ VERBATIM = {"context": {"form": "verbatim"}}
 EXACT = {"context": {"form": "exact", "keep_empty": True}}
 # In the specification of an option, this makes Ansible warn when the option is used.
 DEPRECATED = {"removed_in_version": "10.0.0", "removed_from_collection": "quorum.etcd"}
+# A float represents every integer below this exactly.
+_EXACT_FLOAT_LIMIT = 1e15
 
 
 class EtcdModule(AnsibleModule):  # type: ignore[misc]
@@ -26,11 +28,12 @@ class EtcdModule(AnsibleModule):  # type: ignore[misc]
 
     def __init__(self, **arguments: t.Any) -> None:
         super().__init__(**arguments)
-        # Fail only now, when the module is initialised.
+        # Fail only now, when the module is initialized.
         if self._problem:
             self.fail_json(self._problem)
 
     def _load_params(self) -> None:
+        """Loads the options in canonical form. Keeps an invalid option's message in `_problem`, to fail later."""
         super()._load_params()
         if os.environ.get("ETCDCTL_PASSWORD") and ":" in os.environ.get("ETCDCTL_USER", ""):
             # The whole value is the user name, but it may have been meant as user:password.
@@ -53,13 +56,18 @@ class EtcdModule(AnsibleModule):  # type: ignore[misc]
             self.params = {key: value for key, value in self.params.items() if key.startswith("_ansible_")}
 
     def fail_json(self, msg: str, **result: t.Any) -> t.Any:
+        """Fails the module. If an option could not be converted, that problem replaces the given message and result."""
         if self._problem:
-            msg, result = self._problem, {"changed": False, "done": []}
+            msg = self._problem
+            result = {"changed": False, "done": []}
         super().fail_json(msg=msg, **result)
 
 
 class UnloggedModule(EtcdModule):
-    """Neither logs nor returns its options, which hold file contents. `no_log` would mask those in the result too."""
+    """A module that neither logs nor returns its options, which hold file contents.
+
+    `no_log` would mask those contents in the result too.
+    """
 
     def log(self, msg: str, log_args: t.Any = None) -> None:  # noqa: ARG002
         super().log("Invoked")
@@ -71,22 +79,24 @@ class UnloggedModule(EtcdModule):
         super().fail_json(msg, **result, invocation={})
 
 
-def validated(module: AnsibleModule, spec: dict[str, t.Any], given: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """The options of another module, with their defaults."""
-    result = ArgumentSpecValidator(spec).validate({name: value for name, value in given.items() if value is not None})
+def validated(module: AnsibleModule, spec: dict[str, t.Any], options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
+    """Returns options with the defaults of another module's specification. Fails `module` if they are invalid."""
+    result = ArgumentSpecValidator(spec).validate({name: value for name, value in options.items() if value is not None})
     if result.error_messages:
         module.fail_json(msg=result.error_messages[0])
     return t.cast("dict[str, t.Any]", result.validated_parameters)
 
 
 def is_canonical(option: t.Mapping[str, t.Any], value: object) -> bool:
-    """True only if parse_options would return the value unchanged."""
+    """Returns whether an option's value needs no conversion: true only if parse_options would return it unchanged."""
     form = option.get("context", {}).get("form") or option.get("type")
     if isinstance(value, list):
-        return form == "list" and all(is_canonical({**option, "type": option.get("elements")}, one) for one in value)
+        return form == "list" and all(
+            is_canonical({**option, "type": option.get("elements")}, element) for element in value
+        )
     if not isinstance(value, str):
-        is_typed = form == type(value).__name__ or (form, type(value)) == ("float", int)
-        return is_typed and isinstance(value, (int, float)) and abs(value) < 1e15
+        has_declared_type = form == type(value).__name__ or (form, type(value)) == ("float", int)
+        return has_declared_type and isinstance(value, (int, float)) and abs(value) < _EXACT_FLOAT_LIMIT
     if not value or value != value.strip():
         return False
     if form == "path":
@@ -97,6 +107,7 @@ def is_canonical(option: t.Mapping[str, t.Any], value: object) -> bool:
 
 
 def require_either(module: AnsibleModule, option: str, deprecated: str) -> None:
-    """Fails unless one of the two has a value. `required_one_of` accepts null, and would advertise the old option."""
+    """Fails the module unless an option or its deprecated predecessor has a value."""
+    # `required_one_of` accepts null, and would advertise the old option.
     if module.params[option] is None and module.params[deprecated] is None:
         module.fail_json(msg=f"missing required arguments: {option}")

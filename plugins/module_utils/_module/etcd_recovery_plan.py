@@ -16,7 +16,7 @@ from .._operations.restore.recovery import decide
 from .arguments import connection_of
 from .results import Result
 
-_FIGURES = ("commit_index", "database_term", "last_index", "last_term", "consistent_index", "revision")
+_NUMERIC_FIELDS = ("commit_index", "database_term", "last_index", "last_term", "consistent_index", "revision")
 
 HOSTS: dict[str, dict[str, t.Any]] = {
     "name": {"type": "str", "required": True},
@@ -32,15 +32,12 @@ HOSTS: dict[str, dict[str, t.Any]] = {
 
 def plan_recovery(params: t.Mapping[str, t.Any]) -> Result:
     """Plans how to restore quorum. Raises Refused, EtcdError, InvalidEndpoint."""
-    hosts = [_remains(one) for one in params["hosts"]]
+    hosts = [_remains(host_data) for host_data in params["hosts"]]
     connection = connection_of(params)
     # Includes the members on unreachable hosts, which may still be running.
-    directories = [host.directory for host in hosts]
-    members = [member for one in directories for member in one.members_at_last_index or ()]
-    members += [member for one in directories if one.damaged for member in one.stored_members or ()]
-    known = tuple(url for member in members for url in member.client_urls)
+    recorded_urls = _recorded_client_urls([host.directory for host in hosts])
     consent = Consent(params["survivor"] or "", frozenset(params["accept"]), params["database_only"])
-    with EndpointPool(replace(connection, endpoints=(*connection.endpoints, *known))) as pool:
+    with EndpointPool(replace(connection, endpoints=(*connection.endpoints, *recorded_urls))) as pool:
         recovery, text = decide(pool, hosts, params["unreachable"], consent)
     survivor = recovery.survivor
     return {
@@ -54,38 +51,60 @@ def plan_recovery(params: t.Mapping[str, t.Any]) -> Result:
     }
 
 
-def _remains(found: t.Mapping[str, t.Any]) -> SurvivingData:
+def _recorded_client_urls(directories: t.Sequence[DataDirectory]) -> list[str]:
+    """Returns the client URLs of the members in each Raft log, then of those stored in damaged data directories."""
+    members: list[Member] = []
+    for directory in directories:
+        members += directory.members_at_last_index or ()
+    for directory in directories:
+        if directory.damaged:
+            members += directory.stored_members or ()
+    urls: list[str] = []
+    for member in members:
+        urls += member.client_urls
+    return urls
+
+
+def _remains(host: t.Mapping[str, t.Any]) -> SurvivingData:
     """Parses a host from the results of etcd_host_info and etcd_data_dir_info."""
-    directory = found["directory"]
+    directory = host["directory"]
     return SurvivingData(
-        name=found["name"],
-        is_running=found["running"],
-        is_vacant=found["state"] in ("absent", "empty"),
+        name=host["name"],
+        is_running=host["running"],
+        is_vacant=host["state"] in ("absent", "empty"),
         directory=DataDirectory(
-            cluster_id=_number(directory.get("cluster_id")),
-            member_id=_number(directory.get("member_id")),
-            members=_members(directory.get("members")),
-            members_at_last_index=_members(directory.get("members_at_last_index")),
-            stored_members=_members(directory.get("stored_members")),
+            cluster_id=_parse_hex_id(directory.get("cluster_id")),
+            member_id=_parse_hex_id(directory.get("member_id")),
+            members=_parse_members(directory.get("members")),
+            members_at_last_index=_parse_members(directory.get("members_at_last_index")),
+            stored_members=_parse_members(directory.get("stored_members")),
             storage_version=directory.get("storage_version"),
             database_readable=bool(directory.get("database_readable")),
             torn=directory.get("torn") or "",
             v2_keys=tuple(directory.get("v2_keys") or ()),
             damaged=tuple(directory.get("damaged") or ()),
             replay=Replay(**directory["replay"]) if directory.get("replay") else None,
-            **{name: directory.get(name) for name in _FIGURES},
+            **{name: directory.get(name) for name in _NUMERIC_FIELDS},
         ),
     )
 
 
-def _number(text: str | None) -> int | None:
-    return int(text, 16) if text else None
+def _parse_hex_id(text: str | None) -> int | None:
+    if text:
+        return int(text, 16)
+    return None
 
 
-def _members(found: t.Sequence[t.Mapping[str, t.Any]] | None) -> tuple[Member, ...] | None:
-    if found is None:
+def _parse_members(members: t.Sequence[t.Mapping[str, t.Any]] | None) -> tuple[Member, ...] | None:
+    if members is None:
         return None
     return tuple(
-        Member(int(one["id"], 16), one["name"], tuple(one["peer_urls"]), tuple(one["client_urls"]), one["is_learner"])
-        for one in found
+        Member(
+            int(member["id"], 16),
+            member["name"],
+            tuple(member["peer_urls"]),
+            tuple(member["client_urls"]),
+            member["is_learner"],
+        )
+        for member in members
     )

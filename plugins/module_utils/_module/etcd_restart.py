@@ -30,6 +30,7 @@ if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
 
     from .._core.state.model import Member
+    from .._operations.host.programs import Runner
 
 
 def main() -> None:
@@ -54,20 +55,21 @@ def main() -> None:
 
 
 def restart_member(module: AnsibleModule) -> Result:
-    """Restarts the member of this host between two gates. Raises ApplyFailed, EtcdError, InvalidEndpoint."""
-    params, run = module.params, runner_of(module)
-    unit, timeouts = params["service"], Timeouts(params["wait_timeout"], params["stall_timeout"])
+    """Restarts this host's member once it can stop safely, and waits for its return if requested.
 
+    The staged files of `change_record` are activated for the restart, and rolled back if it fails.
+    Raises ApplyFailed, EtcdError, InvalidEndpoint.
+    """
+    params = module.params
+    run = runner_of(module)
+    unit = params["service"]
+    timeouts = Timeouts(params["wait_timeout"], params["stall_timeout"])
     data_dir = params["data_dir"]
-    awaits_return, check_mode = params["wait_for_return"], module.check_mode
-    member_id = inspect_data_dir(data_dir).member_id if data_dir else 0
-    goal = Goal(
-        STOPPABLE,
-        Identity(params["name"]),
-        accept=frozenset(params["accept"]),
-        local_member_id=member_id or (0 if params["manifest"] else running_member(run, unit)),
-    )
+    awaits_return = params["wait_for_return"]
+    check_mode = module.check_mode
+    goal = _stoppable_goal(params, run)
     with EndpointPool(connection_of(params)) as pool, contextlib.ExitStack() as stack:
+        # An empty change, until the member may stop and the recorded change is opened.
         change = Change("", unit)
 
         def activation() -> Activation:
@@ -97,5 +99,17 @@ def restart_member(module: AnsibleModule) -> Result:
     if awaits_return and not check_mode and not params["manifest"]:
         start_dependents(run, unit, timeouts.wait_timeout)
     member = outcome.target
-    status = outcome.after.status_of(member.member_id) if member and awaits_return and not check_mode else None
+    status = None
+    if member and awaits_return and not check_mode:
+        status = outcome.after.status_of(member.member_id)
     return {**outcome_data(outcome, check_mode), "version": status.version if status else None, "seconds": seconds}
+
+
+def _stoppable_goal(params: t.Mapping[str, t.Any], run: Runner) -> Goal:
+    """Returns the goal that the named member can stop safely, with the ID of this host's member, or 0 if unknown."""
+    member_id = 0
+    if params["data_dir"]:
+        member_id = inspect_data_dir(params["data_dir"]).member_id
+    if not member_id and not params["manifest"]:
+        member_id = running_member(run, params["service"])
+    return Goal(STOPPABLE, Identity(params["name"]), accept=frozenset(params["accept"]), local_member_id=member_id)

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""etcd_role: a role and its permissions."""
+"""etcd_role: manages an etcd role and its permissions."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ ARGUMENTS: dict[str, dict[str, t.Any]] = {
 
 
 def option_problem(params: t.Mapping[str, t.Any]) -> str:
-    """The first problem that the argument specification cannot express; empty if there is none."""
+    """Returns the first problem with the options that the argument specification cannot express; empty if none."""
     if params["name"] == ROOT and params["permissions"] is not None:
         return "permissions cannot be set for the role root, which permits everything: omit them, or use another role"
     for index, entry in enumerate(params["permissions"] or ()):
@@ -47,14 +47,15 @@ def option_problem(params: t.Mapping[str, t.Any]) -> str:
 
 
 def ensure(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Raises ApplyFailed, Refused, EtcdError, InvalidEndpoint."""
-    name, entries = params["name"], params["permissions"]
+    """Creates, updates or deletes an etcd role. Raises ApplyFailed, Refused, EtcdError, InvalidEndpoint."""
+    name = params["name"]
+    entries = params["permissions"]
     permissions = None if entries is None else tuple(map(parse_permission, entries))
     goal = RoleGoal(name, params["state"] == "present", permissions, params["append"])
     with EndpointPool(connection_of(params)) as pool:
         outcome = ensure_role(pool, goal, params["wait_timeout"], check_mode)
     return {
         "name": name,
-        "permissions": [permission_data(one) for one in outcome.after.permissions],
+        "permissions": [permission_data(permission) for permission in outcome.after.permissions],
         **plan_data(outcome.plan, role_text(name, outcome.before), role_text(name, outcome.after), check_mode),
     }

@@ -47,21 +47,19 @@ def verify_served_certificates(params: t.Mapping[str, t.Any]) -> Result:
     """Verifies the certificates that the URLs serve. Raises EtcdError, InvalidEndpoint."""
     # The deprecated options describe one certificate, with the same keys.
     certificates = [params] if params["certificates"] is None else params["certificates"]
-    proofs = [
+    checks = [
         CertificateCheck(
-            certificate=one["certificate"],
-            key=one["key"],
-            ca_cert=one.get("ca_cert") or "",
-            served_at=tuple(one["served_at"]),
-            accepted_by=tuple(one["accepted_by"]),
+            certificate=options["certificate"],
+            key=options["key"],
+            ca_cert=options.get("ca_cert") or "",
+            served_at=tuple(options["served_at"]),
+            accepted_by=tuple(options["accepted_by"]),
             listen_urls=tuple(params["listen_urls"]),
         )
-        for one in certificates
+        for options in certificates
     ]
-    seen = verify_certificates(proofs, params["request_timeout"], params["wait_timeout"])
-    return {
-        "changed": False,
-        "served": [
-            {"url": one.url, "fingerprint": one.certificate.fingerprint if one.certificate else None} for one in seen
-        ],
-    }
+    served = []
+    for handshake in verify_certificates(checks, params["request_timeout"], params["wait_timeout"]):
+        fingerprint = handshake.certificate.fingerprint if handshake.certificate else None
+        served.append({"url": handshake.url, "fingerprint": fingerprint})
+    return {"changed": False, "served": served}

@@ -24,10 +24,13 @@ from .results import Result
 
 
 def provide_snapshot(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Takes a snapshot, or verifies the existing one. Raises Refused, EtcdError, InvalidEndpoint."""
+    """Takes a snapshot or verifies the existing one, then deletes outdated snapshots.
+
+    Raises Refused, EtcdError, InvalidEndpoint.
+    """
     path = os.path.abspath(params["dest"])
     exists = os.path.lexists(path)
-    taken = None
+    download = None
     with contextlib.ExitStack() as stack:
         snapshot: Snapshot | None
         if params["state"] == "verified":
@@ -35,25 +38,29 @@ def provide_snapshot(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
         elif exists and not params["force"]:
             snapshot = read_snapshot(path)
         else:
-            taken = _take(params, path, check_mode)
-            snapshot = taken.snapshot
+            download = _download_snapshot(params, path, check_mode)
+            snapshot = download.snapshot
         rehearsed = bool(params["rehearse_with"]) and not check_mode
-        if rehearsed and snapshot and not taken:
+        if rehearsed and snapshot and not download:
             rehearse(snapshot, params["rehearse_with"])
         warnings = record_warnings(snapshot or path)
-    if not check_mode and not taken:
+    if not check_mode and not download:
         _flush_existing(path)
     retention = Retention(params["keep"], params["keep_days"])
-    removed, skipped = remove_outdated(path, *_history(snapshot, taken), retention, check_mode)
+    cluster_id, revision = _cluster_id_and_revision(snapshot, download)
+    removed, retention_warnings = remove_outdated(path, cluster_id, revision, retention, check_mode)
+    if download:
+        warnings = [*download.warnings, *warnings]
+    paths_before = [path, *removed] if exists else removed
     return {
-        "changed": bool(taken or removed),
+        "changed": bool(download or removed),
         "snapshot": snapshot_data(snapshot._replace(path=path)) if snapshot else None,
         "rehearsed": rehearsed,
-        "damaged_members": list(taken.damaged if taken else ()),
+        "damaged_members": list(download.damaged if download else ()),
         "removed": removed,
-        **_speed(taken),
-        "diff": {"before": _lines([path] * exists + removed), "after": _lines([path])},
-        "warnings": [*(taken.warnings if taken else ()), *warnings, *skipped],
+        **_speed_data(download),
+        "diff": {"before": _sorted_lines(paths_before), "after": _sorted_lines([path])},
+        "warnings": [*warnings, *retention_warnings],
     }
 
 
@@ -65,37 +72,40 @@ def _flush_existing(path: str) -> None:
         raise path_error(path, error) from error
 
 
-def _take(params: t.Mapping[str, t.Any], path: str, check_mode: bool) -> SnapshotResult:
+def _download_snapshot(params: t.Mapping[str, t.Any], path: str, check_mode: bool) -> SnapshotResult:
+    """Saves a snapshot of the cluster at `path`, and rehearses its restore if `rehearse_with` is set."""
     with EndpointPool(connection_of(params)) as pool:
         if check_mode or not params["rehearse_with"]:
             return take_snapshot(pool, path, params["stall_timeout"], check_mode)
         # The file at `path` may be the last good backup, so it is replaced only after the rehearsal.
         with replacement(path) as candidate:
-            taken = take_snapshot(pool, candidate, params["stall_timeout"], check_mode)
-            snapshot = t.cast(Snapshot, taken.snapshot)
+            download = take_snapshot(pool, candidate, params["stall_timeout"], check_mode)
+            snapshot = t.cast(Snapshot, download.snapshot)
             rehearse(snapshot, params["rehearse_with"])
             snapshot = snapshot._replace(path=path)
             write_record(snapshot)
-    return taken._replace(snapshot=snapshot)
+    return download._replace(snapshot=snapshot)
 
 
-def _history(snapshot: Snapshot | None, taken: SnapshotResult | None) -> tuple[str | None, int | None]:
-    """The cluster ID and revision. Check mode uses the current values."""
+def _cluster_id_and_revision(
+    snapshot: Snapshot | None, download: SnapshotResult | None
+) -> tuple[str | None, int | None]:
+    """Returns the snapshot's cluster ID and revision, or in check mode the cluster's; None if unknown."""
     if snapshot:
         return snapshot.cluster_id, snapshot.revision
-    if taken:
-        return hex_id(taken.cluster.cluster_id), max(status.revision for status in taken.cluster.statuses)
+    if download:
+        return hex_id(download.cluster.cluster_id), max(status.revision for status in download.cluster.statuses)
     return None, None
 
 
-def _lines(paths: t.Iterable[str]) -> str:
+def _sorted_lines(paths: t.Iterable[str]) -> str:
     return "".join(f"{path}\n" for path in sorted(paths))
 
 
-def _speed(taken: SnapshotResult | None) -> Result:
-    if taken is None or taken.snapshot is None:
+def _speed_data(download: SnapshotResult | None) -> Result:
+    if download is None or download.snapshot is None:
         return {"seconds": None, "bytes_per_second": None}
     return {
-        "seconds": round(taken.seconds, 3),
-        "bytes_per_second": int(taken.snapshot.size / max(taken.seconds, 0.001)),
+        "seconds": round(download.seconds, 3),
+        "bytes_per_second": int(download.snapshot.size / max(download.seconds, 0.001)),
     }

@@ -31,7 +31,9 @@ from .results import Result
 REVISIONS_AHEAD = BUMP
 # etcd's metrics show the index as a floating-point number, which must stay exact.
 _MAX_RAFT_INDEX = 2**52
-_UNVERIFIED = "The root password was not verified, because libcrypt on this host does not support bcrypt."
+_UNVERIFIED_PASSWORD_WARNING = (
+    "The root password was not verified, because libcrypt on this host does not support bcrypt."
+)
 
 
 def restore_member(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
@@ -48,57 +50,76 @@ def restore_member(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
     if refusal:
         raise Refused(refusal)
     try:
-        return _restore(params, initial_cluster, check_mode)
+        return _restore_data_dir(params, initial_cluster, check_mode)
     except OSError as error:
         raise path_error(params["data_dir"], error) from error
 
 
-def _restore(params: t.Mapping[str, t.Any], members: t.Mapping[str, tuple[str, ...]], check_mode: bool) -> Result:
-    path, bump = params["snapshot"], params["bump_revision"]
+def _restore_data_dir(
+    params: t.Mapping[str, t.Any], members: t.Mapping[str, tuple[str, ...]], check_mode: bool
+) -> Result:
+    """Checks the snapshot, and restores or stages the data directory. `members` maps names to peer URLs."""
+    path = params["snapshot"]
+    bump = params["bump_revision"]
     layout = resolve_layout(params["data_dir"], params["wal_dir"] or "")
     require_replaceable(layout, path)
-    scratch = None if check_mode else nearest_existing(layout.data_dir)
-    with open_snapshot(path, scratch, params.get("max_size"), bool(params.get("skip_hash_check"))) as snapshot:
+    scratch_dir = None if check_mode else nearest_existing(layout.data_dir)
+    with open_snapshot(path, scratch_dir, params.get("max_size"), bool(params.get("skip_hash_check"))) as snapshot:
         refusal = check_snapshot_version(path, snapshot.storage_version or snapshot.cluster_version, params["release"])
-        increase = max(bump, params.get("min_revision", 0) - (snapshot.revision or 0))
-        refusal = refusal or check_revision_bump(snapshot.revision or 0, increase)
+        revision_increase = max(bump, params.get("min_revision", 0) - (snapshot.revision or 0))
+        refusal = refusal or check_revision_bump(snapshot.revision or 0, revision_increase)
         if refusal:
             raise Refused(refusal)
         cluster = restored_cluster(members, params["initial_cluster_token"], snapshot.sha256, bump)
-        password, stored = _password(params), stored_hash(snapshot.path)
-        match = find_match(stored, password, params.get("previous_root_password") or "")
+        password = _root_password(params)
+        snapshot_root_hash = stored_hash(snapshot.path)
+        password_match = find_match(snapshot_root_hash, password, params.get("previous_root_password") or "")
+        root_hash = None
+        if _must_replace_password(params, password_match):
+            root_hash = new_hash(snapshot_root_hash or b"", password, cluster.cluster_id)
         member = NewMember(
             snapshot,
             params["name"],
             cluster._replace(min_index=min(params.get("min_raft_index", 0), _MAX_RAFT_INDEX)),
-            increase,
-            root_hash=new_hash(stored or b"", password, cluster.cluster_id) if _replaces(params, match) else None,
+            revision_increase,
+            root_hash=root_hash,
         )
-        wanted = RestoreRequest(member, layout, params["replace"], params.get("rehearse_with"))
-        restored = (stage if params["state"] == "staged" else restore)(wanted, check_mode)
+        request = RestoreRequest(member, layout, params["replace"], params.get("rehearse_with"))
+        operation = stage if params["state"] == "staged" else restore
+        restored = operation(request, check_mode)
         if restored.was_in_place and _has_another_password(layout.database, member, password):
             raise Refused(restore_password.restored_with_another(layout.data_dir))
-        return _result(member, restored, match)
+        return _module_result(member, restored, password_match)
 
 
-def _password(params: t.Mapping[str, t.Any]) -> str:
-    path = params.get("root_password_file")
-    return params.get("root_password") or (root_login(path)["password"] if path else "")
+def _root_password(params: t.Mapping[str, t.Any]) -> str:
+    """Returns the option `root_password`, or else the password in `root_password_file`; empty without either."""
+    password: str = params.get("root_password") or ""
+    if not password and params.get("root_password_file"):
+        return root_login(params["root_password_file"])["password"]
+    return password
 
 
-def _replaces(params: t.Mapping[str, t.Any], match: str) -> bool:
+def _must_replace_password(params: t.Mapping[str, t.Any], password_match: str) -> bool:
+    """Returns whether the restored data needs a new root password. Raises Refused if it cannot or may not be set.
+
+    `password_match` says which of the task's passwords root has in the snapshot.
+    """
     may_reset = bool(params.get("reset_root_password"))
-    if match == restore_password.UNVERIFIABLE and (may_reset or params.get("previous_root_password")):
+    if password_match == restore_password.UNVERIFIABLE and (may_reset or params.get("previous_root_password")):
         raise Refused(restore_password.cannot_hash())
-    verdict = restore_password.replaces_password(match, may_reset)
+    verdict = restore_password.replaces_password(password_match, may_reset)
     if isinstance(verdict, Refusal):
         raise Refused(verdict)
     return verdict
 
 
 def _has_another_password(database: str, member: NewMember, password: str) -> bool:
-    """Only until the member has applied an entry. After that, the password may have been changed through etcd."""
-    content = read_database_file(database) if password and not is_locked(database) else None
+    """Returns whether root's password differs from `password` in a restored database that etcd has not used yet."""
+    if not password or is_locked(database):
+        return False
+    content = read_database_file(database)
+    # Once the member has applied an entry, the password may have been changed through etcd.
     if content is None or content.problems or content.consistent_index != member.cluster.raft_index:
         return False
     return find_match(stored_hash(database), password) == restore_password.NEITHER
@@ -112,33 +133,38 @@ def _not_a_member(name: str, initial_cluster: t.Iterable[str]) -> Refusal:
     )
 
 
-def _result(wanted: NewMember, restored: RestoreResult, match: str) -> Result:
-    before, cluster = restored.before, wanted.cluster
-    after = f"member {wanted.name} of the cluster {hex_id(cluster.cluster_id)}\n"
-    held = f"data of the cluster {hex_id(before.cluster_id)}\n" if before.cluster_id else "no data\n"
+def _module_result(member: NewMember, restored: RestoreResult, password_match: str) -> Result:
+    cluster = member.cluster
+    after = f"member {member.name} of the cluster {hex_id(cluster.cluster_id)}\n"
+    if not restored.changed:
+        before = after
+    elif restored.before.cluster_id:
+        before = f"data of the cluster {hex_id(restored.before.cluster_id)}\n"
+    else:
+        before = "no data\n"
+    warnings = list(record_warnings(member.snapshot))
+    if password_match == restore_password.UNVERIFIABLE:
+        warnings.append(_UNVERIFIED_PASSWORD_WARNING)
     return {
         "changed": restored.changed,
         "was_in_place": restored.was_in_place,
         "rehearsed": restored.rehearsed,
         "cluster_id": hex_id(cluster.cluster_id),
-        "member": _member(cluster.member(wanted.name)),
-        "members": _members(cluster),
-        "revision": wanted.revision,
-        "snapshot_revision": wanted.snapshot.revision,
-        "authentication": wanted.snapshot.authentication,
-        "root_password_replaced": bool(wanted.root_hash),
+        "member": _member_data(cluster.member(member.name)),
+        "members": _members_data(cluster),
+        "revision": member.revision,
+        "snapshot_revision": member.snapshot.revision,
+        "authentication": member.snapshot.authentication,
+        "root_password_replaced": bool(member.root_hash),
         "kept": list(restored.kept),
-        "diff": {"before": held if restored.changed else after, "after": after},
-        "warnings": [
-            *record_warnings(wanted.snapshot),
-            *([_UNVERIFIED] if match == restore_password.UNVERIFIABLE else []),
-        ],
+        "diff": {"before": before, "after": after},
+        "warnings": warnings,
     }
 
 
-def _members(cluster: NewCluster) -> list[Result]:
-    return [_member(member) for member in sorted(cluster.members, key=lambda member: member.name)]
+def _members_data(cluster: NewCluster) -> list[Result]:
+    return [_member_data(member) for member in sorted(cluster.members, key=lambda member: member.name)]
 
 
-def _member(member: InitialMember) -> Result:
+def _member_data(member: InitialMember) -> Result:
     return {"id": hex_id(member.member_id), "name": member.name, "peer_urls": list(member.peer_urls)}

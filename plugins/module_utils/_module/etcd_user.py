@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""etcd_user: a user, its password and its roles."""
+"""etcd_user: manages an etcd user, its password and its roles."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ ARGUMENTS: dict[str, dict[str, t.Any]] = {
 
 
 def option_problem(params: t.Mapping[str, t.Any]) -> str:
-    """The first problem that the argument specification cannot express; empty if there is none."""
+    """Returns the first problem with the options that the argument specification cannot express; empty if none."""
     password = params["user_password"]
     if params["password"] and params["username"] is None:
         return f"password is set without username. {_WHICH_PASSWORD}"
@@ -47,7 +47,7 @@ def option_problem(params: t.Mapping[str, t.Any]) -> str:
 
 
 def ensure(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Raises ApplyFailed, Refused, EtcdError, InvalidEndpoint."""
+    """Creates, updates or deletes an etcd user. Raises ApplyFailed, Refused, EtcdError, InvalidEndpoint."""
     name = params["name"]
     goal = UserGoal(
         name,

@@ -10,46 +10,59 @@ import typing as t
 
 Environment = t.Mapping[str, str]
 
-COMMAND_TIMEOUT, DIAL_TIMEOUT = "ETCDCTL_COMMAND_TIMEOUT", "ETCDCTL_DIAL_TIMEOUT"
-INSECURE_TRANSPORT, SKIP_VERIFY = "ETCDCTL_INSECURE_TRANSPORT", "ETCDCTL_INSECURE_SKIP_TLS_VERIFY"
+COMMAND_TIMEOUT = "ETCDCTL_COMMAND_TIMEOUT"
+DIAL_TIMEOUT = "ETCDCTL_DIAL_TIMEOUT"
+INSECURE_TRANSPORT = "ETCDCTL_INSECURE_TRANSPORT"
+SKIP_VERIFY = "ETCDCTL_INSECURE_SKIP_TLS_VERIFY"
 _TLS_FILES = ("ETCDCTL_CACERT", "ETCDCTL_CERT", "ETCDCTL_KEY")
 _DEFAULT_ADDRESS = "127.0.0.1:2379"
 _DEFAULT_COMMAND_SECONDS = 5.0
 
 # The syntax of Go's strconv.ParseBool and time.ParseDuration.
-_TRUE, _FALSE = ("1", "t", "T", "true", "True", "TRUE"), ("0", "f", "F", "false", "False", "FALSE")
+_TRUE = ("1", "t", "T", "true", "True", "TRUE")
+_FALSE = ("0", "f", "F", "false", "False", "FALSE")
 _UNITS = {"ns": 1e-9, "us": 1e-6, "\u00b5s": 1e-6, "\u03bcs": 1e-6, "ms": 1e-3, "s": 1, "m": 60, "h": 3600}
 _TERM = rf"([0-9]+(?:\.[0-9]*)?|\.[0-9]+)({'|'.join(_UNITS)})"
 
 
 def requires_tls(environment: Environment) -> bool:
-    """Whether etcdctl would use TLS for an endpoint without a scheme, even without certificate files."""
+    """Returns whether etcdctl would use TLS for an endpoint without a scheme, even without certificate files."""
     return environment.get(INSECURE_TRANSPORT) in _FALSE or environment.get(SKIP_VERIFY) in _TRUE
 
 
 def default_endpoint(environment: Environment) -> str | None:
-    """etcdctl's default endpoint if the variables enable TLS for it. Like etcdctl's, it has no scheme."""
+    """Returns etcdctl's default endpoint, which has no scheme, if the variables enable TLS; otherwise None."""
     uses_tls = requires_tls(environment) or any(environment.get(name) for name in _TLS_FILES)
-    return _DEFAULT_ADDRESS if uses_tls else None
+    if uses_tls:
+        return _DEFAULT_ADDRESS
+    return None
 
 
 def request_timeout(environment: Environment) -> float | None:
-    """The sum of both timeouts, because a request includes connecting. None if neither is set to a valid duration."""
-    command, dial = (_seconds(environment.get(name, "")) for name in (COMMAND_TIMEOUT, DIAL_TIMEOUT))
-    if command is None and dial is None:
+    """Returns the sum of etcdctl's command and dial timeouts, or None if neither is set to a valid duration."""
+    command_seconds = _parse_duration(environment.get(COMMAND_TIMEOUT, ""))
+    dial_seconds = _parse_duration(environment.get(DIAL_TIMEOUT, ""))
+    if command_seconds is None and dial_seconds is None:
         return None
-    return (_DEFAULT_COMMAND_SECONDS if command is None else command) + (dial or 0.0)
+    if command_seconds is None:
+        command_seconds = _DEFAULT_COMMAND_SECONDS
+    # A request includes connecting.
+    return command_seconds + (dial_seconds or 0.0)
 
 
-def _seconds(duration: str) -> float | None:
+def _parse_duration(duration: str) -> float | None:
+    """Returns the seconds of a Go duration such as `1m30s`, or None if it is invalid or negative."""
     if not re.fullmatch(rf"\+?(0|(?:{_TERM})+)", duration):
         return None
     return float(sum(float(number) * _UNITS[unit] for number, unit in re.findall(_TERM, duration)))
 
 
 def ignored(environment: Environment, options: t.Mapping[str, t.Any]) -> dict[str, str]:
-    """Warnings for variables that would make etcdctl connect differently, by variable. They contain no values."""
-    reasons = dict(_invalid(environment))
+    """Returns a warning, by name, for each ignored variable that would make etcdctl connect differently.
+
+    The warnings do not contain the variables' values.
+    """
+    reasons = dict(_invalid_variables(environment))
     if environment.get(SKIP_VERIFY) in _TRUE and options["validate_certs"]:
         reasons[SKIP_VERIFY] = "certificates are verified unless validate_certs is false"
     if environment.get("ETCDCTL_DISCOVERY_SRV") and not _has_explicit_endpoints(
@@ -61,9 +74,10 @@ def ignored(environment: Environment, options: t.Mapping[str, t.Any]) -> dict[st
     return {name: f"{name} is ignored: {reason}." for name, reason in reasons.items()}
 
 
-def _invalid(environment: Environment) -> t.Iterator[tuple[str, str]]:
+def _invalid_variables(environment: Environment) -> t.Iterator[tuple[str, str]]:
+    """Yields the name and the problem of each duration or boolean variable that cannot be parsed."""
     for name in (COMMAND_TIMEOUT, DIAL_TIMEOUT):
-        if environment.get(name) and _seconds(environment[name]) is None:
+        if environment.get(name) and _parse_duration(environment[name]) is None:
             yield name, "it is not a positive duration, such as 30s"
     for name in (INSECURE_TRANSPORT, SKIP_VERIFY):
         if environment.get(name) and environment[name] not in (*_TRUE, *_FALSE):
@@ -71,5 +85,6 @@ def _invalid(environment: Environment) -> t.Iterator[tuple[str, str]]:
 
 
 def _has_explicit_endpoints(environment: Environment, endpoints: t.Sequence[str]) -> bool:
+    """Returns whether the endpoints differ from both ETCDCTL_ENDPOINTS and the default."""
     implied = (environment.get("ETCDCTL_ENDPOINTS"), _DEFAULT_ADDRESS, f"http://{_DEFAULT_ADDRESS}")
     return ",".join(endpoints) not in implied

@@ -11,7 +11,7 @@ import typing as t
 from .._core.tls.ca_directory import CaKey, protection_of
 from .._formats.pki.x509 import InvalidCertificate
 from .._operations.host.file_facts import read_bytes
-from .._operations.host.host_files import HostFileProblem
+from .._operations.host.host_files import Difference, HostFileProblem
 from .._operations.tls.ca_extension import CannotExtend, load_signing_key
 from .._operations.tls.expired import install, renewed
 from .etcd_host_files import diff_of
@@ -33,8 +33,10 @@ def main() -> None:
     module = UnloggedModule(argument_spec=_OPTIONS, supports_check_mode=True)
     params = module.params
     try:
-        results = list(_sign(params)) if params["sign"] else []
-        differences = [one for path in params["paths"] for one in install(path, params["renewals"], module.check_mode)]
+        results = list(_sign_certificates(params)) if params["sign"] else []
+        differences: list[Difference] = []
+        for path in params["paths"]:
+            differences += install(path, params["renewals"], module.check_mode)
     except OSError as error:
         module.fail_json(msg=f"{error.filename}: {error.strerror}. Check the path and its permissions.")
     except HostFileProblem as problem:
@@ -43,12 +45,14 @@ def main() -> None:
         module.exit_json(changed=bool(differences), diff=list(map(diff_of, differences)), signed=results)
 
 
-def _sign(params: t.Mapping[str, t.Any]) -> t.Iterator[dict[str, str]]:
-    text = params["ca_key_content"] or read_bytes(params["ca_key"]).decode("utf-8", "ignore")
-    ca, key = CaKey(params["ca_key"], protection_of(text)), None
+def _sign_certificates(params: t.Mapping[str, t.Any]) -> t.Iterator[dict[str, str]]:
+    """Yields the renewed text of each certificate in the option `sign`, or the problem that prevents its renewal."""
+    key_text = params["ca_key_content"] or read_bytes(params["ca_key"]).decode("utf-8", "ignore")
+    ca_key = CaKey(params["ca_key"], protection_of(key_text))
+    signing_key = None
     for certificate in params["sign"]:
         try:
-            key = key or load_signing_key(ca, text, "", params["passphrase"] or "")
-            yield {"certificate": renewed(certificate, key, params["known_cas"], time.time()), "problem": ""}
+            signing_key = signing_key or load_signing_key(ca_key, key_text, "", params["passphrase"] or "")
+            yield {"certificate": renewed(certificate, signing_key, params["known_cas"], time.time()), "problem": ""}
         except (CannotExtend, InvalidCertificate, ValueError) as problem:
             yield {"certificate": "", "problem": str(problem)}

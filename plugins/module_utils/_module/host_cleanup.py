@@ -13,8 +13,8 @@ from .commands import runner_of
 
 
 def main() -> None:
-    names = {"type": "list", "elements": "str", "default": []}
-    options = {**dict.fromkeys(("units", "if_empty", "kept"), names), "paths": {**names, "elements": "path"}}
+    strings = {"type": "list", "elements": "str", "default": []}
+    options = {"units": strings, "if_empty": strings, "kept": strings, "paths": {**strings, "elements": "path"}}
     module = AnsibleModule(argument_spec=options, supports_check_mode=True)
     try:
         deleted, remaining = clean_up(runner_of(module), **module.params, check=module.check_mode)

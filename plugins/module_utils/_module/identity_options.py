@@ -17,7 +17,10 @@ from .._operations.cluster.exceptions import Refused
 
 
 def identity_of(params: t.Mapping[str, t.Any]) -> Identity:
-    """The identity from `name`, `peer_urls` and `member_id`. Raises Refused if all are empty or one is invalid."""
+    """Returns a member's identity from `name`, `peer_urls` and `member_id`.
+
+    Raises Refused if all are empty or one is invalid.
+    """
     name = (params["name"] or "").strip()
     peer_urls = peer_urls_of(params["peer_urls"])
     if not name and not peer_urls and not params["member_id"]:
@@ -42,7 +45,7 @@ def identity_of(params: t.Mapping[str, t.Any]) -> Identity:
 
 
 def peer_urls_of(urls: t.Sequence[str] | None) -> tuple[str, ...]:
-    """Normalised peer URLs; empty if none were given. Raises Refused."""
+    """Returns the normalized peer URLs; empty for None. Raises Refused if a URL is invalid."""
     if urls is None:
         return ()
     try:
@@ -54,7 +57,7 @@ def peer_urls_of(urls: t.Sequence[str] | None) -> tuple[str, ...]:
 
 
 def member_ids_of(text: str | None) -> tuple[int, ...]:
-    """The possible interpretations of a member ID; empty if none was given. Raises Refused."""
+    """Returns the numbers that the text of a member ID can mean; empty for None. Raises Refused if it is invalid."""
     if text is None:
         return ()
     try:

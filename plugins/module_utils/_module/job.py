@@ -22,8 +22,8 @@ from .._operations.host.job_status import read_last_run, update_last_run
 
 Settings = t.Mapping[str, t.Any]
 
-_FAILURES = {"error": "", "rehearsal_error": "Restore rehearsal: ", "offsite_error": "Off-site copy: "}
-_SIGNALS = {
+_FAILURE_LABELS = {"error": "", "rehearsal_error": "Restore rehearsal: ", "offsite_error": "Off-site copy: "}
+_SIGNAL_MESSAGES = {
     signal.SIGALRM: "the job exceeded its time limit. Check the load of the host and its disks.",
     signal.SIGTERM: "the service was stopped before it finished. Start it again.",
 }
@@ -34,16 +34,21 @@ class Interrupted(Exception):
 
 
 class JobError(Exception):
-    """The message has the cause and the next step."""
+    """A failure of a scheduled job. The message has the cause and the next step."""
 
 
 def read_settings(path: str) -> Settings:
+    """Reads a job's settings from a JSON file that may have comment lines."""
     with open(path, encoding="utf-8") as file:
         return t.cast(Settings, json.loads("".join(line for line in file if not line.startswith("#"))))
 
 
 class Job:
-    """One run. `result` collects the changes to the status file, so a failure keeps what the earlier steps found."""
+    """One run of a job that a systemd timer starts.
+
+    `previous` is the status file from before the run. `result` collects the changes to that file, so a failure keeps
+    what the earlier steps found.
+    """
 
     def __init__(self, settings: Settings) -> None:
         self.settings = settings
@@ -52,34 +57,41 @@ class Job:
         self.warnings: list[str] = []
 
     def work(self) -> str:
-        """Returns the lines for the log."""
+        """Does the job's work, and returns the text to log after a success."""
         raise NotImplementedError
 
     def exclusive(self) -> t.ContextManager[None]:
-        """Returns a lock for the whole run. systemd already starts no second instance of the same unit."""
+        """Returns the lock to hold during the run. The default is none: systemd starts no second instance of a unit."""
         return contextlib.nullcontext()
 
     def run(self) -> int:
-        """Returns the exit code."""
+        """Runs the job, records its result in the status file, and returns the process's exit code."""
         with self.exclusive():
-            return self._run()
+            return self._run_and_record()
 
-    def _run(self) -> int:
+    def _run_and_record(self) -> int:
+        """Does the work, saves its result or error in the status file, and returns the exit code."""
         output = ""
         with contextlib.suppress(Refused):
             self.previous = read_last_run(self.settings["directory"])
         # On a frequent schedule, the deadline of a killed run is replaced before it passes.
         if "deadline" in self.previous:
-            self._record({"error": "It was killed. Check the log of its service."})
+            self._update_status({"error": "It was killed. Check the log of its service."})
         try:
             with _interruptible():
                 output = self.work()
         except Exception as error:  # noqa: BLE001  # pylint: disable=broad-except  # `check` must report any failure
             self.result["error"] = error_text(error)
-        self._record(self.result)
+        self._update_status(self.result)
+        return self._log_result(output)
+
+    def _log_result(self, output: str) -> int:
+        """Prints the warnings, and then the failures or else `output`. Returns the exit code."""
         for warning in dict.fromkeys(self.warnings):
             sys.stderr.write(f"{warning}\n")
-        failures = " ".join(label + self.result[name] for name, label in _FAILURES.items() if self.result.get(name))
+        failures = " ".join(
+            label + self.result[name] for name, label in _FAILURE_LABELS.items() if self.result.get(name)
+        )
         if failures:
             # The role shows the last line of the log.
             sys.stderr.write(" ".join(failures.split()) + "\n")
@@ -88,34 +100,42 @@ class Job:
         return 0
 
     def limit_time(self, seconds: int) -> None:
-        """The recorded deadline lets `check` report a run that was killed."""
+        """Schedules the job's interruption in `seconds`, replacing any earlier time limit."""
         signal.alarm(seconds)
-        self._record({"deadline": int(time.time()) + seconds})
+        # The recorded deadline lets the playbook `check` report a run that was killed.
+        self._update_status({"deadline": int(time.time()) + seconds})
 
-    def _record(self, changes: Settings) -> None:
+    def _update_status(self, changes: Settings) -> None:
         self.warnings += update_last_run(self.settings["directory"], changes)
 
 
 @contextlib.contextmanager
 def _interruptible() -> t.Iterator[None]:
+    """Makes SIGALRM and SIGTERM raise Interrupted in the block, then restores the previous handlers and alarm."""
+
     def interrupt(number: int, _frame: object) -> None:
-        raise Interrupted(_SIGNALS[signal.Signals(number)])
+        raise Interrupted(_SIGNAL_MESSAGES[signal.Signals(number)])
 
     with contextlib.ExitStack() as stack:
-        stack.callback(signal.alarm, signal.alarm(0))
-        for number in _SIGNALS:
-            stack.callback(signal.signal, number, signal.signal(number, interrupt))
+        previous_alarm = signal.alarm(0)
+        stack.callback(signal.alarm, previous_alarm)
+        for number in _SIGNAL_MESSAGES:
+            previous_handler = signal.signal(number, interrupt)
+            stack.callback(signal.signal, number, previous_handler)
         yield
 
 
 @contextlib.contextmanager
-def job_connection(given: t.Mapping[str, t.Any]) -> t.Iterator[Connection]:
-    """The key `-` is read from standard input, where systemd provides a file that only root may open."""
-    options = {**given, "endpoints": tuple(given["endpoints"])}
+def job_connection(settings: t.Mapping[str, t.Any]) -> t.Iterator[Connection]:
+    """Yields the etcd connection that a job's connection settings describe.
+
+    The client key `-` is read from standard input, where systemd provides a file that only root may open.
+    """
+    options = {**settings, "endpoints": tuple(settings["endpoints"])}
     if "root_password_file" in options:
         options.update(root_login(options.pop("root_password_file")))
     with contextlib.ExitStack() as stack:
-        if given.get("client_key") == "-":
+        if settings.get("client_key") == "-":
             key = stack.enter_context(os.fdopen(os.memfd_create("key"), "wb", buffering=0))
             if sys.stdin.buffer.seekable():
                 # A job may connect more than once.
@@ -126,6 +146,7 @@ def job_connection(given: t.Mapping[str, t.Any]) -> t.Iterator[Connection]:
 
 
 def error_text(error: Exception) -> str:
+    """Returns an exception's message for a job's log and status file, with the next step if it has one."""
     if isinstance(error, JobError):
         return str(error)
     if isinstance(error, Refused):

@@ -45,27 +45,29 @@ DISKS: dict[str, dict[str, t.Any]] = {
 
 
 def within_space(params: t.Mapping[str, t.Any], plan: Planner) -> Planner:
-    rooms = None if params.get("disks") is None else [Room(**one) for one in params["disks"]]
-    space = Space(rooms, usage_reader(params.get("data_dir")), params["accept"])
+    """Returns a planner that also checks whether the members have enough space for the planned steps."""
+    disks = None if params.get("disks") is None else [Room(**disk) for disk in params["disks"]]
+    space = Space(disks, usage_reader(params.get("data_dir")), params["accept"])
     return lambda cluster, done: space.checked(plan(cluster, done), cluster, done)
 
 
 @contextlib.contextmanager
 def under_lease(params: t.Mapping[str, t.Any], check_mode: bool, plan: Planner) -> t.Iterator[Planner]:
-    """Keeps the option `lease` renewed, and yields a planner that raises Refused once the lease is lost."""
+    """Keeps renewing the run lease in the option `lease`, and yields a planner that raises Refused once it is lost."""
     if check_mode or not params["lease"]:
         yield plan
         return
     with LeaseRenewal(**params["lease"]) as renewal:
 
-        def checked(cluster: Cluster, done: t.Sequence[Step]) -> Verdict:
+        def plan_while_held(cluster: Cluster, done: t.Sequence[Step]) -> Verdict:
             renewal.require()
             return plan(cluster, done)
 
-        yield checked
+        yield plan_while_held
 
 
 def maintenance_data(outcome: Outcome, check_mode: bool) -> Result:
+    """Returns the result fields that etcd_alarm and etcd_defrag share."""
     return {
         "changed": bool(outcome.plan.steps if check_mode else outcome.done),
         **cluster_data(outcome.after),
@@ -78,5 +80,8 @@ def maintenance_data(outcome: Outcome, check_mode: bool) -> Result:
 
 
 def check_mode_diff(outcome: Outcome, check_mode: bool) -> str:
-    """Diff lines for the steps that check mode skips. The space that they would free is unknown until they run."""
-    return "".join(f"would {step}\n" for step in outcome.plan.steps) if check_mode else ""
+    """Returns a diff line for each step that check mode skips; empty outside check mode."""
+    if not check_mode:
+        return ""
+    # The space that the steps would free is unknown until they run.
+    return "".join(f"would {step}\n" for step in outcome.plan.steps)

@@ -32,7 +32,7 @@ Params = t.Mapping[str, t.Any]
 def main() -> None:
     module = AnsibleModule(
         argument_spec={
-            "state": {"type": "str", "required": True, "choices": list(_STATES)},
+            "state": {"type": "str", "required": True, "choices": list(_OPERATION_BY_STATE)},
             "directory": {"type": "path"},
             "path": {"type": "path"},
             "is_temporary": {"type": "bool", "default": False},
@@ -54,16 +54,17 @@ def main() -> None:
 
 def _run(params: Params, check_mode: bool) -> Result:
     try:
-        return {"changed": False, **_STATES[params["state"]](params, check_mode)}
+        return {"changed": False, **_OPERATION_BY_STATE[params["state"]](params, check_mode)}
     except OSError as error:
         raise path_error(params["path"], error) from error
 
 
-def _list(params: Params, _check_mode: bool) -> Result:
+def _list_backups(params: Params, _check_mode: bool) -> Result:
     return dict(catalog.listing(params["directory"] or "", params["path"] or "", params["count_keys"]))
 
 
-def _restored(params: Params, _check_mode: bool) -> Result:
+def _describe_earlier_restores(params: Params, _check_mode: bool) -> Result:
+    """Returns what earlier restores have left: their records, saved WAL replays, and the last starting revision."""
     records, warnings = read_records(params["records_dir"])
     try:
         saved = catalog.saved_replays(params["directory"])
@@ -74,17 +75,19 @@ def _restored(params: Params, _check_mode: bool) -> Result:
     return {"earlier": earlier, "warnings": warnings}
 
 
-def _describe(params: Params, _check_mode: bool) -> Result:
-    """The controller must decrypt or unpack any other file."""
+def _describe_snapshot(params: Params, _check_mode: bool) -> Result:
+    """Verifies and describes the snapshot at `path`. `snapshot` is None unless the file is usable as it is."""
     path = params["path"]
     if not is_plain(path):
+        # The controller must decrypt or unpack the file.
         return {"snapshot": None}
     snapshot = read_snapshot(path)
     contents = read_contents(path, path)
     return {"snapshot": snapshot_data(snapshot), "contents": contents, "warnings": record_warnings(snapshot)}
 
 
-def _place(params: Params, check_mode: bool) -> Result:
+def _copy_to_target(params: Params, check_mode: bool) -> Result:
+    """Copies the file at `path` to `target`, and verifies the checksum of the copy."""
     source = params["path"]
     target = params["target"]
     if os.path.realpath(source) == os.path.realpath(target):
@@ -97,13 +100,14 @@ def _place(params: Params, check_mode: bool) -> Result:
     return {"changed": True, "diff": {"before": "", "after": f"{target}\n"}}
 
 
-def _discard(params: Params, _check_mode: bool) -> Result:
-    """Check mode makes temporary files too."""
+def _discard_temporary_file(params: Params, _check_mode: bool) -> Result:
+    """Deletes the temporary file at `path`, even in check mode, which creates such files too."""
     discard(params["path"])
     return {}
 
 
-def _fetch(params: Params, _check_mode: bool) -> Result:
+def _stage_for_fetch(params: Params, _check_mode: bool) -> Result:
+    """Copies the file at `path` to `staging`, from where the action plugin fetches it."""
     staging = params["staging"]
     remove_abandoned(staging)
     copy_privately(params["path"], staging, may_link=params["is_temporary"])
@@ -111,39 +115,47 @@ def _fetch(params: Params, _check_mode: bool) -> Result:
     return {"staged_size": os.path.getsize(staging)}
 
 
-def _store(params: Params, check_mode: bool) -> Result:
-    """The timer must be able to read the files, so they get the owner of the directory, or else that of the data."""
-    source, directory, record = params["path"], params["directory"], dict(params["record"])
+def _store_replay(params: Params, check_mode: bool) -> Result:
+    """Copies the snapshot from a WAL replay into the backup directory, unless a backup there has its checksum."""
+    source = params["path"]
+    directory = params["directory"]
+    record = dict(params["record"])
     if any(backup.record.sha256 == record["sha256"] for backup in catalog.all_backups(directory)):
         return {}
-    if not check_mode:
-        model = directory if os.path.isdir(directory) else os.path.dirname(source)
-        replay = record.pop("replay")
-        record["members"] = parse_members(record["members"])
-        extension = catalog.replay_extension(replay, record["sha256"])
-        with contextlib.suppress(FileExistsError):
-            os.makedirs(os.path.dirname(directory.rstrip("/")), 0o755)
-        with staging_file(directory, record["size"]) as path:
-            copy_privately(source, path)
-            stored = store_snapshot(Snapshot(path, **record), directory, extension, replay=replay)
-        for one in (directory, stored.path, stored.path + SUFFIX):
-            give_to_owner(one, model)
-        flush(stored.path, stored.path + SUFFIX)
-    return {"changed": True, "diff": {"before": "", "after": f"the replayed snapshot in {directory}\n"}}
+    result = {"changed": True, "diff": {"before": "", "after": f"the replayed snapshot in {directory}\n"}}
+    if check_mode:
+        return result
+
+    # The timer must be able to read the files, so they get the owner of the directory, or else that of the data.
+    owner_reference = directory if os.path.isdir(directory) else os.path.dirname(source)
+    replay = record.pop("replay")
+    record["members"] = parse_members(record["members"])
+    extension = catalog.replay_extension(replay, record["sha256"])
+    with contextlib.suppress(FileExistsError):
+        os.makedirs(os.path.dirname(directory.rstrip("/")), 0o755)
+    with staging_file(directory, record["size"]) as staging:
+        copy_privately(source, staging)
+        stored = store_snapshot(Snapshot(staging, **record), directory, extension, replay=replay)
+    record_path = stored.path + SUFFIX
+    for path in (directory, stored.path, record_path):
+        give_to_owner(path, owner_reference)
+    flush(stored.path, record_path)
+    return result
 
 
-def _check(params: Params, _check_mode: bool) -> Result:
+def _check_encryption(params: Params, _check_mode: bool) -> Result:
+    """Raises Refused unless `age` on this host can encrypt for all `recipients`."""
     check_recipients(params["recipients"], params["host"])
     return {}
 
 
-_STATES = {
-    "listed": _list,
-    "restored": _restored,
-    "described": _describe,
-    "fetched": _fetch,
-    "placed": _place,
-    "stored": _store,
-    "discarded": _discard,
-    "checked": _check,
+_OPERATION_BY_STATE = {
+    "listed": _list_backups,
+    "restored": _describe_earlier_restores,
+    "described": _describe_snapshot,
+    "fetched": _stage_for_fetch,
+    "placed": _copy_to_target,
+    "stored": _store_replay,
+    "discarded": _discard_temporary_file,
+    "checked": _check_encryption,
 }

@@ -38,28 +38,32 @@ def main() -> None:
 
 
 def run_binaries(module: AnsibleModule) -> None:
+    """Verifies the archive, creates the `host_files`, stages or installs the binaries, and exits the module."""
     if module.check_mode:
         module.exit_json(changed=True)
     try:
-        params, run = module.params, runner_of(module)
-        _verify(params["archive"], params["checksum"])
-        first = etcd_host_files.provided(
-            validated(module, etcd_host_files.ALL_OPTIONS, params["host_files"] or {}), run, check=False
-        )
-        module.exit_json(**_provide(params, run), diff=first["diff"])
+        params = module.params
+        run = runner_of(module)
+        _verify_checksum(params["archive"], params["checksum"])
+        file_options = validated(module, etcd_host_files.ALL_OPTIONS, params["host_files"] or {})
+        files_result = etcd_host_files.provided(file_options, run, check=False)
+        module.exit_json(**_stage_and_install(params, run), diff=files_result["diff"])
     except HostFileProblem as problem:
         module.fail_json(msg=f"{problem}.")
     except OSError as error:
         module.fail_json(msg=f"{error.filename or module.params['staging_dir']}: {error.strerror}.")
 
 
-def _provide(params: t.Mapping[str, t.Any], run: Runner) -> Result:
-    """`archive` is a file on this host. Raises HostFileProblem, OSError."""
+def _stage_and_install(params: t.Mapping[str, t.Any], run: Runner) -> Result:
+    """Unpacks `archive`, a file on this host, and installs its binaries if `dest` is set.
+
+    Raises HostFileProblem or OSError, after it has deleted the staging directory.
+    """
     staging = params["staging_dir"]
     try:
-        result = _stage(params, run)
+        result = _stage_binaries(params, run)
         if params["dest"]:
-            _install(result["binaries"], f"{staging}/unpacked", params["dest"])
+            _install_binaries(result["binaries"], f"{staging}/unpacked", params["dest"])
             remove_tree(staging)
     except (HostFileProblem, OSError):
         shutil.rmtree(staging, ignore_errors=True)
@@ -67,18 +71,24 @@ def _provide(params: t.Mapping[str, t.Any], run: Runner) -> Result:
     return result
 
 
-def _verify(archive: str, checksum: str) -> None:
-    """The action plugin has get_url verify a checksum that is a URL."""
-    found = checksum if "://" in checksum else checksum_of(archive, checksum.partition(":")[0])
-    if found.lower() != checksum.lower():
+def _verify_checksum(archive: str, checksum: str) -> None:
+    """Raises HostFileProblem unless the archive has the checksum, which is given as `algorithm:digest`."""
+    if "://" in checksum:
+        # The action plugin has get_url verify a checksum that is a URL.
+        return
+    algorithm = checksum.partition(":")[0]
+    actual = checksum_of(archive, algorithm)
+    if actual.lower() != checksum.lower():
         raise HostFileProblem(
-            f"The archive has the checksum {found}, but {checksum} was expected",
+            f"The archive has the checksum {actual}, but {checksum} was expected",
             "Correct etcd_cluster_archive or etcd_cluster_archive_checksum",
         )
 
 
-def _stage(params: t.Mapping[str, t.Any], run: Runner) -> Result:
-    unpacked, wanted = f"{params['staging_dir']}/unpacked", params["version"]
+def _stage_binaries(params: t.Mapping[str, t.Any], run: Runner) -> Result:
+    """Unpacks the archive in `staging_dir`. Raises HostFileProblem unless its etcd runs and has the right version."""
+    unpacked = f"{params['staging_dir']}/unpacked"
+    requested_version = params["version"]
     access = Access(str(os.geteuid()), str(os.getegid()), 0o700)
     ensure_files([Directory(params["staging_dir"], access, is_exclusive=True), Directory(unpacked, access)], ())
     names = unpack(run, params["archive"], unpacked)
@@ -88,15 +98,16 @@ def _stage(params: t.Mapping[str, t.Any], run: Runner) -> Result:
             f"The archive's etcd does not run in {params['staging_dir']}",
             f"Set etcd_cluster_archive to one for {os.uname().machine}, and use a file system without noexec",
         )
-    if wanted and not same_release(version, wanted):
+    if requested_version and not same_release(version, requested_version):
         raise HostFileProblem(
-            f"The archive's binary is etcd {version}, but etcd {wanted} was requested",
+            f"The archive's binary is etcd {version}, but etcd {requested_version} was requested",
             "Set etcd_cluster_archive to the archive of that version",
         )
     return {"changed": True, "binaries": names, "version": version}
 
 
-def _install(names: t.Sequence[str], source: str, dest: str) -> None:
-    """etcd is last, because a run that finds it does not install again."""
+def _install_binaries(names: t.Sequence[str], source: str, dest: str) -> None:
+    """Moves the named binaries from the directory `source` to `dest`, and restores their SELinux contexts."""
+    # The reverse order puts etcd last, because a run that finds it does not install again.
     ensure_files((), (), renames=[Rename(f"{source}/{name}", f"{dest}/{name}") for name in sorted(names, reverse=True)])
     restore_contexts([dest])

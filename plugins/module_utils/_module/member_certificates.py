@@ -15,6 +15,8 @@ from .._operations.tls.issuing import Request, Signer
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
 
+_MINUTES_PER_DAY = 24 * 60
+
 OPTIONS: dict[str, t.Any] = {
     "certificates": {
         "type": "list",
@@ -39,26 +41,41 @@ OPTIONS: dict[str, t.Any] = {
 
 
 def issue_certificates(module: AnsibleModule) -> None:
+    """Issues a key and a certificate for each entry of `certificates`, and exits the module with them."""
     try:
-        issued = [_issue(module.params, one) for one in module.params["certificates"]]
+        issued = [_issue_certificate(module.params, options) for options in module.params["certificates"]]
     except UnusableKey as problem:
-        _fail(module, str(problem))
+        _fail_with_warning(module, str(problem))
     except (OSError, ValueError) as error:
-        _fail(module, f"Cannot issue a certificate: {error}. Check the CA's files, and the names for the certificate.")
-    module.exit_json(changed=True, private_keys=[one[0] for one in issued], certificates=[one[1] for one in issued])
-
-
-def _issue(params: t.Mapping[str, t.Any], one: t.Mapping[str, t.Any]) -> tuple[str, str]:
-    # A killed run may not have flushed the CA, and hosts must not depend on one that can still be lost.
-    flush(one["ca_cert"], one["ca_key"])
-    signer = Signer(one["ca_cert"], one["ca_key"], params["ca_keys"].get(one["ca_key"]), params["passphrase"] or "")
-    request = Request(
-        params["organization"], one["unit"], one["common_name"], one["names"], one["usages"], one["key_type"]
+        _fail_with_warning(
+            module, f"Cannot issue a certificate: {error}. Check the CA's files, and the names for the certificate."
+        )
+    module.exit_json(
+        changed=True,
+        private_keys=[key for key, _certificate in issued],
+        certificates=[certificate for _key, certificate in issued],
     )
-    return signer.issue(request, params["days"] + params["minutes"] / (24 * 60))
 
 
-def _fail(module: AnsibleModule, message: str) -> None:
-    """`no_log` hides the message of a task, but not its warnings."""
+def _issue_certificate(params: t.Mapping[str, t.Any], options: t.Mapping[str, t.Any]) -> tuple[str, str]:
+    """Returns a new private key and its certificate, for one entry of the option `certificates`."""
+    # A killed run may not have flushed the CA, and hosts must not depend on one that can still be lost.
+    flush(options["ca_cert"], options["ca_key"])
+    signer = Signer(
+        options["ca_cert"], options["ca_key"], params["ca_keys"].get(options["ca_key"]), params["passphrase"] or ""
+    )
+    request = Request(
+        params["organization"],
+        options["unit"],
+        options["common_name"],
+        options["names"],
+        options["usages"],
+        options["key_type"],
+    )
+    return signer.issue(request, params["days"] + params["minutes"] / _MINUTES_PER_DAY)
+
+
+def _fail_with_warning(module: AnsibleModule, message: str) -> None:
+    """Fails the module, and repeats the message as a warning, which `no_log` does not hide."""
     module.warn(message)
     module.fail_json(msg=message)

@@ -68,25 +68,20 @@ def main() -> None:
 
 
 def change_member(module: AnsibleModule) -> Result:
-    """Takes the change to the requested state. Raises EtcdError, Refused."""
+    """Takes a change to the member's files to `state`, such as staged or committed. Raises EtcdError, Refused."""
     params = module.params
     with opened(module, params["record"]) as change:
         if params["run_id"]:
             require_lease(module, params["service"])
         if params["state"] == "staged":
-            result = _stage(module, change)
+            result = _stage_files(module, change)
             result["changed"] |= _remove_obsolete(params["obsolete"], module.check_mode)
-            result["warnings"] = _test(module, change, result["changed"])
+            result["warnings"] = _check_staged_files(module, change, result["changed"])
         elif module.check_mode:
             would_start = params["state"] == "started" and not find_service(runner_of(module), change.service).pid
             result = {"changed": would_start or os.path.exists(change.record)}
         else:
-            if params["handshakes"]:
-                change_checks.verify_handshakes(module)
-            written = _write(module, params["live_files"])
-            results = [written, _advance(module, change), _record_history(module)]
-            diffs = [diff for one in results for diff in one.get("diff", ())]
-            result = {"changed": any(one["changed"] for one in results), "diff": diffs}
+            result = _apply_change(module, change)
         pending = os.path.exists(change.record)
         return {
             **result,
@@ -97,24 +92,49 @@ def change_member(module: AnsibleModule) -> Result:
         }
 
 
-def _write(module: AnsibleModule, files: list[Result], directories: t.Sequence[Result] = ()) -> Result:
+def _apply_change(module: AnsibleModule, change: Change) -> Result:
+    """Verifies `handshakes`, writes `live_files`, takes the change to `state`, and updates the host's history."""
+    if module.params["handshakes"]:
+        change_checks.verify_handshakes(module)
+    results = [
+        _write_files(module, module.params["live_files"]),
+        _advance_change(module, change),
+        _record_history(module),
+    ]
+    diffs = []
+    for result in results:
+        diffs += result.get("diff", ())
+    return {"changed": any(result["changed"] for result in results), "diff": diffs}
+
+
+def _write_files(module: AnsibleModule, files: list[Result], directories: t.Sequence[Result] = ()) -> Result:
+    """Writes files and directories in place, without staging. The entries are options of etcd_host_files."""
     options = validated(module, etcd_host_files.OPTIONS, {"files": files, "directories": list(directories)})
     return etcd_host_files.settled(options, check=False)
 
 
 def _record_history(module: AnsibleModule) -> Result:
-    given = module.params["history"]
-    text = completed(given["record"], given["data_dir"], given["wal_dir"] or "") if given else ""
+    """Writes the record in the option `history` with the cluster ID of the host's data; nothing if there is no data."""
+    history = module.params["history"]
+    if not history:
+        return {"changed": False}
+    text = completed(history["record"], history["data_dir"], history["wal_dir"] or "")
     if not text:
         return {"changed": False}
-    return _write(module, [{"path": given["path"], "content": text}], [{"path": os.path.dirname(given["path"])}])
+    return _write_files(
+        module, [{"path": history["path"], "content": text}], [{"path": os.path.dirname(history["path"])}]
+    )
 
 
-def _stage(module: AnsibleModule, change: Change) -> Result:
+def _stage_files(module: AnsibleModule, change: Change) -> Result:
+    """Stages the files that differ from the host's, and returns the differences.
+
+    Discards the change if no file differs and the running etcd's binary has not been replaced.
+    """
     params = module.params
     result = etcd_host_files.settled(params, check=True)
     for diff in result["diff"]:
-        # Its variables may be secrets. The plan lists what changes.
+        # The variables in another tool's unit may be secrets. The plan lists what changes.
         if diff["before"] and diff["before_header"].endswith(".service") and not is_role_file(diff["before_header"]):
             diff["before"] = "the unit of another tool\n"
     if module.check_mode:
@@ -122,18 +142,16 @@ def _stage(module: AnsibleModule, change: Change) -> Result:
     if not result["changed"] and not replaced_binary(find_service(runner_of(module), change.service).pid):
         change.discard()
         return result
-    change.program, change.settings_file, change.data_dir = (
-        params["program"],
-        params["settings_file"],
-        params["data_dir"],
-    )
+    change.program = params["program"]
+    change.settings_file = params["settings_file"]
+    change.data_dir = params["data_dir"]
     directories, files, binaries = etcd_host_files.wanted_files(params)
-    changed = result["changed_paths"]
+    changed_paths = result["changed_paths"]
     try:
         change.stage(
-            [one for one in directories if one.path in changed],
-            [one for one in files if one.path in changed],
-            [one for one in binaries if one.path in changed],
+            [directory for directory in directories if directory.path in changed_paths],
+            [file for file in files if file.path in changed_paths],
+            [binary for binary in binaries if binary.path in changed_paths],
         )
     except (OSError, HostFileProblem):
         change.discard()
@@ -141,22 +159,28 @@ def _stage(module: AnsibleModule, change: Change) -> Result:
     return result
 
 
-def _test(module: AnsibleModule, change: Change, is_changed: bool) -> list[str]:
-    """Returns warnings. Files that fail a check do not stay staged."""
+def _check_staged_files(module: AnsibleModule, change: Change, is_changed: bool) -> list[str]:
+    """Runs the certificate and preflight checks, and returns their warnings. A failure discards the staged files."""
     params = module.params
     try:
         if params["certificates"] and not module.check_mode:
             change_checks.check_certificates(module, change.staged)
-        is_tested = params["preflight"] and (is_changed or params["always_test"])
-        return change_checks.run_preflight(module, {} if module.check_mode else change.staged) if is_tested else []
+        needs_preflight = params["preflight"] and (is_changed or params["always_test"])
+        if not needs_preflight:
+            return []
+        staged = {} if module.check_mode else change.staged
+        return change_checks.run_preflight(module, staged)
     except (EtcdError, Refused):
         if not module.check_mode:
             change.discard()
         raise
 
 
-def _remove_obsolete(paths: t.Sequence[str], check: bool) -> bool:
-    """Returns whether there was anything to remove. Paths in a directory that is a symbolic link are left alone."""
+def _remove_obsolete(paths: t.Sequence[str], check_mode: bool) -> bool:
+    """Deletes the files and empty directories among `paths`, and returns whether there were any.
+
+    Symbolic links, and paths whose parent is a symbolic link, are left alone.
+    """
     changed = False
     for path in paths:
         is_directory = os.path.isdir(path)
@@ -164,15 +188,21 @@ def _remove_obsolete(paths: t.Sequence[str], check: bool) -> bool:
         if is_linked or not os.path.exists(path) or (is_directory and os.listdir(path)):
             continue
         changed = True
-        if not check:
-            (os.rmdir if is_directory else os.unlink)(path)
-            flush(path)
+        if check_mode:
+            continue
+        if is_directory:
+            os.rmdir(path)
+        else:
+            os.unlink(path)
+        flush(path)
     return changed
 
 
-def _advance(module: AnsibleModule, change: Change) -> Result:
+def _advance_change(module: AnsibleModule, change: Change) -> Result:
+    """Activates, starts, commits or rolls back a staged change, as `state` requests. A rollback always raises."""
     params = module.params
-    state, activation = params["state"], Activation(runner_of(module), change, params["wait_timeout"])
+    state = params["state"]
+    activation = Activation(runner_of(module), change, params["wait_timeout"])
     if state == "activated":
         return {"changed": bool(change.activate(params["only"]))}
     if state == "started":
@@ -181,6 +211,7 @@ def _advance(module: AnsibleModule, change: Change) -> Result:
         return {"changed": bool(activation.commit(params["only"]))}
     if state == "rolled_back":
         raise activation.roll_back(params["cause"])
+    # The state is `absent`, which ends a change that failed or was interrupted.
     existed = os.path.exists(change.record)
     try:
         activation.resolve()

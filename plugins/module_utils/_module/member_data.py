@@ -20,7 +20,8 @@ _DIGEST = {
 }
 
 
-def _remove_leftovers(module: AnsibleModule, data_dir: str, wal_dir: str) -> None:
+def _exit_after_removing_leftovers(module: AnsibleModule, data_dir: str, wal_dir: str) -> None:
+    """Deletes the files that a defragmentation has left, and exits the module with the resulting free disk space."""
     try:
         removed = remove_leftovers(data_dir, module.check_mode)
     except OSError as error:
@@ -47,23 +48,29 @@ def main() -> None:
         supports_check_mode=True,
     )
     params = module.params
-    data_dir, wal_dir = params["data_dir"], params["wal_dir"] or ""
+    data_dir = params["data_dir"]
+    wal_dir = params["wal_dir"] or ""
     if params["remove_leftovers"]:
-        _remove_leftovers(module, data_dir, wal_dir)
+        _exit_after_removing_leftovers(module, data_dir, wal_dir)
     if params["count_keys"]:
         module.exit_json(changed=False, key_count=stored_key_count(database_path(data_dir)))
     if params["digest"]:
-        found = digest_data(data_dir, params["digest"]["compacted"], params["digest"]["revisions"])
+        digest = digest_data(data_dir, params["digest"]["compacted"], params["digest"]["revisions"])
         is_copy = was_copied(data_dir, wal_dir) if params["digest"]["origin"] else None
-        module.exit_json(changed=False, **found, was_copied=is_copy)
+        module.exit_json(changed=False, **digest, was_copied=is_copy)
     if not params["keep_as"]:
-        past = [*revisions_set_aside(data_dir), *past_revisions(params["backup_dir"], params["revision_file"])]
-        module.exit_json(changed=False, data={**describe_data(data_dir, wal_dir), "past_revisions": past})
+        revisions = [*revisions_set_aside(data_dir), *past_revisions(params["backup_dir"], params["revision_file"])]
+        module.exit_json(changed=False, data={**describe_data(data_dir, wal_dir), "past_revisions": revisions})
+    _exit_after_setting_aside(module, data_dir, wal_dir)
+
+
+def _exit_after_setting_aside(module: AnsibleModule, data_dir: str, wal_dir: str) -> None:
+    """Sets the member's data aside, and exits the module with the paths at which the data is kept."""
     try:
-        kept = keep_data(data_dir, wal_dir, params["keep_as"], module.check_mode)
+        kept = keep_data(data_dir, wal_dir, module.params["keep_as"], module.check_mode)
     except OSError as error:
         module.fail_json(
             msg=f"Cannot set aside the data in {data_dir}, so it was not deleted: {error}. Correct that or move the "
             "data away, then run this again."
         )
-    module.exit_json(changed=bool(kept), kept=kept, diff={"before": "", "after": "".join(f"{one}\n" for one in kept)})
+    module.exit_json(changed=bool(kept), kept=kept, diff={"before": "", "after": "".join(f"{path}\n" for path in kept)})

@@ -65,110 +65,145 @@ def main() -> None:
 
 
 def discover(params: t.Mapping[str, t.Any], run: Runner) -> Result:
-    """Raises OSError and UnicodeError."""
-    files, service = HostFiles(params["documents"]), params["service"] or ""
+    """Returns the host's etcd instances, with the related units, data directories and system facts.
+
+    Returns only `unparsed` if the action plugin must parse YAML files first. Raises OSError and UnicodeError.
+    """
+    files = HostFiles(params["documents"])
+    service = params["service"] or ""
     host = observe_host(run, files, service)
     instances = find_instances(host, files, service)
     if files.unparsed:
         return {"unparsed": files.unparsed}
-    services = {service, *(one.name for one in instances if one.unit)} - {""}
-    aliases = [*filter(None, [params.get("program")]), *(unit.program for unit in host.units if unit.is_managed)]
-    others = (unit for unit in host.units if unit.name not in services and not unit.is_job)
-    proxies = {unit.name: binary_paths(unit_programs(unit, files), aliases) for unit in others}
-    without_file = services - {unit.name for unit in host.units if unit.text}
+    services = {service, *(instance.name for instance in instances if instance.unit)} - {""}
+    role_binaries = [unit.program for unit in host.units if unit.is_managed]
+    if params.get("program"):
+        role_binaries.insert(0, params["program"])
+    other_units = (unit for unit in host.units if unit.name not in services and not unit.is_job)
+    proxies = {unit.name: binary_paths(unit_programs(unit, files), role_binaries) for unit in other_units}
+    services_without_file = services - {unit.name for unit in host.units if unit.text}
+    foreign_timers: list[str] = []
+    for unit in host.units:
+        if not unit.is_managed:
+            foreign_timers += unit.timers
 
-    def result(one: Instance) -> Result:
-        stopped = [f"{one.name}.service"] if one.unit and not one.is_running else []
+    def describe_instance(instance: Instance) -> Result:
+        stopped_units = [f"{instance.name}.service"] if instance.unit and not instance.is_running else []
         return {
-            **_instance(one, params, run, files),
-            "binary_paths": binary_paths(instance_programs(one, files), aliases),
-            "started_by": sorted(follow(run, stopped, STARTED_BY)),
+            **_instance_data(instance, params, run, files),
+            "binary_paths": binary_paths(instance_programs(instance, files), role_binaries),
+            "started_by": sorted(follow(run, stopped_units, STARTED_BY)),
         }
 
     return {
-        "instances": [result(one) for one in instances if not one.problem],
-        "unknown": [result(_described(one, params)) for one in instances if one.problem],
+        "instances": [describe_instance(instance) for instance in instances if not instance.problem],
+        "unknown": [
+            describe_instance(_with_user_directories(instance, params)) for instance in instances if instance.problem
+        ],
         "proxies": {name: paths for name, paths in proxies.items() if paths},
-        "timers": sorted(timer for unit in host.units if not unit.is_managed for timer in unit.timers),
-        "masked": sorted(name for name in without_file if find_service(run, name).is_masked),
+        "timers": sorted(foreign_timers),
+        "masked": sorted(name for name in services_without_file if find_service(run, name).is_masked),
         "backup_units": foreign_job_units(services),
         "scripts": {name: find_script(name) for name in services},
         "data_dirs": [path for path in params["data_dirs"] if has_stored_keys(path)],
         "address": find_address(params) if params["urls"] else None,
         "interfaces": describe_interfaces(),
         "system": describe_system(),
-        "lease": _lease(params["lease"]) if params["lease"] else None,
+        "lease": _lease_data(params["lease"]) if params["lease"] else None,
         "was_uninstalled": os.path.exists(params["uninstalled_file"] or ""),
     }
 
 
-def _lease(name: str) -> Result:
-    """A lease that cannot be read counts as held. The task that takes it reports the cause."""
+def _lease_data(name: str) -> Result:
+    """Returns whether a playbook run holds the host's lease for a unit, and the ID of its last holder, if known."""
     try:
-        found = lease_file.change(lease_file.DIRECTORY, name, lambda lease, _now: lease, check=True)
+        current = lease_file.change(lease_file.DIRECTORY, name, lambda lease, _now: lease, check=True)
     except lease_file.LeaseProblem:
+        # A lease that cannot be read counts as held. The task that takes it reports the cause.
         return {"run_id": "", "held": True}
-    if isinstance(found, Lease):
-        return {"run_id": found.holder.run_id, "held": not found.is_released}
-    return {"run_id": "", "held": found is not None}
+    if isinstance(current, Lease):
+        return {"run_id": current.holder.run_id, "held": not current.is_released}
+    return {"run_id": "", "held": current is not None}
 
 
-def _described(instance: Instance, params: t.Mapping[str, t.Any]) -> Instance:
-    """The user can name the directories of a unit that is not understood."""
+def _with_user_directories(instance: Instance, params: t.Mapping[str, t.Any]) -> Instance:
+    """Returns an instance whose unit is not understood, with the data and WAL directories that the user has named."""
     if not params["data_dir"] or (instance.kind, instance.name) != (SYSTEMD, params["service"]):
         return instance
-    wal_dir = {"wal-dir": os.path.normpath(params["wal_dir"])} if params["wal_dir"] else {}
-    return instance._replace(settings={"data-dir": os.path.normpath(params["data_dir"]), **wal_dir})
+    settings = {"data-dir": os.path.normpath(params["data_dir"])}
+    if params["wal_dir"]:
+        settings["wal-dir"] = os.path.normpath(params["wal_dir"])
+    return instance._replace(settings=settings)
 
 
-def _instance(instance: Instance, params: t.Mapping[str, t.Any], run: Runner, files: HostFiles) -> Result:
+def _instance_data(instance: Instance, params: t.Mapping[str, t.Any], run: Runner, files: HostFiles) -> Result:
+    """Returns the result entry for an etcd instance, with further details if another tool manages it."""
     unit = instance.unit
-    bundles = {"ca": "trusted-ca-file", "peer-ca": "peer-trusted-ca-file"}
-    found = {
+    config_dir = ""
+    if unit and unit.is_managed and unit.environment_files:
+        config_dir = os.path.dirname(unit.environment_files[0])
+    fields = {
         "supervisor": {"kind": instance.kind, "name": instance.name},
         "distribution": instance.distribution,
         "managed": bool(unit and unit.is_managed),
         "running": instance.is_running,
         "enabled": instance.is_enabled,
         "settings": instance.settings,
-        "detached": _detached(instance),
+        "detached": _detached_paths(instance),
         "problem": instance.problem,
         "image": instance.image,
-        "unit_binary": instance.start.binary if instance.start else unit.program if unit and unit.is_managed else "",
+        "unit_binary": _unit_binary(instance),
         "started_by_role": bool(instance.pid) and "QUORUM_ETCD_UNIT" in instance.launch.environment,
-        "config_dir": os.path.dirname("".join(unit.environment_files[:1])) if unit and unit.is_managed else "",
+        "config_dir": config_dir,
         "cluster_name": cluster_name_in(unit.text) if unit else "",
         "overrides": list(map(list, overrides_of(unit, files))) if unit else [],
-        "trusted": {
-            name: {"path": path, "text": certificates_only(read_text(path))}
-            for name, flag in bundles.items()
-            for path in filter(None, [instance.settings.get(flag)])
-        },
+        "trusted": _trusted_bundles(instance),
     }
-    if found["managed"] or not instance.settings:
-        return found
+    if fields["managed"] or not instance.settings:
+        return fields
     # The role's own members do not need the database and certificate parsers.
     from .._operations.discovery.details import describe  # pylint: disable=import-outside-toplevel
 
-    return {**found, **describe(instance, params["pki_dir"] or "", params["client_files"], run, files)}
+    return {**fields, **describe(instance, params["pki_dir"] or "", params["client_files"], run, files)}
 
 
-def _detached(instance: Instance) -> list[str]:
+def _unit_binary(instance: Instance) -> str:
+    """Returns the etcd binary that the instance's unit starts; empty if unknown."""
+    if instance.start:
+        return instance.start.binary
+    if instance.unit and instance.unit.is_managed:
+        return instance.unit.program
+    return ""
+
+
+def _trusted_bundles(instance: Instance) -> Result:
+    """Returns the path and the certificates of each trusted CA file in the instance's settings, by CA name."""
+    bundles = {}
+    for name, flag in (("ca", "trusted-ca-file"), ("peer-ca", "peer-trusted-ca-file")):
+        path = instance.settings.get(flag)
+        if path:
+            bundles[name] = {"path": path, "text": certificates_only(read_text(path))}
+    return bundles
+
+
+def _detached_paths(instance: Instance) -> list[str]:
+    """Returns the paths at which etcd's next start would not find the data that the running process writes."""
     if not instance.pid or instance.problem:
         return []
     # The host cannot see data that is in the container itself.
-    if instance.image and not any(is_within(instance.data_dir, one) for one in instance.launch.mounts.values()):
+    if instance.image and not any(is_within(instance.data_dir, mount) for mount in instance.launch.mounts.values()):
         return []
     return detached_files(instance.pid, instance.data_dir, instance.settings.get("wal-dir", ""))
 
 
 def find_address(params: t.Mapping[str, t.Any]) -> str | None:
-    """The address that the role's member keeps."""
-    name = _first_alt_name(params["certificate"]) if params["certificate"] else ""
-    return kept_address(params["urls"], read_environment_file(params["settings_file"]), name, is_local)
+    """Returns the address with which the role has configured the member, or None unless the host still has it."""
+    alt_name = _first_alt_name(params["certificate"]) if params["certificate"] else ""
+    return kept_address(params["urls"], read_environment_file(params["settings_file"]), alt_name, is_local)
 
 
 def _first_alt_name(path: str) -> str:
+    """Returns a certificate's first subject alternative name; empty if the file is missing or invalid."""
     try:
         with open(path, "rb") as file:
             return read_certificate(file.read()).first_alt_name

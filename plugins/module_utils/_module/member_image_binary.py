@@ -14,7 +14,7 @@ from .results import Result
 
 
 def provide_binary(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:
-    """Raises EtcdError."""
+    """Copies the etcd binary from a container image to `dest`, unless that exists. Raises EtcdError."""
     dest = params["dest"]
     exists = os.path.exists(dest)
     if not (exists or check_mode):

@@ -53,23 +53,29 @@ def main() -> None:
         required_together=CONNECTION_TOGETHER,
         supports_check_mode=True,
     )
-    run_module(module, lambda: {"changed": False, **_run(module.params, module.check_mode)})
+    run_module(module, lambda: {"changed": False, **_run_operation(module.params, module.check_mode)})
 
 
-def _run(params: Params, check_mode: bool) -> Result:
+def _run_operation(params: Params, check_mode: bool) -> Result:
+    """Plans or writes the keys, as `state` requests. With `staging_size`, only checks the space for an upload."""
     try:
         if params["staging_size"]:
             # The plan is a second file.
             make_room(params["staging"], 2 * params["staging_size"])
             return {}
         with EndpointPool(connection_of(params)) as pool:
-            return _plan(params, pool) if params["state"] == "planned" else _write(params, pool, check_mode)
+            if params["state"] == "planned":
+                return _plan_key_restore(params, pool)
+            return _write_keys(params, pool, check_mode)
     except OSError as error:
         raise path_error(params["path"] or params["staging"], error) from error
 
 
-def _plan(params: Params, pool: EndpointPool) -> Result:
-    """Replaces the selected keys at `staging` with the planned writes."""
+def _plan_key_restore(params: Params, pool: EndpointPool) -> Result:
+    """Compares a backup's selected keys with the cluster, and saves the needed writes in the file `staging`.
+
+    The keys are selected from the backup at `path`. Without `path`, `staging` must already hold them. Raises Refused.
+    """
     staging = params["staging"]
     warnings: list[str] = []
     managers = params["managers"]
@@ -80,31 +86,35 @@ def _plan(params: Params, pool: EndpointPool) -> Result:
         require_unchanged(params["path"], params["sha256"], params["path"])
     keyspace = Keyspace(pool, params["wait_timeout"])
     cluster = with_metrics(pool, keyspace.cluster)
-    warnings += _require(params, lambda: rules.check_source(rules.Source(**params["source"]), cluster))
-    warnings += _require(params, lambda: rules.check_alarms(cluster))
+    warnings += _run_check(params, lambda: rules.check_source(rules.Source(**params["source"]), cluster))
+    warnings += _run_check(params, lambda: rules.check_alarms(cluster))
     review = PlanReview(keyspace.read, managers)
     outcomes, size = plan_writes(keyspace, staging, f"{staging}.plan", KEYS_DIFFER in params["accept"], review)
-    warnings += _require(params, review.check_containers)
+    warnings += _run_check(params, review.check_containers)
     warnings += review.warnings()
-    warnings += _require(params, lambda: rules.check_quota(cluster, size, params["quota"]))
+    warnings += _run_check(params, lambda: rules.check_quota(cluster, size, params["quota"]))
     os.replace(f"{staging}.plan", staging)
     return {"outcomes": outcomes, "owned": list(review.owned()), "managers": managers, "warnings": warnings}
 
 
-def _require(params: Params, check: Check) -> tuple[str, ...]:
+def _run_check(params: Params, check: Check) -> tuple[str, ...]:
+    """Runs a check and returns its warnings. Raises Refused if it fails, unless the option `accept` overrides that."""
     verdict = run_checks([check], params["accept"])
     if isinstance(verdict, Refusal):
         raise Refused(verdict)
     return verdict
 
 
-def _write(params: Params, pool: EndpointPool, check_mode: bool) -> Result:
-    """A failure also reports the keys that were written before it."""
+def _write_keys(params: Params, pool: EndpointPool, check_mode: bool) -> Result:
+    """Writes the keys in the plan file `path` to etcd, then counts those that have disappeared again.
+
+    A failure is returned in the result, together with the keys that were written before it.
+    """
     if check_mode:
         return {"changed": os.path.getsize(params["path"]) > 0, "outcomes": {}}
     keyspace = Keyspace(pool, params["wait_timeout"])
     writer = Writer(keyspace)
-    result: Result = {}
+    failure_fields: Result = {}
     try:
         with open(params["path"], "rb") as plan:
             writer.write(read_records(plan), params["backup_revision"])
@@ -112,5 +122,5 @@ def _write(params: Params, pool: EndpointPool, check_mode: bool) -> Result:
                 pool.clock.sleep(settling_seconds(read_records(plan)))
                 count_gone(keyspace, read_records(plan), layout_of(params["managers"]), writer.tally)
     except (Refused, EtcdError) as cause:
-        result = {"failed": True, **failure(cause)}
-    return {**result, "changed": rules.has_writes(writer.tally.outcomes), "outcomes": writer.tally.outcomes}
+        failure_fields = {"failed": True, **failure(cause)}
+    return {**failure_fields, "changed": rules.has_writes(writer.tally.outcomes), "outcomes": writer.tally.outcomes}

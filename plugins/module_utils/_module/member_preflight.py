@@ -52,7 +52,7 @@ def main() -> None:
 
 
 def preflight(params: t.Mapping[str, t.Any], run: Runner) -> Result:
-    """Runs the checks whose options are given. Raises EtcdError."""
+    """Tests a new member configuration with each check whose options are set. Raises EtcdError if a check fails."""
     try:
         return {"changed": False, "warnings": _run_checks(params, run)}
     except PreflightFailed as error:
@@ -66,34 +66,42 @@ def preflight(params: t.Mapping[str, t.Any], run: Runner) -> Result:
 
 
 def _run_checks(params: t.Mapping[str, t.Any], run: Runner) -> list[str]:
-    service, unit = params["service"], params["unit"] or ""
+    """Checks the timer schedule, unit, quota and ports, and starts a trial etcd. Returns the warnings."""
+    service = params["service"]
+    new_unit_text = params["unit"] or ""
     staged = {path: str(file) for path, file in params["staged"].items() if file}
-    settings = _settings(params, staged)
-    live = live_unit(run, service) if service else ""
+    settings = _new_environment(params, staged)
+    live_unit_text = live_unit(run, service) if service else ""
 
     def service_pid() -> int:
-        return find_service(run, service).pid if service else 0
+        if service:
+            return find_service(run, service).pid
+        return 0
 
     warnings = []
     if params["calendar"]:
         warnings += check_calendar(run, params["calendar"])
-    if unit:
-        warnings += check_unit(run, service, unit, live, staged)
+    if new_unit_text:
+        warnings += check_unit(run, service, new_unit_text, live_unit_text, staged)
     if settings:
-        files = [params["settings_file"]] if params["settings_file"] else service_values(live, "EnvironmentFile")
-        check_changed_quota(settings, service_pid(), [path.lstrip("-") for path in files])
+        if params["settings_file"]:
+            environment_files = [params["settings_file"]]
+        else:
+            environment_files = service_values(live_unit_text, "EnvironmentFile")
+        check_changed_quota(settings, service_pid(), [path.lstrip("-") for path in environment_files])
         check_ports(settings, service_pid)
     if params["program"]:
         options = {
             name: params[name] for name in ("program", "user", "group", "client_cert", "client_key", "copy_tls_files")
         }
         # The live text contributes the drop-ins.
-        candidate = Candidate(settings=settings, staged=staged, unit=f"{live}\n{unit}", **options)
+        candidate = Candidate(settings=settings, staged=staged, unit=f"{live_unit_text}\n{new_unit_text}", **options)
         warnings += run_trial(candidate, params["wait_timeout"])
     return warnings
 
 
-def _settings(params: t.Mapping[str, t.Any], staged: t.Mapping[str, str]) -> dict[str, str]:
+def _new_environment(params: t.Mapping[str, t.Any], staged: t.Mapping[str, str]) -> dict[str, str]:
+    """Returns the variables to test: the option `environment`, or else `settings_file` or its staged replacement."""
     if params["environment"] is not None or not params["settings_file"]:
         return {name: text_of(value) for name, value in (params["environment"] or {}).items() if value is not None}
     path = staged.get(params["settings_file"], params["settings_file"])

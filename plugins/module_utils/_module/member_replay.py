@@ -63,10 +63,11 @@ def main() -> None:
         ],
         supports_check_mode=True,
     )
-    run_module(module, lambda: {"changed": False, **_run(module)})
+    run_module(module, lambda: {"changed": False, **_run_operation(module)})
 
 
-def _run(module: AnsibleModule) -> Result:
+def _run_operation(module: AnsibleModule) -> Result:
+    """Runs the operation that `state` names. With `staging_size`, only checks the disk space for an upload."""
     params = module.params
     data_dir = params["data_dir"]
     wal_dir = params["wal_dir"] or ""
@@ -77,27 +78,34 @@ def _run(module: AnsibleModule) -> Result:
             make_room(params["staging"], params["staging_size"])
             return {}
         if params["state"] == "collected":
-            return _collect(params["request"], params["staging"])
+            return _collect_increments(params["request"], params["staging"])
         if params["state"] == "received":
             require_unchanged(params["staging"], params["sha256"], "the copy of the increments")
             return {}
         archived = Archived(**params["archived"]) if params["archived"] else None
         with opened(data_dir, wal_dir, params["suffix"]) as paths:
             source = Source(paths if params["uses_wal"] else None, archived)
-            return _apply(module, source) if params["state"] == "applied" else _search(params, source)
+            if params["state"] == "applied":
+                return _replay_onto_backup(module, source)
+            return _compare_and_search(params, source)
     except OSError as error:
         raise path_error(data_dir, error) from error
 
 
-def _collect(request: t.Mapping[str, t.Any], staging: str) -> Result:
+def _collect_increments(request: t.Mapping[str, t.Any], staging: str) -> Result:
+    """Verifies the archived WAL increments beside a backup, and bundles them in the file `staging`."""
     remove_abandoned(staging)
     parsed = collect.Request(**request)._replace(wanted=Wanted(**request["wanted"]))
     archive, warnings = collect.collect(parsed, staging, identity=None)
     return {"archive": archive, "warnings": warnings}
 
 
-def _compare(backup: str | None, outline: Outline, paths: Paths | None) -> Result:
-    """Looks for another history. If the controller has the backup, it compares that with the returned `history`."""
+def _compare_histories(backup: str | None, outline: Outline, paths: Paths | None) -> Result:
+    """Returns in `difference` how a member's data diverges from a backup's history; empty if it does not.
+
+    `backup` is None if the controller has the file, and compares it with the returned `history` itself. `paths` is
+    None if the member's data is not used.
+    """
     if paths is None:
         return {"difference": "", "history": HistorySample()._asdict()}
     history = sample_database(paths, outline.ending.revision)
@@ -107,10 +115,14 @@ def _compare(backup: str | None, outline: Outline, paths: Paths | None) -> Resul
     return {"difference": difference, "history": history._asdict()}
 
 
-def _search(params: t.Mapping[str, t.Any], source: Source) -> Result:
+def _compare_and_search(params: t.Mapping[str, t.Any], source: Source) -> Result:
+    """Compares the log with a backup's history, and in the state `searched` finds the deletions after the backup.
+
+    In the result, `difference` says how the histories diverge, and `gap` why the log cannot be read.
+    """
     backup = params["path"]
     outline = outline_of(backup, params["patterns"]) if backup else load_outline(params["staging"])
-    result: Result = {**_compare(backup, outline, source.paths), "gap": "", "found": None}
+    result: Result = {**_compare_histories(backup, outline, source.paths), "gap": "", "found": None}
     try:
         result["difference"] = result["difference"] or archive_difference(source)
         if params["state"] == "searched" and not result["difference"]:
@@ -127,7 +139,8 @@ def _search(params: t.Mapping[str, t.Any], source: Source) -> Result:
     return result
 
 
-def _apply(module: AnsibleModule, source: Source) -> Result:
+def _replay_onto_backup(module: AnsibleModule, source: Source) -> Result:
+    """Applies the log entries up to `last_index` to a copy of the backup at `staging`."""
     params = module.params
     staging = params["staging"]
     if params["path"]:

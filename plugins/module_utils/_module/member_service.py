@@ -23,12 +23,26 @@ from .commands import runner_of
 from .etcd_module import EtcdModule
 from .results import Result, run_module
 
-_RECORDED, _RESUMED = "dependents_recorded", "dependents_started"
-_ENABLED, _FENCED, _JOINED, _RESTORED = "enabled", "fenced", "joined", "restored"
-STATES = ["started", "stopped", _ENABLED, "disabled", _RECORDED, _RESUMED, _FENCED, _JOINED, _RESTORED]
+_DEPENDENTS_RECORDED = "dependents_recorded"
+_DEPENDENTS_STARTED = "dependents_started"
+_ENABLED = "enabled"
+_FENCED = "fenced"
+_JOINED = "joined"
+_RESTORED = "restored"
+STATES = [
+    "started",
+    "stopped",
+    _ENABLED,
+    "disabled",
+    _DEPENDENTS_RECORDED,
+    _DEPENDENTS_STARTED,
+    _FENCED,
+    _JOINED,
+    _RESTORED,
+]
 REQUIRED_IF = [
     ("state", _FENCED, ["data_dir"]),
-    *(("state", one, ["data_dir", "member_id", "cluster_id"]) for one in (_JOINED, _RESTORED)),
+    *(("state", state, ["data_dir", "member_id", "cluster_id"]) for state in (_JOINED, _RESTORED)),
 ]
 
 
@@ -54,73 +68,115 @@ def main() -> None:
 
 
 def control_service(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:
-    """Raises EtcdError, Refused."""
-    name, state, seconds = params["manifest"] or params["service"], params["state"], params["wait_timeout"]
-    if state in (_RECORDED, _RESUMED):
-        return _dependents(params, run, check_mode)
-    if state in (_FENCED, _JOINED):
-        return _rejoin(params, run, check_mode)
+    """Takes the member's systemd unit or static pod to the requested `state`. Raises EtcdError, Refused."""
+    state = params["state"]
+    if state in (_DEPENDENTS_RECORDED, _DEPENDENTS_STARTED):
+        return _control_dependents(params, run, check_mode)
+    if state == _FENCED:
+        return _fence(params, check_mode)
+    if state == _JOINED:
+        return _join(params, run, check_mode)
     if state == _ENABLED:
-        return _enable(params, run, check_mode)
+        return _enable_unit(params, run, check_mode)
     if state == _RESTORED:
-        return _activate(params, check_mode)
+        return _activate_restored_data(params, check_mode)
+    return _start_or_stop(params, state, run, check_mode)
+
+
+def _start_or_stop(params: t.Mapping[str, t.Any], state: str, run: Runner, check_mode: bool) -> Result:
+    """Takes the unit or static pod to `state`: started, stopped or disabled. Stopping a pod also disables it."""
+    name = params["manifest"] or params["service"]
+    is_pod = bool(params["manifest"])
     supervisor = supervisor_of(run, params["service"], params["manifest"], params["data_dir"])
-    found = supervisor.find()
+    service = supervisor.find()
     # A unit between two attempts has no process, and neither has a pod.
-    is_active = found.state not in ("inactive", "failed")
-    disables = found.is_enabled and (state == "disabled" or bool(params["manifest"]))
-    is_parked = bool(params["manifest"]) and not found.is_enabled
-    changed = (not found.pid or is_parked) if state == "started" else found.is_known and (is_active or disables)
+    is_active = service.state not in ("inactive", "failed")
+    must_disable = service.is_enabled and (state == "disabled" or is_pod)
+    if state == "started":
+        changed = not service.pid or (is_pod and not service.is_enabled)
+    else:
+        changed = service.is_known and (is_active or must_disable)
+
     try:
-        if changed and not check_mode and state == "started":
-            supervisor.start(seconds)
-        elif changed and not check_mode:
-            supervisor.stop(seconds, disables, kill=bool(params.get("kill")))
+        if changed and not check_mode:
+            if state == "started":
+                supervisor.start(params["wait_timeout"])
+            else:
+                supervisor.stop(params["wait_timeout"], must_disable, kill=bool(params.get("kill")))
     except OSError as error:
         message = f"cannot control {name}: {error.strerror}"
         raise EtcdError(RESTART_FAILED, message, next_step="Check the path, and run the task with become.") from error
-    before = state if not changed else "started" if is_active else "stopped"
+
+    before = state
+    if changed:
+        before = "started" if is_active else "stopped"
     return {"changed": changed, "diff": {"before": f"{name}: {before}\n", "after": f"{name}: {state}\n"}}
 
 
-def _enable(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:
+def _enable_unit(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:
+    """Makes the unit start at boot, and reloads systemd if needed. Raises EtcdError for a static pod."""
     if params["manifest"]:
         raise EtcdError(RESTART_FAILED, "a static pod cannot be enabled", next_step="Use state=started.")
     name = params["service"]
-    found = find_service(run, name)
+    service = find_service(run, name)
     # systemd does not report that a reload is needed if the unit file was missing at the last load.
-    reloads = found.needs_reload or not found.is_known
-    if reloads and not check_mode:
+    needs_reload = service.needs_reload or not service.is_known
+    if needs_reload and not check_mode:
         systemctl(run, "daemon-reload")
-    if not found.is_enabled and not check_mode:
+    if not service.is_enabled and not check_mode:
         change_links(run, "enable", name)
-    before = (_ENABLED if found.is_enabled else "disabled") + (", needs daemon-reload" if reloads else "")
+    before = _ENABLED if service.is_enabled else "disabled"
+    if needs_reload:
+        before += ", needs daemon-reload"
     diff = {"before": f"{name}: {before}\n", "after": f"{name}: {_ENABLED}\n"}
-    return {"changed": reloads or not found.is_enabled, "diff": diff}
+    return {"changed": needs_reload or not service.is_enabled, "diff": diff}
 
 
-def _rejoin(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:
-    data, state = Rejoin(params["data_dir"], params["wal_dir"] or "", params["user"]), params["state"]
-    identity = [int(params[name], 16) for name in ("member_id", "cluster_id") if state == _JOINED]
+def _fence(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
+    """Keeps an etcd that has no WAL from starting, so that it cannot bootstrap a cluster."""
+    data = Rejoin(params["data_dir"], params["wal_dir"] or "", params["user"])
     try:
-        changed = not data.belongs_to(*identity) if identity else data.can_bootstrap
-        if changed and not check_mode and identity:
-            control_service({**params, "state": "stopped"}, run, check_mode)
-            data.join(*identity)
-        elif changed and not check_mode:
-            data.fence()
-        elif not check_mode:
-            # A run may have been killed right after its last rename.
-            flush(data.wal)
+        needs_fence = data.can_bootstrap
+        if not check_mode:
+            if needs_fence:
+                data.fence()
+            else:
+                # A run may have been killed right after its last rename.
+                flush(data.wal)
     except OSError as error:
-        raise _unusable(error, data.data_dir) from error
-    started = control_service({**params, "state": "started"}, run, check_mode) if identity else {"changed": False}
-    diff = {"before": "", "after": f"{data.data_dir}: {state}\n" if changed else ""}
-    return {"changed": changed or started["changed"], "diff": diff}
+        raise _path_refusal(error, data.data_dir) from error
+    after = f"{data.data_dir}: {_FENCED}\n" if needs_fence else ""
+    return {"changed": needs_fence, "diff": {"before": "", "after": after}}
 
 
-def _activate(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    layout, marker = resolve_layout(params["data_dir"], params["wal_dir"] or ""), params["marker"]
+def _join(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:
+    """Starts etcd as the member `member_id`. Unless the data is that member's, stops etcd and deletes it first."""
+    data = Rejoin(params["data_dir"], params["wal_dir"] or "", params["user"])
+    member_id = int(params["member_id"], 16)
+    cluster_id = int(params["cluster_id"], 16)
+    try:
+        replaces_data = not data.belongs_to(member_id, cluster_id)
+        if not check_mode:
+            if replaces_data:
+                _start_or_stop(params, "stopped", run, check_mode)
+                data.join(member_id, cluster_id)
+            else:
+                # A run may have been killed right after its last rename.
+                flush(data.wal)
+    except OSError as error:
+        raise _path_refusal(error, data.data_dir) from error
+    start_result = _start_or_stop(params, "started", run, check_mode)
+    after = f"{data.data_dir}: {_JOINED}\n" if replaces_data else ""
+    return {"changed": replaces_data or start_result["changed"], "diff": {"before": "", "after": after}}
+
+
+def _activate_restored_data(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
+    """Moves the staged data of a restore into place, unless it is there already. `kept` lists the renamed old data.
+
+    Raises Refused if the staged data is missing, etcd is running, or a path is unusable.
+    """
+    layout = resolve_layout(params["data_dir"], params["wal_dir"] or "")
+    marker = params["marker"]
     identity = int(params["member_id"], 16), int(params["cluster_id"], 16)
     try:
         if Rejoin(layout.data_dir, layout.wal_dir).belongs_to(*identity):
@@ -137,20 +193,22 @@ def _activate(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
             replace_file(marker["path"], marker["content"], 0o644)
         kept = swap(layout, check_mode)
     except OSError as error:
-        raise _unusable(error, layout.data_dir) from error
+        raise _path_refusal(error, layout.data_dir) from error
     diff = {"before": "", "after": f"{layout.data_dir}: cluster {params['cluster_id']}\n"}
     return {"changed": True, "kept": list(kept), "diff": diff}
 
 
-def _unusable(error: OSError, data_dir: str) -> Refused:
+def _path_refusal(error: OSError, data_dir: str) -> Refused:
     message = f"cannot prepare {error.filename or data_dir}: {error.strerror}"
     return Refused(Refusal(PATH_UNUSABLE, message, "Repair the disk or the path, then run this again."))
 
 
-def _dependents(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:
+def _control_dependents(params: t.Mapping[str, t.Any], run: Runner, check_mode: bool) -> Result:
+    """Records the active units that systemd stops together with etcd, or starts the recorded units again."""
     service = params["service"]
-    if params["state"] == _RECORDED:
+    if params["state"] == _DEPENDENTS_RECORDED:
         return {"changed": not check_mode and bool(record_dependents(run, service))}
     units = stopped_dependents(run, service) if check_mode else start_dependents(run, service, params["wait_timeout"])
-    before, after = ("".join(f"{unit}: {state}\n" for unit in units) for state in ("stopped", "started"))
+    before = "".join(f"{unit}: stopped\n" for unit in units)
+    after = "".join(f"{unit}: started\n" for unit in units)
     return {"changed": bool(units), "diff": {"before": before, "after": after}}

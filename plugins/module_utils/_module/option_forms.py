@@ -25,24 +25,25 @@ Spec = t.Mapping[str, t.Any]
 
 
 class InvalidOption(Exception):
-    """The message names the option, the cause and the next step. It never contains a secret."""
+    """An option value that cannot be converted. The message has its name, the cause and the next step; no secret."""
 
 
-def parse_options(spec: Spec, given: Spec, warn: t.Callable[[str], None], parent: str = "") -> dict[str, t.Any]:
-    """Returns canonical values, without the options that are unset. Unknown options pass through unchanged.
+def parse_options(spec: Spec, options: Spec, warn: t.Callable[[str], None], parent: str = "") -> dict[str, t.Any]:
+    """Returns the options in canonical form, without those that are unset. Unknown options pass through unchanged.
 
-    Raises InvalidOption.
+    `parent` is the prefix for the names of suboptions in messages. Raises InvalidOption.
     """
-    parsed = dict(given)
+    parsed = dict(options)
     for key, option in spec.items():
         context = option.get("context", {})
-        if key not in given or context.get("form") == "verbatim":
+        if key not in options or context.get("form") == "verbatim":
             continue
-        value, name = given[key], parent + key
+        value = options[key]
+        name = parent + key
         if isinstance(value, str) and not option.get("no_log") and context.get("form") != "exact":
             value = value.strip()
         if value not in (None, ""):
-            parsed[key] = _parse(name, option, value, warn)
+            parsed[key] = _parse_value(name, option, value, warn)
         elif context.get("keep_empty"):
             parsed[key] = value
         elif option.get("required") or key == "state":
@@ -53,7 +54,8 @@ def parse_options(spec: Spec, given: Spec, warn: t.Callable[[str], None], parent
     return parsed
 
 
-def _parse(name: str, option: Spec, value: t.Any, warn: t.Callable[[str], None]) -> t.Any:
+def _parse_value(name: str, option: Spec, value: t.Any, warn: t.Callable[[str], None]) -> t.Any:
+    """Returns one option's value in canonical form, including its elements and suboptions. Raises InvalidOption."""
     form = option.get("context", {}).get("form") or option.get("type", "str")
     if option.get("no_log") and form == "str":
         form = "secret"
@@ -64,39 +66,43 @@ def _parse(name: str, option: Spec, value: t.Any, warn: t.Callable[[str], None])
     if form in ("str", "secret", "exact", "path") and isinstance(value, (int, float)):
         warn(f"{name} was given as a number and is used as text. Quote it: YAML drops or reinterprets zeros.")
     if form == "list":
-        element = {**option, "type": option.get("elements", "raw")}
-        return [_parse(f"{name}[{index}]", element, item, warn) for index, item in enumerate(parsed)]
+        element_spec = {**option, "type": option.get("elements", "raw")}
+        return [_parse_value(f"{name}[{index}]", element_spec, entry, warn) for index, entry in enumerate(parsed)]
     if "options" in option:
         return parse_options(option["options"], parsed, warn, f"{name}.")
-    return next((one for one in option.get("choices", ()) if _folded(one) == _folded(parsed)), parsed)
+    for choice in option.get("choices", ()):
+        if _normalize_choice(choice) == _normalize_choice(parsed):
+            return choice
+    return parsed
 
 
-def _folded(choice: object) -> str:
+def _normalize_choice(choice: object) -> str:
     return str(choice).lower().replace("-", "_")
 
 
-def _exact_text(value: object) -> str:
+def _parse_exact_text(value: object) -> str:
+    """Returns a string or number as text, with its whitespace. Raises ValueError for other YAML values."""
     if value is None:
         raise ValueError("is empty: set a value, or remove the entry")
-    if isinstance(value, (bool, list, dict)):
-        kind = "boolean" if isinstance(value, bool) else "list" if isinstance(value, list) else "dictionary"
-        raise ValueError(f"must be a string, but was read as a {kind}: use a single quoted value")
+    for wrong_type, kind in ((bool, "boolean"), (list, "list"), (dict, "dictionary")):
+        if isinstance(value, wrong_type):
+            raise ValueError(f"must be a string, but was read as a {kind}: use a single quoted value")
     return str(value)
 
 
-def _text(value: object) -> str:
-    text = _exact_text(value)
+def _parse_text(value: object) -> str:
+    text = _parse_exact_text(value)
     return text.strip() or text  # A blank list item is reported later, as it was given.
 
 
-def _bool(value: object) -> bool:
+def _parse_bool(value: object) -> bool:
     try:
         return converters.boolean(value)
     except converters.ConversionError:
         raise ValueError(f"is {value!r}: use true or false") from None
 
 
-def _float(value: object) -> float:
+def _parse_float(value: object) -> float:
     try:
         number = float(str(value))
     except ValueError:
@@ -106,25 +112,29 @@ def _float(value: object) -> float:
     return number
 
 
-def _int(value: object) -> int:
-    number = _float(value)
+def _parse_int(value: object) -> int:
+    number = _parse_float(value)
     if not number.is_integer():
         raise ValueError(f"is {value!r}: use a whole number")
-    return int(str(value)) if str(value).isdecimal() else int(number)
+    if str(value).isdecimal():
+        # The float may have rounded a large integer.
+        return int(str(value))
+    return int(number)
 
 
-def _size(value: object) -> int:
+def _parse_size(value: object) -> int:
+    """Returns the bytes in a size that is a plain number or has a unit. Raises ValueError."""
     with contextlib.suppress(ValueError):
-        return _int(value)
+        return _parse_int(value)
     try:
-        return _int(converters.size(value))
+        return _parse_int(converters.size(value))
     except converters.ConversionError as problem:
         raise ValueError(f"is {value!r}. {problem}") from None
 
 
-def _path(value: object) -> str:
-    """Keeps `..`, whose meaning depends on symbolic links."""
-    path = check_type_path(_text(value).strip())
+def _parse_path(value: object) -> str:
+    """Returns an expanded, absolute path without `.` and repeated slashes. Raises ValueError."""
+    path = check_type_path(_parse_text(value).strip())
     if not path or path.startswith("~"):
         raise ValueError(f"is {value!r}, which cannot be expanded to a path: use an absolute path")
     if not os.path.isabs(path):
@@ -132,74 +142,82 @@ def _path(value: object) -> str:
             path = os.path.join(os.getcwd(), path)
         except OSError:
             raise ValueError("is relative, but the working directory is unavailable: use an absolute path") from None
+    # Keeps `..`, whose meaning depends on symbolic links.
     return "/" + "/".join(part for part in path.split("/") if part not in ("", "."))
 
 
-def _command(value: object) -> str:
-    """A name without a slash is looked up in PATH."""
-    text = _text(value)
-    return _path(text) if "/" in text else text
+def _parse_command(value: object) -> str:
+    """Returns a program's absolute path. A name without a slash is kept, to be looked up in PATH."""
+    text = _parse_text(value)
+    if "/" in text:
+        return _parse_path(text)
+    return text
 
 
-def _list(value: object) -> list[t.Any]:
+def _parse_list(value: object) -> list[t.Any]:
     try:
         return converters.items_of(value)
     except converters.ConversionError:
         raise ValueError("is not a valid list: use a YAML list, or values separated by commas") from None
 
 
-def _dict(value: object) -> dict[str, t.Any]:
+def _parse_dict(value: object) -> dict[str, t.Any]:
     try:
         return dict(check_type_dict(value))
     except (TypeError, ValueError):
         raise ValueError("is not a dictionary: use a YAML dictionary, or key=value pairs") from None
 
 
-def _initial_cluster(value: object) -> dict[str, list[str]]:
-    """As in etcd's --initial-cluster, a name is repeated for each of its URLs."""
+def _parse_initial_cluster(value: object) -> dict[str, list[str]]:
+    """Returns the peer URLs by member name, from a dictionary or from `name=URL` entries. Raises ValueError.
+
+    As in etcd's --initial-cluster, the entries repeat a name for each of its URLs.
+    """
     pairs: list[tuple[t.Any, t.Any]] = []
     if isinstance(value, dict) or str(value).startswith("{"):
-        pairs += _dict(value).items()
+        pairs += _parse_dict(value).items()
     else:
-        text = re.sub(r"\s*=\s*", "=", ",".join(map(str, _list(value))))
-        pairs += [entry.partition("=")[::2] for entry in re.findall(r"[^\s,]+", text)]
+        text = re.sub(r"\s*=\s*", "=", ",".join(map(str, _parse_list(value))))
+        for entry in re.findall(r"[^\s,]+", text):
+            key, _equals, url = entry.partition("=")
+            pairs.append((key, url))
     members: dict[str, list[str]] = {}
     for key, urls in pairs:
         name = str(key).strip()
         if not name or not urls:
             raise ValueError(f"has the incomplete entry {name or urls!r}: write each member as name=URL")
-        members.setdefault(name, []).extend(str(url).strip() for url in _list(urls))
+        members.setdefault(name, []).extend(str(url).strip() for url in _parse_list(urls))
     return members
 
 
-def _hex_id(value: object) -> str:
+def _parse_hex_id(value: object) -> str:
     if not isinstance(value, str) or not re.fullmatch(r"(0x)?[0-9a-f]{1,16}", value.lower()):
         raise ValueError(f"is {value!r}: use a hexadecimal ID, in quotes")
     return value
 
 
-def _snapshot(value: object) -> dict[str, t.Any]:
-    snapshot = _dict(value)
+def _parse_snapshot(value: object) -> dict[str, t.Any]:
+    snapshot = _parse_dict(value)
     if not all(isinstance(snapshot.get(key), str) for key in ("path", "sha256")):
         raise ValueError("needs path and sha256: pass the snapshot value that quorum.etcd.etcd_snapshot returns")
     return snapshot
 
 
 _PARSERS: t.Mapping[str, t.Callable[[object], t.Any]] = {
-    "str": _text,
-    "bool": _bool,
-    "int": _int,
-    "float": _float,
-    "path": _path,
-    "list": _list,
-    "dict": _dict,
-    "secret": _exact_text,
-    "exact": _exact_text,
-    "size": _size,
-    "release": lambda value: converters.version(_text(value)),
-    "command": _command,
-    "member_id": _text,
-    "hex_id": _hex_id,
-    "initial_cluster": _initial_cluster,
-    "snapshot": _snapshot,
+    "str": _parse_text,
+    "bool": _parse_bool,
+    "int": _parse_int,
+    "float": _parse_float,
+    "path": _parse_path,
+    "list": _parse_list,
+    "dict": _parse_dict,
+    "secret": _parse_exact_text,
+    "exact": _parse_exact_text,
+    "size": _parse_size,
+    "release": lambda value: converters.version(_parse_text(value)),
+    "command": _parse_command,
+    "member_id": _parse_text,
+    "hex_id": _parse_hex_id,
+    "initial_cluster": _parse_initial_cluster,
+    "snapshot": _parse_snapshot,
 }

@@ -11,6 +11,7 @@ from .results import Result, waits_data
 
 
 def outcome_data(outcome: Outcome, check_mode: bool) -> Result:
+    """Returns the result fields for a change to a member: the resulting cluster, and the steps planned and done."""
     return {
         "changed": bool(outcome.plan.steps if check_mode else outcome.done),
         "member": member_data(outcome.after, outcome.target) if outcome.target else None,

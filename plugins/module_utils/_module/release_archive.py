@@ -25,14 +25,14 @@ OPTIONS = {
     "checksum": {"type": "str", "default": ""},
     "dest": {"type": "path", "required": True},
 }
-_SUMS = "SHA256SUMS"
+_CHECKSUM_FILE = "SHA256SUMS"
 _STALL_SECONDS = 60
-_CHUNK = 1 << 16
-_LARGEST_SUMS = 1 << 20
+_CHUNK_BYTES = 1 << 16
+_MAX_CHECKSUM_FILE_BYTES = 1 << 20
 # A partial file of this age is that of a killed run.
 _ABANDONED_SECONDS = 3600
 PARTIAL_SUFFIX = ".partial"
-_ERRORS = (OSError, ValueError, http.client.HTTPException, urls.ConnectionError)
+_READ_ERRORS = (OSError, ValueError, http.client.HTTPException, urls.ConnectionError)
 
 
 def main() -> None:
@@ -49,41 +49,54 @@ def main() -> None:
 
 
 class MirrorError(Exception):
-    """The message gives the cause and the next step."""
+    """A failure to get or verify a release archive. The message gives the cause and the next step."""
 
 
 class Release:
-    """The archive of one version and architecture. Methods raise MirrorError."""
+    """The etcd release archive for one version and architecture on a mirror. Methods raise MirrorError."""
 
     def __init__(self, mirror: str, version: str, architecture: str) -> None:
         self._name = f"etcd-v{version}-linux-{architecture}.tar.gz"
-        mirror = urllib.parse.unquote(mirror[len("file://") :]) if mirror.startswith("file://") else mirror
+        if mirror.startswith("file://"):
+            mirror = urllib.parse.unquote(mirror[len("file://") :])
         self._is_local = "://" not in mirror
         root = os.path.abspath(os.path.expanduser(mirror)) if self._is_local else mirror.rstrip("/")
-        is_flat = self._is_local and not os.path.isdir(f"{root}/v{version}")
-        self._base = root if is_flat else f"{root}/v{version}"
+        self._base = f"{root}/v{version}"
+        # A local mirror may hold the files directly, without a directory for each version.
+        if self._is_local and not os.path.isdir(self._base):
+            self._base = root
 
     def checksum(self, pinned: str) -> str:
-        """The checksum as `algorithm:digest`. `pinned` is that, or `algorithm:URL`, or empty for the mirror's list."""
-        algorithm, _colon, source = (pinned or f"sha256:{self._base}/{_SUMS}").partition(":")
+        """Returns the archive's expected checksum as `algorithm:digest`.
+
+        `pinned` is such a checksum, or `algorithm:URL` for a list of checksums, or empty for the mirror's list.
+        """
+        algorithm, _colon, source = (pinned or f"sha256:{self._base}/{_CHECKSUM_FILE}").partition(":")
         if "/" not in source:
             return pinned.lower()
-        with _reading(source) as file:
-            lines = [line.split() for line in file.read(_LARGEST_SUMS).decode("utf-8-sig", "replace").splitlines()]
+        with _open_source(source) as file:
+            lines = [
+                line.split() for line in file.read(_MAX_CHECKSUM_FILE_BYTES).decode("utf-8-sig", "replace").splitlines()
+            ]
         for words in lines:
+            # A line has a digest and a path, which `*` precedes in binary mode.
             if len(words) == 2 and words[1].lstrip("*").rpartition("/")[2] == self._name:
                 return f"{algorithm}:{words[0].lower()}"
         raise MirrorError(
-            f"{_shown(source)} does not list {self._name}. Check etcd_cluster_version and etcd_cluster_mirror, or "
-            "set etcd_cluster_archive_checksum."
+            f"{_hide_credentials(source)} does not list {self._name}. Check etcd_cluster_version and "
+            "etcd_cluster_mirror, or set etcd_cluster_archive_checksum."
         )
 
     def provide(self, checksum: str, directory: str, check: bool) -> tuple[str, bool]:
-        """The path of the verified archive, and whether it had to be downloaded."""
-        source, path = f"{self._base}/{self._name}", os.path.join(directory, self._name)
+        """Downloads the archive to `directory` if needed, and verifies it. Returns its path and whether it is new.
+
+        A local mirror's archive is used in place. `check` skips the download.
+        """
+        source = f"{self._base}/{self._name}"
+        path = os.path.join(directory, self._name)
         if self._is_local:
-            with _reading(source):
-                _verify(source, source, checksum)
+            with _open_source(source):
+                _verify_checksum(source, source, checksum)
             return source, False
         try:
             if os.path.isfile(path) and checksum_of(path, checksum.partition(":")[0]) == checksum:
@@ -97,6 +110,7 @@ class Release:
         return path, True
 
     def _download(self, source: str, path: str, checksum: str) -> None:
+        """Downloads `source` to a temporary file, and renames that to `path` once its checksum is verified."""
         directory = os.path.dirname(path)
         os.makedirs(directory, exist_ok=True)
         _remove_abandoned(directory)
@@ -104,7 +118,7 @@ class Release:
         try:
             with os.fdopen(descriptor, "wb") as file:
                 file.writelines(_chunks(source))
-            _verify(partial, source, checksum)
+            _verify_checksum(partial, source, checksum)
             rename(partial, path)
         finally:
             with contextlib.suppress(FileNotFoundError):
@@ -112,6 +126,7 @@ class Release:
 
 
 def _remove_abandoned(directory: str) -> None:
+    """Deletes the partial downloads that killed runs have left in a directory."""
     with os.scandir(directory) as entries, contextlib.suppress(FileNotFoundError):
         for entry in entries:
             if entry.name.endswith(PARTIAL_SUFFIX) and time.time() - entry.stat().st_mtime > _ABANDONED_SECONDS:
@@ -119,31 +134,34 @@ def _remove_abandoned(directory: str) -> None:
 
 
 def _chunks(source: str) -> t.Iterator[bytes]:
-    with _reading(source) as file:
-        yield from iter(lambda: file.read(_CHUNK), b"")
+    with _open_source(source) as file:
+        yield from iter(lambda: file.read(_CHUNK_BYTES), b"")
 
 
 @contextlib.contextmanager
-def _reading(source: str) -> t.Iterator[t.BinaryIO]:
+def _open_source(source: str) -> t.Iterator[t.BinaryIO]:
+    """Yields a URL or a local file, opened for reading. Converts errors, also those in the block, to MirrorError."""
     try:
         with urls.open_url(source, timeout=_STALL_SECONDS) if "://" in source else open(source, "rb") as file:
             yield file
-    except _ERRORS as error:
+    except _READ_ERRORS as error:
+        cause = str(getattr(error, "strerror", "") or error)
         raise MirrorError(
-            f"The controller cannot read {_shown(source)}: {_shown(str(getattr(error, 'strerror', '') or error))}. "
+            f"The controller cannot read {_hide_credentials(source)}: {_hide_credentials(cause)}. "
             "Check etcd_cluster_version, or set etcd_cluster_mirror to a URL or a directory that has the release."
         ) from error
 
 
-def _verify(path: str, source: str, checksum: str) -> None:
-    found = checksum_of(path, checksum.partition(":")[0])
-    if found != checksum:
+def _verify_checksum(path: str, source: str, checksum: str) -> None:
+    """Raises MirrorError unless the file at `path` has the checksum. The message names `source` as its origin."""
+    actual = checksum_of(path, checksum.partition(":")[0])
+    if actual != checksum:
         raise MirrorError(
-            f"{_shown(source)} has the checksum {found}, but {checksum} was expected. Check the mirror, and "
-            "etcd_cluster_archive_checksum if it is set."
+            f"{_hide_credentials(source)} has the checksum {actual}, but {checksum} was expected. "
+            "Check the mirror, and etcd_cluster_archive_checksum if it is set."
         )
 
 
-def _shown(text: str) -> str:
-    """Without the credentials in a URL."""
+def _hide_credentials(text: str) -> str:
+    """Returns the text without the `user:password@` of any URL in it."""
     return re.sub("(?<=://)[^/]*@", "", text)

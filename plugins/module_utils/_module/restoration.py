@@ -14,7 +14,7 @@ from .._operations.admin.deployment import Planner
 
 
 def restoration_planner(params: t.Mapping[str, t.Any], hosts: tuple[Host, ...], overrides: Overrides) -> Planner:
-    """Plans for the cluster that etcd_snapshot_restore creates from these hosts and this snapshot."""
+    """Returns a planner for the cluster that etcd_snapshot_restore creates on the hosts from `restore_from`."""
     snapshot = params["restore_from"]
     initial_cluster = {host.name: host.peer_urls for host in hosts}
     source = Source(

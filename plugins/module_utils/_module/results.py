@@ -21,21 +21,20 @@ from .arguments import environment_warnings, out_of_range
 if t.TYPE_CHECKING:
     from ansible.module_utils.basic import AnsibleModule
 
-    from .._core.refusals.refusal import Refusal
-
 Result = t.Dict[str, t.Any]
 
 
 def run_module(module: AnsibleModule, operation: t.Callable[[], Result]) -> None:
-    """Runs the operation and exits with its result, or fails with a message, a code and the next step; never with a
-    traceback.
+    """Runs the operation, and exits the module with its result.
+
+    An exception fails the module with a message, a code and the next step; never with a traceback.
     """
     for warning in environment_warnings(module.params):
         module.warn(warning)
     problem = out_of_range(module.params)
     if problem:
         module.fail_json(msg=problem, changed=False, done=[])
-    has_failed, result = _attempt(operation)
+    has_failed, result = _try_operation(operation)
     result = in_context(result)
     if has_failed:
         module.fail_json(**result)
@@ -46,7 +45,8 @@ def run_module(module: AnsibleModule, operation: t.Callable[[], Result]) -> None
     module.exit_json(**result)
 
 
-def _attempt(operation: t.Callable[[], Result]) -> tuple[bool, Result]:
+def _try_operation(operation: t.Callable[[], Result]) -> tuple[bool, Result]:
+    """Runs the operation. Returns whether it has raised an exception, and its result or the fields of the failure."""
     try:
         return False, operation()
     except ApplyFailed as stop:
@@ -55,23 +55,18 @@ def _attempt(operation: t.Callable[[], Result]) -> tuple[bool, Result]:
         return True, {**failure(cause), "changed": False, "done": []}
     except Exception as fault:  # noqa: BLE001  # pylint: disable=broad-except  # no traceback reaches a user
         message = f"internal module error ({type(fault).__name__}: {fault})"
-        return True, failure(EtcdError(SERVER_ERROR, message, next_step=_REPORT))
+        return True, failure(EtcdError(SERVER_ERROR, message, next_step=_REPORT_BUG))
 
 
-_REPORT = "Report this bug with the output and the etcd versions in use. Check the member list before running again."
+_REPORT_BUG = (
+    "Report this bug with the output and the etcd versions in use. Check the member list before running again."
+)
 
 
 def failure(cause: Exception) -> Result:
-    """`msg`, and `refusal` or `error`. The caller renders their advice."""
+    """Returns the result fields for an exception: `msg`, and `refusal` or `error`. The caller renders their advice."""
     if isinstance(cause, Refused):
-        refusal = cause.refusal
-        return {
-            **refusal_result(refusal),
-            **(_checks(refusal) if refusal.findings else {}),
-            **({"text": cause.text} if cause.text else {}),
-            **({"endpoints": [health_data(health) for health in cause.healths]} if cause.healths else {}),
-            **_stalling_disks(cause),
-        }
+        return _refused_data(cause)
     if isinstance(cause, InvalidEndpoint):
         cause = EtcdError(NOT_ETCD, str(cause))
     error = t.cast(EtcdError, cause)
@@ -83,39 +78,48 @@ def failure(cause: Exception) -> Result:
     }
 
 
-def _stalling_disks(refused: Refused) -> Result:
-    if not refused.stalling_disks or advice_context() == MODULE:
-        return {}
-    return {STALLING_DISKS: {hex_id(disk.member_id): list(disk.evidence) for disk in refused.stalling_disks}}
-
-
-def _checks(refusal: Refusal) -> Result:
-    return {"checks": [finding_data(one) for one in refusal.findings], "text": checks_text(refusal.findings)}
+def _refused_data(refused: Refused) -> Result:
+    """Returns the result fields for a refusal, with its evidence: checks, endpoint health and slow disks."""
+    refusal = refused.refusal
+    result: Result = {**refusal_result(refusal)}
+    if refusal.findings:
+        result["checks"] = [finding_data(finding) for finding in refusal.findings]
+        result["text"] = checks_text(refusal.findings)
+    if refused.text:
+        result["text"] = refused.text
+    if refused.healths:
+        result["endpoints"] = [health_data(health) for health in refused.healths]
+    if refused.stalling_disks and advice_context() != MODULE:
+        result[STALLING_DISKS] = {hex_id(disk.member_id): list(disk.evidence) for disk in refused.stalling_disks}
+    return result
 
 
 def failure_context(stop: ApplyFailed) -> Result:
-    """The steps and waits before the failure, and the last observed cluster state."""
-    seen = cluster_data(stop.cluster) if stop.cluster else {}
-    return {
+    """Returns the result fields for the steps and waits before a failure, and the last observed cluster state."""
+    result: Result = {
         "changed": bool(stop.done),
         "done": [step_data(step) for step in stop.done],
         "waits": waits_data(stop.waits),
-        **({"defragmented": freed_data(stop.freed)} if stop.freed else {}),
-        **seen,
     }
+    if stop.freed:
+        result["defragmented"] = freed_data(stop.freed)
+    if stop.cluster:
+        result.update(cluster_data(stop.cluster))
+    return result
 
 
 def freed_data(freed: tuple[DefragResult, ...]) -> list[Result]:
+    """Returns a result entry for each defragmented member, with its database size before and after."""
     return [
         {
-            "id": hex_id(one.member_id),
-            "name": one.name,
-            "before": one.before,
-            "after": one.after,
-            "freed": one.before - one.after,
-            "seconds": one.seconds,
+            "id": hex_id(defrag.member_id),
+            "name": defrag.name,
+            "before": defrag.before,
+            "after": defrag.after,
+            "freed": defrag.before - defrag.after,
+            "seconds": defrag.seconds,
         }
-        for one in freed
+        for defrag in freed
     ]
 
 

@@ -35,14 +35,18 @@ def main() -> None:
 
 
 def _delete_payload(directory: str | None) -> None:
-    """Without pipelining, Ansible uploads the options in a file, which a killed controller would leave behind."""
+    """Deletes this module's AnsiballZ file, which contains its secret options, from the temporary directory."""
+    # Without pipelining, Ansible uploads the options in a file, which a killed controller would leave behind.
     if directory:
         for path in Path(directory).glob("AnsiballZ_*"):
             path.unlink()
 
 
 def reset(params: t.Mapping[str, t.Any], check_mode: bool) -> Result:
-    """Raises ApplyFailed, Refused, EtcdError, InvalidEndpoint."""
+    """Sets root's password, authenticating with the client certificate and key in the option `identity`.
+
+    Raises ApplyFailed, Refused, EtcdError, InvalidEndpoint.
+    """
     with as_file(params["identity"]) as path:
         # The gateway rejects a common name, and the default transport then uses gRPC.
         connection = Connection(

@@ -41,11 +41,17 @@ _UPLOAD_SECONDS = 60
 
 
 class Archive(Job):
+    """The scheduled job that archives a member's WAL.
+
+    An increment is a file of committed writes. A series is a backup and the increments that continue it.
+    """
+
     def work(self) -> str:
+        """Saves the member's new writes, uploads the pending files, and records how far the archive reaches."""
         self._prepare()
         self.state = self._read_state()
         # Read first, so that the commit is not older than the backup.
-        backup = self._newest_backup()
+        backup = self._backup_status()
         self.commit = self._query_commit()
         try:
             self._save_writes(backup)
@@ -53,10 +59,11 @@ class Archive(Job):
             # What is already saved must still leave the host.
             self.result["error"] = error_text(error)
         if self.state:
-            self._report(self._upload(self.state))
+            self._record_progress(self._upload_pending(self.state))
         return ""
 
     def _prepare(self) -> None:
+        """Reads the backup job's settings and the member's IDs, and sets the time limit. Raises JobError."""
         self.backup_settings = read_settings(self.settings["backup_config"])
         self.destination = Destination(
             command=self.backup_settings["offsite_command"],
@@ -76,6 +83,7 @@ class Archive(Job):
         self.limit_time(2 * (backup_seconds(size) + int(offsite_seconds(size, self.destination.timeout))))
 
     def _read_state(self) -> State | None:
+        """Returns the archive's saved position, or None if it is missing or unusable. Refuses a newer format."""
         try:
             return read_state(self.settings["directory"])
         except Refused as refused:
@@ -84,13 +92,13 @@ class Archive(Job):
             self.warnings.append(error_text(refused))
             return None
 
-    def _keep(self, state: State) -> State:
+    def _save_state(self, state: State) -> State:
         write_state(self.settings["directory"], state)
         self.state = state
         return state
 
-    def _newest_backup(self) -> Settings | None:
-        """Returns the status of the backup job, if its newest backup is of this cluster."""
+    def _backup_status(self) -> Settings | None:
+        """Returns the status of the backup job, or None unless its newest backup exists and is of this cluster."""
         try:
             status = read_last_run(self.store.directory)
         except Refused:
@@ -101,15 +109,16 @@ class Archive(Job):
         return None
 
     def _query_commit(self) -> Commit | None:
-        """Returns None without quorum. The commits that the WAL records are still saved."""
-        given = self.backup_settings["connection"]
-        # A dead member would delay every run.
-        endpoints = sorted(given["endpoints"], key=lambda url: url not in self.settings["client_urls"])
-        options = {**given, "endpoints": endpoints, "request_timeout": self.settings["request_timeout"]}
+        """Asks the cluster for its last commit. Returns None without quorum; raises JobError for another cluster."""
+        configured = self.backup_settings["connection"]
+        # The local member comes first, because a dead member would delay every run.
+        endpoints = sorted(configured["endpoints"], key=lambda url: url not in self.settings["client_urls"])
+        options = {**configured, "endpoints": endpoints, "request_timeout": self.settings["request_timeout"]}
         try:
             with job_connection(options) as connection, EndpointPool(connection) as pool:
                 commit = query_commit(pool)
         except EtcdError as error:
+            # The commits that the WAL records are still saved.
             self.result["skipped"] = f"No member has confirmed the last commit: {error_text(error)}"
             return None
         if commit.cluster_id != self.cluster_id:
@@ -117,33 +126,39 @@ class Archive(Job):
         return commit
 
     def _save_writes(self, backup: Settings | None) -> None:
+        """Archives the WAL's new writes. If entries are missing, takes a new backup and continues from there."""
         try:
-            state = self._capture(self.state or self._first_state(backup))
-            state = self._follow_backup(state, backup)
+            state = self._capture_writes(self.state or self._first_state(backup))
+            state = self._switch_to_newest_backup(state, backup)
             self._require_files(state)
         except MissingEntries as gap:
             self.result["gap"] = str(gap)
             self.warnings.append(f"The archive needs a new backup: {gap}.")
-            self._start_again()
+            self._start_new_series()
         self.result["gap"] = None
 
     def _first_state(self, backup: Settings | None) -> State:
+        """Returns the archive's initial state. Raises MissingEntries without a backup of the member's history."""
         from .._operations.archive.series import has_same_history, start_series
 
         if not (backup and has_same_history(backup, self.settings["data_dir"], self.settings["wal_dir"])):
             raise MissingEntries("this host has no backup of the cluster")
         return start_series(backup, self.member_id, (), self.destination.digest)
 
-    def _has_other_member(self, state: State) -> bool:
+    def _is_of_other_member(self, state: State) -> bool:
         return (state.cluster_id, state.member_id) != (self.cluster_id, self.member_id)
 
-    def _capture(self, state: State) -> State:
-        if self._has_other_member(state):
+    def _capture_writes(self, state: State) -> State:
+        """Saves the writes that the WAL has after the position in `state`, and returns the new state.
+
+        Raises MissingEntries if the WAL does not continue from there, and JobError if it cannot be read.
+        """
+        if self._is_of_other_member(state):
             raise MissingEntries("the member was replaced, or the cluster was restored")
         wal_dir = wal_directory(self.settings["data_dir"], self.settings["wal_dir"])
         with self._directory_lock():
             state, error = capture(state, wal_dir, self.store, self.commit)
-        self._keep(state)
+        self._save_state(state)
         if isinstance(error, MissingEntries):
             raise error
         if error:
@@ -152,22 +167,23 @@ class Archive(Job):
             self.result["skipped"] = f"The member has only the entries up to {state.read_index}."
         return state
 
-    def _follow_backup(self, state: State, backup: Settings | None) -> State:
-        """Switches to the newest scheduled backup. A new destination needs one, because it lacks the earlier files."""
+    def _switch_to_newest_backup(self, state: State, backup: Settings | None) -> State:
+        """Makes the archive continue from the newest scheduled backup, and returns the resulting state."""
         if not backup or os.path.basename(backup["newest"]["path"]) == backup_file(state.base.name):
             if state.destination != self.destination.digest:
+                # A new destination needs a new backup, because it lacks the earlier files.
                 raise MissingEntries("the off-site command or the recipients have changed")
             return state
         from .._operations.archive.series import switch_series
 
         with self._directory_lock():
-            state = self._keep(switch_series(state, backup, self.store, self.destination.digest))
+            state = self._save_state(switch_series(state, backup, self.store, self.destination.digest))
             remove_orphans(self.store.directory, spared_backup=backup_file(state.base.name))
         self.result["gap_backups"] = 0
         return state
 
     def _require_files(self, state: State) -> None:
-        """Requires the increments of this series that are not uploaded yet, and a backup."""
+        """Raises MissingEntries if an increment of the current backup was lost before upload, or no backup is left."""
         for name in state.pending:
             if name.startswith(f"{state.base.name}.") and not os.path.exists(self.store.path(name)):
                 raise MissingEntries(f"{name} was deleted before its upload")
@@ -175,22 +191,27 @@ class Archive(Job):
             return
         # The retention of a backup that has just ended may have deleted it.
         with locked(self.store.directory):
-            if not self._newest_backup():
+            if not self._backup_status():
                 raise MissingEntries(f"the backup {state.base.name} was deleted")
 
-    def _start_again(self) -> None:
+    def _start_new_series(self) -> None:
+        """Takes a new backup, and archives the writes that follow it. Pending uploads are kept."""
         from .._operations.archive.series import start_series
 
         backup = self._take_backup()
         pending = self.state.pending if self.state else ()
-        state = self._keep(start_series(backup, self.member_id, pending, self.destination.digest))
+        state = self._save_state(start_series(backup, self.member_id, pending, self.destination.digest))
         self.commit = self._query_commit()
         try:
-            self._capture(state)
+            self._capture_writes(state)
         except MissingEntries as gap:
             raise JobError(f"The WAL does not continue the new backup either: {gap}. Raise max-wals.") from gap
 
     def _take_backup(self) -> Settings:
+        """Runs the backup job to close a gap in the archive, and returns that job's status.
+
+        Raises JobError without quorum, if the previous attempt was too recent, or if the backup fails.
+        """
         from .scheduled_backup import Backup
 
         if self.commit is None:
@@ -199,11 +220,11 @@ class Archive(Job):
         identity = f"{self.cluster_id}/{self.member_id}"
         if self.previous.get("gap_member") != identity or self._has_backup_since_attempt():
             attempts = 0
-        pause = seconds_between_backups(attempts) - abs(time.time() - self.previous.get("gap_backup_at", 0))
-        if pause > 0:
+        seconds_until_due = seconds_between_backups(attempts) - abs(time.time() - self.previous.get("gap_backup_at", 0))
+        if seconds_until_due > 0:
             raise JobError(
-                f"After {attempts} attempts, the next backup is due in {pause:.0f} s. To take it sooner, run "
-                f"systemctl start {self.settings['backup_unit']} first."
+                f"After {attempts} attempts, the next backup is due in {seconds_until_due:.0f} s. "
+                f"To take it sooner, run systemctl start {self.settings['backup_unit']} first."
             )
         self.store.require_room(self.store.database_size)
         job = Backup(self.backup_settings)
@@ -214,17 +235,19 @@ class Archive(Job):
         return job.result
 
     def _has_backup_since_attempt(self) -> bool:
-        backup = self._newest_backup()
+        """Returns whether a backup was taken after this job's last attempt to take one."""
+        backup = self._backup_status()
         return bool(backup and os.path.getmtime(backup["newest"]["path"]) > self.previous.get("gap_backup_at", 0))
 
     def _directory_lock(self) -> t.ContextManager[None]:
-        """Excludes the backup job if the command copies the directory, whose files must not change meanwhile."""
+        """Returns a lock against the backup job if the off-site command copies the directory, or else a no-op."""
         if self.destination.copies_directory:
+            # The files must not change while the command copies them.
             return locked(self.store.directory)
         return contextlib.nullcontext()
 
-    def _upload(self, state: State) -> State:
-        """Uploads the pending files in order, up to the first failure."""
+    def _upload_pending(self, state: State) -> State:
+        """Uploads the pending files in order, up to the first failure or the time limit. Returns the new state."""
         self.result["offsite_error"] = None
         deadline = time.monotonic() + _UPLOAD_SECONDS
         while state.pending and time.monotonic() < deadline:
@@ -233,10 +256,11 @@ class Archive(Job):
                 self.result["offsite_error"] = self._upload_files(state, state.pending[:count])
             if self.result["offsite_error"]:
                 break
-            state = self._keep(state._replace(pending=state.pending[count:]))
+            state = self._save_state(state._replace(pending=state.pending[count:]))
         return state
 
     def _upload_files(self, state: State, names: t.Sequence[str]) -> str | None:
+        """Uploads the named files with the off-site command, if there is one. Returns the error message, or None."""
         # Retention may have deleted an earlier series.
         needed = [
             name for name in names if name.startswith(f"{state.base.name}.") or os.path.exists(self.store.path(name))
@@ -247,16 +271,20 @@ class Archive(Job):
             error = upload(self.store, needed, self.destination)
         except (Refused, OSError) as problem:
             return error_text(problem)
+        # A file whose name is not that of an increment is a backup.
         if not error and not all(map(parse_name, needed)):
             self._clear_upload_error(needed)
         return error
 
     def _clear_upload_error(self, uploaded: t.Container[str]) -> None:
-        backup = self._newest_backup()
+        """Clears the backup job's off-site error if its newest backup is among the uploaded files."""
+        backup = self._backup_status()
+        # The status has a deadline until the backup job has finished.
         if backup and os.path.basename(backup["newest"]["path"]) in uploaded and "deadline" not in backup:
             self.warnings += update_last_run(self.store.directory, {"offsite_error": None})
 
-    def _report(self, state: State) -> None:
+    def _record_progress(self, state: State) -> None:
+        """Adds to the job's result up to what time the writes are saved and uploaded, and whether the run succeeded."""
         if state.cluster_id != self.previous.get("cluster_id") or not self.destination.command:
             self.result.update(cluster_id=state.cluster_id, uploaded_until=None, uploaded_backup=None)
         if self.result.get("gap", self.previous.get("gap")) or state.destination != self.destination.digest:

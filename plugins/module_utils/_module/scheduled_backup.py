@@ -41,26 +41,31 @@ class Backup(Job):
         return locked(self.settings["directory"])
 
     def work(self) -> str:
+        """Takes a backup, rehearses its restore, copies it off-site and applies retention. Returns the log line."""
         self.settings = {**_DEFAULTS, **self.settings}
         snapshot = self._take()
         self.result.update(newest=snapshot_data(snapshot))
         self.result.update(self._rehearse(snapshot))
         self.result["offsite_error"] = self._copy_offsite(snapshot)
-        self._prune(snapshot)
+        self._apply_retention(snapshot)
         # The archive has yet to copy the writes since this backup from the increments of the previous one.
-        remove_orphans(self.settings["directory"], spared_backup=(self.previous.get("newest") or {}).get("path", ""))
+        previous_backup = self.previous.get("newest") or {}
+        remove_orphans(self.settings["directory"], spared_backup=previous_backup.get("path", ""))
         return "{path}: {size} bytes, revision {revision}\n".format(**self.result["newest"])
 
-    def _prune(self, snapshot: Snapshot) -> None:
+    def _apply_retention(self, snapshot: Snapshot) -> None:
+        """Deletes the outdated backups beside a new snapshot, unless its restore rehearsal has failed."""
         if not self.result["rehearsal_error"]:
             retention = Retention(self.settings["keep"], self.settings["keep_days"] or None)
             self.warnings += remove_outdated(snapshot.path, snapshot.cluster_id, snapshot.revision, retention).warnings
 
     def _copy_offsite(self, snapshot: Snapshot) -> str | None:
-        """The encrypted copies have their own directory, which a command may mirror."""
-        command, timeout = self.settings["offsite_command"], self.settings["offsite_timeout"]
+        """Copies a snapshot off-site, encrypted if there are recipients. Returns the error message, or None."""
+        command = self.settings["offsite_command"]
+        timeout = self.settings["offsite_timeout"]
         if not (command and self.settings["recipients"]):
             return copy_offsite(command, snapshot, timeout)
+        # The encrypted copies have their own directory, which a command may mirror.
         directory = os.path.join(self.settings["directory"], ENCRYPTED)
         is_mirrored = keeps_copies(command)
         try:
@@ -68,7 +73,7 @@ class Backup(Job):
                 shutil.rmtree(directory, ignore_errors=True)
             encrypted = store_encrypted(snapshot, directory, self.settings["recipients"])
             error = copy_offsite(command, encrypted, timeout)
-            self._prune(encrypted)
+            self._apply_retention(encrypted)
         except (Refused, OSError) as problem:
             return error_text(problem)
         finally:
@@ -77,24 +82,27 @@ class Backup(Job):
         return error
 
     def _take(self) -> Snapshot:
+        """Downloads a snapshot of the cluster into the backup directory, and returns it."""
         directory = self.settings["directory"]
         self._allow_time_for(0)
         with job_connection(self.settings["connection"]) as connection, EndpointPool(connection) as pool:
             size = max((status.db_size for status in observe(pool).statuses), default=0)
             self._allow_time_for(size)
             idle_timeout = self.settings["stall_timeout"] + size / SLOWEST_BYTES_PER_SECOND
-            taken = take_snapshot(pool, staging_path(directory), idle_timeout, check_mode=False)
-        self.warnings += taken.warnings
-        self.result["damaged_members"] = list(taken.damaged)
-        return store_snapshot(t.cast(Snapshot, taken.snapshot), directory)
+            download = take_snapshot(pool, staging_path(directory), idle_timeout, check_mode=False)
+        self.warnings += download.warnings
+        self.result["damaged_members"] = list(download.damaged)
+        return store_snapshot(t.cast(Snapshot, download.snapshot), directory)
 
     def _allow_time_for(self, size: int) -> None:
+        """Sets the job's time limit for a database of `size` bytes."""
         seconds = backup_seconds(size)
         if self.settings["offsite_command"]:
             seconds += int(offsite_seconds(size, self.settings["offsite_timeout"]))
         self.limit_time(seconds)
 
     def _rehearse(self, snapshot: Snapshot) -> dict[str, t.Any]:
+        """Rehearses a restore of the snapshot if that is configured, and returns the fields for the status file."""
         if not self.settings["rehearse_with"]:
             return {"rehearsal_error": None}
         try:

@@ -11,8 +11,9 @@ from .._core.service.jobs import ARCHIVE, BACKUP, MAINTAIN, METRICS
 from .job import Job, read_settings
 
 
-def _job(name: str) -> type[Job]:
-    """Imports only the class of this job, because the metrics and the archive compile their imports every minute."""
+def _job_class(name: str) -> type[Job]:
+    """Returns the class that implements the named job."""
+    # Only this job is imported, because the metrics and the archive compile their imports every minute.
     # pylint: disable=import-outside-toplevel
     if name == METRICS:
         from .scheduled_metrics import Metrics
@@ -29,7 +30,8 @@ def _job(name: str) -> type[Job]:
 
 
 def main(arguments: t.Sequence[str]) -> int:
-    """Runs the job with the settings in this file, and returns the exit code."""
+    """Runs the job whose settings file is the first argument, and returns the exit code."""
     settings = read_settings(arguments[0])
     # A backup.conf of an earlier release names no job.
-    return _job(settings.get("job", BACKUP))(settings).run()
+    job_class = _job_class(settings.get("job", BACKUP))
+    return job_class(settings).run()

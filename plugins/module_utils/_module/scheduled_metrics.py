@@ -25,17 +25,25 @@ from .._operations.host.file_facts import read_bytes
 from .._operations.host.job_status import find_schedule
 from .job import Job, Settings, error_text, job_connection, read_settings
 
-_SECONDS = 300
+_TIME_LIMIT_SECONDS = 300
 
 
 class Metrics(Job):
     def work(self) -> str:
+        """Writes the metrics of the host's certificates, scheduled jobs and alarms to node_exporter's text file."""
         settings = self.settings
-        self.limit_time(_SECONDS)
-        jobs = {name: _status(**files) for name, files in settings["jobs"].items() if is_role_file(files["timer"])}
-        certificates = [one for path in settings["certificates"] for one in _expiries(path)]
+        self.limit_time(_TIME_LIMIT_SECONDS)
+        jobs = {name: _job_status(**files) for name, files in settings["jobs"].items() if is_role_file(files["timer"])}
+        certificates = []
+        for path in settings["certificates"]:
+            certificates += _certificate_expiries(path)
         state = HostState(
-            time.time(), settings["renew_before_days"], certificates, jobs, _successes(jobs), self._alarms()
+            time.time(),
+            settings["renew_before_days"],
+            certificates,
+            jobs,
+            _last_success_times(jobs),
+            self._query_alarms(),
         )
         labels = {"cluster": settings["cluster"], "member": settings["member"], "unit": settings["service"]}
         # node_exporter runs as another user.
@@ -44,40 +52,56 @@ class Metrics(Job):
         self.result.update(succeeded_at=int(state.now), file=settings["file"])
         return ""
 
-    def _alarms(self) -> set[str] | None:
-        """The other metrics matter most while the cluster is down."""
+    def _query_alarms(self) -> set[str] | None:
+        """Returns the kinds of the active alarms, or None if the cluster cannot be queried."""
         try:
             with job_connection(self.settings["connection"]) as connection, EndpointPool(connection) as pool:
                 return {alarm.kind for alarm in alarms_of(observe(pool))}
         except (EtcdError, Refused, OSError) as error:
+            # Not a failure: the other metrics matter most while the cluster is down.
             self.warnings.append(f"The alarms are unknown: {error_text(error)}")
             return None
 
 
-def _run(command: t.Sequence[str]) -> tuple[int, str, str]:
-    done = subprocess.run(command, capture_output=True, text=True, check=False)
-    return done.returncode, done.stdout, done.stderr
+def _run_command(command: t.Sequence[str]) -> tuple[int, str, str]:
+    process = subprocess.run(command, capture_output=True, text=True, check=False)
+    return process.returncode, process.stdout, process.stderr
 
 
-def _status(timer: str, config: str) -> Settings:
+def _job_status(timer: str, config: str) -> Settings:
+    """Returns the state of a job's timer and its last result, or an `error` if its files cannot be read."""
     try:
-        return find_schedule(_run, timer, read_settings(config)["directory"])
+        return find_schedule(_run_command, timer, read_settings(config)["directory"])
     except (OSError, ValueError, KeyError) as error:
         return {"error": error_text(error), "active": False, "late": False}
 
 
-def _successes(jobs: t.Mapping[str, Settings]) -> dict[str, float]:
+def _last_success_times(jobs: t.Mapping[str, Settings]) -> dict[str, float]:
+    """Returns the Unix time of the last success of each job and of the restore rehearsal, if they have had one."""
     backup = jobs.get(BACKUP, {})
-    texts = {BACKUP: (backup.get("newest") or {}).get("taken_at"), "rehearsal": backup.get("rehearsed", {}).get("at")}
-    times = {name: text and calendar.timegm(time.strptime(text, "%Y-%m-%dT%H:%M:%SZ")) for name, text in texts.items()}
-    for name in (ARCHIVE, MAINTAIN):
-        times[name] = jobs.get(name, {}).get("succeeded_at")
+    newest_backup = backup.get("newest") or {}
+    times = {
+        BACKUP: _parse_timestamp(newest_backup.get("taken_at")),
+        "rehearsal": _parse_timestamp(backup.get("rehearsed", {}).get("at")),
+        ARCHIVE: jobs.get(ARCHIVE, {}).get("succeeded_at"),
+        MAINTAIN: jobs.get(MAINTAIN, {}).get("succeeded_at"),
+    }
     return {name: seconds for name, seconds in times.items() if seconds}
 
 
-def _expiries(path: str) -> list[tuple[str, bool, float]]:
+def _parse_timestamp(text: str | None) -> int | None:
+    if not text:
+        return None
+    return calendar.timegm(time.strptime(text, "%Y-%m-%dT%H:%M:%SZ"))
+
+
+def _certificate_expiries(path: str) -> list[tuple[str, bool, float]]:
+    """Returns (path, is a CA, expiry time) for each certificate in a file. An unusable file has the expiry time 0."""
     try:
-        found = [(path, one.is_ca, float(one.not_after)) for one in read_certificates(read_bytes(path))]
+        expiries = [
+            (path, certificate.is_ca, float(certificate.not_after))
+            for certificate in read_certificates(read_bytes(path))
+        ]
     except (OSError, InvalidCertificate):
-        found = []
-    return found or [(path, False, 0)]
+        expiries = []
+    return expiries or [(path, False, 0)]
