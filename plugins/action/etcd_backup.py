@@ -68,8 +68,9 @@ class ActionModule(Action):
         staging = self._connection._shell.join_path(self._connection._shell.tmpdir, STAGING_NAME)
         try:
             arguments = {**_parse(self._task.args), "dest": directory, "staging": staging}
-            operation = self._rehearse_existing if arguments.get("src") else self._back_up
-            return operation(arguments, task_vars)
+            if arguments.get("src"):
+                return self._rehearse_existing(arguments, task_vars)
+            return self._back_up(arguments, task_vars)
         except InvalidOption as problem:
             return {"failed": True, "msg": str(problem)}
         except Refused as refused:
@@ -80,80 +81,93 @@ class ActionModule(Action):
             self._remove_tmp_path(self._connection._shell.tmpdir)
 
     def _back_up(self, arguments: Result, task_vars: Result) -> Result:
-        directory, recipients = arguments["dest"], arguments["recipients"]
+        """Takes a snapshot on the host, and stores it in `dest` on the controller, encrypted for any recipients."""
+        directory = arguments["dest"]
+        recipients = arguments["recipients"]
         if recipients:
             check_recipients(recipients)
         with progress(lambda: "Taking the snapshot"):
-            taken = self._run_on_host(arguments, task_vars)
-        if taken.get("failed"):
-            return taken
+            host_result = self._run_on_host(arguments, task_vars)
+        if host_result.get("failed"):
+            return host_result
         if not recipients and not converters.is_literal_empty_list(self._task.args.get("recipients")):
-            refusal = check_plain_backup(listing(directory)["backups"], taken["snapshot"])
+            refusal = check_plain_backup(listing(directory)["backups"], host_result["snapshot"])
             if refusal:
                 raise Refused(refusal)
         if self._task.check_mode:
-            return {**taken, "diff": _diff(f"a new file in {directory}")}
+            return {**host_result, "diff": _backup_diff(f"a new file in {directory}")}
         if not recipients:
-            with staging_file(directory, taken["snapshot"]["size"]) as path:
-                snapshot = store_snapshot(self._fetch(arguments, task_vars, path, taken), directory)
-            return _finish(snapshot, taken, arguments, self.context)
+            with staging_file(directory, host_result["snapshot"]["size"]) as path:
+                snapshot = store_snapshot(self._fetch_snapshot(arguments, task_vars, path, host_result), directory)
+            return _finish_backup(snapshot, host_result, arguments, self.context)
         # The backup directory may be mirrored off-site, so it never has plaintext.
-        with _plaintext.temporary_directory() as work, staging_file(work, taken["snapshot"]["size"]) as path:
-            fetched = self._fetch(arguments, task_vars, path, taken)
+        with _plaintext.temporary_directory() as work_dir, staging_file(
+            work_dir, host_result["snapshot"]["size"]
+        ) as path:
+            fetched = self._fetch_snapshot(arguments, task_vars, path, host_result)
             with progress(lambda: "Encrypting the backup"):
                 snapshot = store_encrypted(fetched, directory, recipients)
         _warn(plain_backup_warnings(directory))
-        return _finish(
-            snapshot, {**taken, **self._rehearse_decryption(snapshot, taken, arguments)}, arguments, self.context
-        )
+        decryption_failure = self._rehearse_decryption(snapshot, host_result, arguments)
+        return _finish_backup(snapshot, {**host_result, **decryption_failure}, arguments, self.context)
 
-    def _run_on_host(self, arguments: Result, task_vars: Result, **more: t.Any) -> Result:
-        """The host logs module arguments, and does not need those that only the controller uses."""
-        given = {name: value for name, value in arguments.items() if name not in _ONLY_ON_CONTROLLER}
-        return t.cast(Result, self._execute_module(module_args={**given, **more}, task_vars=task_vars))
+    def _run_on_host(self, arguments: Result, task_vars: Result, **extra: t.Any) -> Result:
+        """Runs the module etcd_backup on the host, and returns its result."""
+        # The host logs module arguments, and does not need those that only the controller uses.
+        host_arguments = {name: value for name, value in arguments.items() if name not in _ONLY_ON_CONTROLLER}
+        return t.cast(Result, self._execute_module(module_args={**host_arguments, **extra}, task_vars=task_vars))
 
-    def _fetch(self, arguments: Result, task_vars: Result, path: str, taken: Result) -> Snapshot:
-        fetch(self, task_vars, arguments["staging"], path, taken["snapshot"]["size"])
-        return verify_fetched(path, taken["snapshot"])
+    def _fetch_snapshot(self, arguments: Result, task_vars: Result, path: str, host_result: Result) -> Snapshot:
+        """Fetches the host's staged snapshot to `path`, and verifies the copy."""
+        fetch(self, task_vars, arguments["staging"], path, host_result["snapshot"]["size"])
+        return verify_fetched(path, host_result["snapshot"])
 
-    def _rehearse_decryption(self, snapshot: Snapshot, taken: Result, arguments: Result) -> Result:
-        """Only a decryption shows that somebody has the key."""
+    def _rehearse_decryption(self, snapshot: Snapshot, host_result: Result, arguments: Result) -> Result:
+        """Tests that `identity` decrypts a rehearsed backup. Returns the result fields of a failure, if any."""
         try:
-            if taken["rehearsed"] and arguments.get("identity"):
+            if host_result["rehearsed"] and arguments.get("identity"):
+                # Only a decryption shows that somebody has the key.
                 decrypt(snapshot.path, os.devnull, _plaintext.identity(arguments["identity"], self))
         except Refused as refused:
             return {"rehearsed": False, **worded(failure(refused), self.context)}
         return {}
 
     def _rehearse_existing(self, arguments: Result, task_vars: Result) -> Result:
-        path, staging, plain = arguments["src"], arguments["staging"], arguments["src"]
+        """Uploads the backup `src` to the host, rehearses its restore there, and records the result in `dest`."""
+        path = arguments["src"]
+        staging = arguments["staging"]
+        plain_path = arguments["src"]
         with contextlib.ExitStack() as stack:
             if is_encrypted(path):
-                work = stack.enter_context(_plaintext.temporary_directory())
-                plain = decrypted(path, work, _plaintext.identity(arguments.get("identity", ""), self))
-                stack.enter_context(shown_as(plain, path))
-            limits = arguments.get("max_size"), arguments.get("skip_hash_check", False)
-            snapshot = stack.enter_context(open_snapshot(plain, None, *limits))
-            _warn(record_warnings(snapshot if plain == path else path))
-            found = {"snapshot": snapshot_data(snapshot._replace(path=path)), "seconds": None, "bytes_per_second": None}
-            ready = self._run_on_host(arguments, task_vars, staging_size=snapshot.size)
-            if ready.get("failed") or self._task.check_mode:
-                return {**ready, **found}
+                work_dir = stack.enter_context(_plaintext.temporary_directory())
+                plain_path = decrypted(path, work_dir, _plaintext.identity(arguments.get("identity", ""), self))
+                stack.enter_context(shown_as(plain_path, path))
+            skip_hash_check = arguments.get("skip_hash_check", False)
+            snapshot = stack.enter_context(open_snapshot(plain_path, None, arguments.get("max_size"), skip_hash_check))
+            _warn(record_warnings(snapshot if plain_path == path else path))
+            snapshot_fields = {
+                "snapshot": snapshot_data(snapshot._replace(path=path)),
+                "seconds": None,
+                "bytes_per_second": None,
+            }
+            space_check = self._run_on_host(arguments, task_vars, staging_size=snapshot.size)
+            if space_check.get("failed") or self._task.check_mode:
+                return {**space_check, **snapshot_fields}
             upload(self, task_vars, snapshot.path, staging)
         self._fixup_perms2((self._connection._shell.tmpdir, staging))
         outcome = self._run_on_host(arguments, task_vars)
         error = None if outcome.get("rehearsed") else outcome["msg"]
         os.makedirs(arguments["dest"], mode=0o700, exist_ok=True)
         _warn(update_last_run(arguments["dest"], rehearsal_status(path, error)))
-        return {**outcome, **found, "failed": bool(error)}
+        return {**outcome, **snapshot_fields, "failed": bool(error)}
 
 
-def _parse(given: Result) -> Result:
-    """Raises InvalidOption."""
-    arguments = parse_options(CONTROLLER_OPTIONS, given, Display().warning)
-    for name, least in (("offsite_timeout", 0), ("max_size", 1)):
-        if arguments.get(name, least) < least:
-            raise InvalidOption(f"{name} is {arguments[name]:g}: it must be a number of at least {least}")
+def _parse(task_args: Result) -> Result:
+    """Returns the task's arguments, with those that the controller uses in canonical form. Raises InvalidOption."""
+    arguments = parse_options(CONTROLLER_OPTIONS, task_args, Display().warning)
+    for name, minimum in (("offsite_timeout", 0), ("max_size", 1)):
+        if arguments.get(name, minimum) < minimum:
+            raise InvalidOption(f"{name} is {arguments[name]:g}: it must be a number of at least {minimum}")
     for name, convert in _ONLY_ON_CONTROLLER.items():
         try:
             arguments[name] = convert(arguments.get(name))
@@ -162,13 +176,13 @@ def _parse(given: Result) -> Result:
     return arguments
 
 
-def _finish(snapshot: Snapshot, taken: Result, arguments: Result, context: str) -> Result:
+def _finish_backup(snapshot: Snapshot, host_result: Result, arguments: Result, context: str) -> Result:
     """Copies a fetched backup off-site, records the results, and applies retention unless the rehearsal failed."""
-    result = {**taken, "snapshot": snapshot_data(snapshot), "removed": [], "diff": _diff(snapshot.path)}
-    rehearsal_error = taken["msg"] if "refusal" in taken else None
+    result = {**host_result, "snapshot": snapshot_data(snapshot), "removed": [], "diff": _backup_diff(snapshot.path)}
+    rehearsal_error = host_result["msg"] if "refusal" in host_result else None
     offsite_error = copy_offsite(arguments["offsite_command"], snapshot, arguments.get("offsite_timeout", 0), context)
-    status = {"offsite_error": offsite_error, "damaged_members": taken["damaged_members"]}
-    if rehearsal_error or taken["rehearsed"]:
+    status = {"offsite_error": offsite_error, "damaged_members": host_result["damaged_members"]}
+    if rehearsal_error or host_result["rehearsed"]:
         status.update(rehearsal_status(snapshot.path, rehearsal_error))
     _warn(update_last_run(arguments["dest"], status))
     problems = []
@@ -191,7 +205,7 @@ def _warn(warnings: t.Iterable[str]) -> None:
         Display().warning(warning)
 
 
-def _diff(destination: str) -> dict[str, str]:
+def _backup_diff(destination: str) -> dict[str, str]:
     return {"before": "", "after": f"a backup of the cluster: {destination}\n"}
 
 

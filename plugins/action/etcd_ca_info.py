@@ -18,30 +18,32 @@ from ..plugin_utils._target import CONTROLLER_CONNECTION
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
-    """Decrypts keys that are encrypted with ansible-vault, which only the controller can do."""
+    """Runs the module etcd_ca_info, and decrypts ansible-vault keys for it, which only the controller can do."""
 
     _supports_check_mode = True
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         conceal_commands(self._connection)
         result = super().run(tmp, task_vars)
-        found = self._read(self._task.args, task_vars)
-        vaulted = [name for name, protection in found.get("keys", {}).items() if protection == "vault"]
+        ca_info = self._read_cas(self._task.args, task_vars)
+        vaulted = [name for name, protection in ca_info.get("keys", {}).items() if protection == "vault"]
         if vaulted and self._connection.transport == "local":
             # Without the vault password, the module reports the problem.
             with contextlib.suppress(AnsibleError):
-                decrypted = {name: self._decrypted(name, task_vars) for name in vaulted}
-                found = self._read({**self._task.args, "decrypted_keys": decrypted}, task_vars)
-        return {**result, **found}
+                decrypted = {name: self._decrypt_key(name, task_vars) for name in vaulted}
+                ca_info = self._read_cas({**self._task.args, "decrypted_keys": decrypted}, task_vars)
+        return {**result, **ca_info}
 
-    def _read(self, arguments: Result, task_vars: Result | None) -> Result:
-        """The role's connection to the controller has the user and the Python of this process."""
+    def _read_cas(self, arguments: Result, task_vars: Result | None) -> Result:
+        """Returns the result of the module etcd_ca_info. For the role's CAs on the controller, runs it in process."""
         if self._connection.ansible_name != CONTROLLER_CONNECTION:
             return t.cast(Result, self._execute_module(module_args=arguments, task_vars=task_vars))
-        return read_cas({**{name: option.get("default") for name, option in ARGUMENTS.items()}, **arguments})
+        # The role's connection to the controller has the user and the Python of this process.
+        defaults = {name: option.get("default") for name, option in ARGUMENTS.items()}
+        return read_cas({**defaults, **arguments})
 
-    def _decrypted(self, name: str, task_vars: dict[str, t.Any] | None) -> str:
-        """Decrypts a key in memory only."""
+    def _decrypt_key(self, name: str, task_vars: dict[str, t.Any] | None) -> str:
+        """Returns the text of a CA's ansible-vault key, which is decrypted in memory only."""
         file = os.path.join(str(self._task.args["path"]).strip(), f"{name}.key")
         lookup = lookup_loader.get("ansible.builtin.file", loader=self._loader, templar=self._templar)
         (text,) = lookup.run([file], variables=task_vars, rstrip=False)

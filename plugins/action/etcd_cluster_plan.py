@@ -19,8 +19,8 @@ class ActionModule(Action):
     def execute(self, task_vars: dict[str, t.Any]) -> Result:
         for problem in strategy_problems(self._task):
             return {"failed": True, **refusal_result(problem)}
-        planned: Result = self._execute_module(task_vars=task_vars, wrap_async=self._task.async_val)
+        result: Result = self._execute_module(task_vars=task_vars, wrap_async=self._task.async_val)
         # Ansible shows no diff for a refused plan.
-        if planned.get("failed"):
-            show(planned.get("text", ""))
-        return planned
+        if result.get("failed"):
+            show(result.get("text", ""))
+        return result

@@ -17,7 +17,7 @@ from ..module_utils._operations.lease.controller import is_dead_local_run
 from ..plugin_utils._action import Action, Result
 from ..plugin_utils._leases import this_run, uptime
 
-_KEPT = ("holder", "renewed", "directory", "previous_run")
+_REUSED_FIELDS = ("holder", "renewed", "directory", "previous_run")
 PAUSE = 3.0
 # The interval between progress messages while waiting.
 PROGRESS_SECONDS = 30.0
@@ -26,8 +26,9 @@ CONTROLLER_OPTIONS = {name: OPTIONS[name] for name in ("state", "ttl", "wait_tim
 
 
 class ActionModule(Action):
-    """Identifies the run to the module, takes over from a dead run on this controller, and waits for a live one.
+    """Takes, renews or releases a host's run lease, which excludes other playbook runs.
 
+    It identifies this run to the module, takes over from a dead run on this controller, and waits for a live one.
     The host is not contacted if this run has just taken or renewed its lease.
     """
 
@@ -38,49 +39,55 @@ class ActionModule(Action):
             self._task.args = parse_options(CONTROLLER_OPTIONS, self._task.args, Display().warning)
         except InvalidOption as problem:
             return {"failed": True, "msg": str(problem)}
-        host, last = self._host(task_vars), self._task.args.pop("last", None) or {}
-        if self._is_still_held(host, last):
-            return {"changed": False, **{key: last.get(key) for key in _KEPT}}
+        host = self._target_host(task_vars)
+        last_result = self._task.args.pop("last", None) or {}
+        if self._is_still_held(host, last_result):
+            return {"changed": False, **{key: last_result.get(key) for key in _REUSED_FIELDS}}
         now = uptime()
         result = self._take_or_wait(task_vars)
-        renewed = {} if result.get("failed") or now is None else {"renewed": {"host": host, "at": now}}
-        return {**result, **renewed}
+        if result.get("failed") or now is None:
+            return result
+        return {**result, "renewed": {"host": host, "at": now}}
 
-    def _host(self, task_vars: dict[str, t.Any]) -> str:
+    def _target_host(self, task_vars: dict[str, t.Any]) -> str:
         return str(self._task.delegate_to or task_vars.get("inventory_hostname"))
 
-    def _is_still_held(self, host: str, last: Result) -> bool:
-        """Whether the last result shows that this run renewed the host's lease too recently to have lost it."""
-        renewed, now = last.get("renewed"), uptime()
+    def _is_still_held(self, host: str, last_result: Result) -> bool:
+        """Returns whether this run has renewed the host's lease too recently to have lost it."""
+        renewed = last_result.get("renewed")
+        now = uptime()
         if self._task.check_mode or self._task.args.get("state") == "absent" or not renewed or now is None:
             return False
         ttl = float(self._task.args.get("ttl") or OPTIONS["ttl"]["default"])
-        return bool(last.get("holder")) and renewed["host"] == host and is_fresh(now - float(renewed["at"]), ttl)
+        return bool(last_result.get("holder")) and renewed["host"] == host and is_fresh(now - float(renewed["at"]), ttl)
 
     def _take_or_wait(self, task_vars: dict[str, t.Any] | None) -> Result:
-        started = reported = time.monotonic()
+        """Runs the module until no other run holds the lease, or `wait_timeout` has passed. Check mode only warns."""
+        started_at = time.monotonic()
+        reported_at = started_at
         while True:
             result = self._try(task_vars)
             if self._task.check_mode and "refusal" in result and result["holder"]:
-                return _as_warning(result)
-            if not _is_in_progress(result):
+                return _refusal_as_warning(result)
+            if not _is_held_by_other_run(result):
                 return result
             now = time.monotonic()
-            if now - started >= self._seconds_to_wait():
+            if now - started_at >= self._seconds_to_wait():
                 return result
-            if reported == started or now - reported >= PROGRESS_SECONDS:
-                reported = now
-                Display().display(self._waiting_message(result, now - started))
+            if reported_at == started_at or now - reported_at >= PROGRESS_SECONDS:
+                reported_at = now
+                Display().display(self._waiting_message(result, now - started_at))
             time.sleep(PAUSE)
 
     def _try(self, task_vars: dict[str, t.Any] | None) -> Result:
-        mine = this_run(self._task)
-        arguments = {**self._task.args, "holder": holder_to_dict(mine)}
+        """Runs the module for this run. If a dead run on this controller holds the lease, takes the lease over."""
+        own_run = this_run(self._task)
+        arguments = {**self._task.args, "holder": holder_to_dict(own_run)}
         result: Result = self._execute_module(module_args=arguments, task_vars=task_vars)
-        if _is_in_progress(result):
-            other = holder_from_dict(result["holder"])
-            if is_dead_local_run(other, mine):
-                arguments["dead_run"] = other.run_id
+        if _is_held_by_other_run(result):
+            holder = holder_from_dict(result["holder"])
+            if is_dead_local_run(holder, own_run):
+                arguments["dead_run"] = holder.run_id
                 result = self._execute_module(module_args=arguments, task_vars=task_vars)
         return result
 
@@ -94,10 +101,10 @@ class ActionModule(Action):
         )
 
 
-def _is_in_progress(result: Result) -> bool:
+def _is_held_by_other_run(result: Result) -> bool:
     return bool((result.get("refusal") or {}).get("code") == RUN_IN_PROGRESS)
 
 
-def _as_warning(result: Result) -> Result:
+def _refusal_as_warning(result: Result) -> Result:
     message = f"Another run is changing this cluster: {holder_from_dict(result['holder'])}."
     return {"changed": False, "holder": result["holder"], "warnings": [message]}

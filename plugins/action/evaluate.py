@@ -32,13 +32,14 @@ class ActionModule(ActionBase):  # type: ignore[misc]
         for name in arguments["variables"]:
             # A task that needs the variable evaluates it again, and fails with the same message.
             with contextlib.suppress(AnsibleError):
-                variables[name] = values[name] = as_data(self._evaluated(name, variables))
-        problems = self._evaluated(arguments["problems"], variables)
+                values[name] = as_data(self._evaluate_variable(name, variables))
+                variables[name] = values[name]
+        problems = self._evaluate_variable(arguments["problems"], variables)
         if problems:
             return {**result, "failed": True, "msg": "\n".join(problems)}
         return {**result, "changed": False, "evaluated": values, "_ansible_verbose_override": True}
 
-    def _evaluated(self, name: str, variables: dict[str, t.Any]) -> t.Any:
+    def _evaluate_variable(self, name: str, variables: dict[str, t.Any]) -> t.Any:
         if name not in variables:
             raise AnsibleError(f"There is no variable {name}.")
         return self._templar.copy_with_new_env(available_variables=variables).template(variables[name])

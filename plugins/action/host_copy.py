@@ -20,6 +20,8 @@ from ..plugin_utils._transfer import Transfer, at_link_speed
 
 
 class ActionModule(copy.ActionModule):  # type: ignore[misc]
+    """Ansible's `copy` with progress messages. `compare: false` uploads the file without comparing checksums."""
+
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         conceal_commands(self._connection)
         self._variables = task_vars or {}

@@ -27,56 +27,76 @@ _HEADER = "# Written by quorum.etcd.adopt.\n"
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
+    """Appends variables to the inventory's host_vars and group_vars files, unless those already define them."""
+
     TRANSFERS_FILES = False
     _requires_connection = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         result = super().run(tmp, task_vars)
-        arguments = json.loads(json.dumps(self.validate_argument_spec(argument_spec=ARGUMENTS)[1]))
+        _valid, arguments = self.validate_argument_spec(argument_spec=ARGUMENTS)
+        # Converts Ansible's own types to plain ones.
+        arguments = json.loads(json.dumps(arguments))
         directory = arguments["directory"]
         try:
-            # Hosts first: after an interruption, the group's values must not apply to a host that differs.
-            texts = {
-                path: _addition(path, variables)
-                for kind in ("host", "group")
-                for name, variables in arguments[f"{kind}s"].items()
-                for path in [_file_for(Path(directory or os.devnull, f"{kind}_vars"), name)]
-            }
+            texts = _additions_by_file(arguments)
             additions = {path: text for path, text in texts.items() if text}
             if additions and not self._task.check_mode:
-                _append(additions, directory)
+                _append_to_files(additions, directory)
             if directory and not self._task.check_mode:
-                # Also those that a killed run has written.
+                # Also the files that a killed run has written.
                 flush(*map(str, texts))
         except (OSError, UnicodeError) as error:
             refusal = Refusal(PATH_UNUSABLE, f"cannot save the variables in {directory}: {error}", "Correct that.")
             return {**result, "failed": True, **refusal_result(refusal)}
         except Refused as refused:
             return {**result, "failed": True, **refusal_result(refused.refusal)}
-        shown = (f"# {path.relative_to(directory or os.devnull)}\n{text}" for path, text in additions.items())
-        files, text = list(map(str, additions)), "\n".join(shown)
+        sections = (f"# {path.relative_to(directory or os.devnull)}\n{text}" for path, text in additions.items())
+        files = list(map(str, additions))
+        text = "\n".join(sections)
         return {**result, "changed": bool(additions), "files": files, "text": text, "diff": {"prepared": text}}
 
 
-def _file_for(parent: Path, name: str) -> Path:
-    """Ansible reads only the first of these that exists, so a new one must not hide another."""
-    paths = [parent / f"{name}{suffix}" for suffix in ("", ".yml", ".yaml", ".json")]
-    path = next(filter(Path.exists, paths), paths[1])
-    return path / "etcd_cluster.yml" if path.is_dir() else path
+def _additions_by_file(arguments: dict[str, t.Any]) -> dict[Path, str]:
+    """Returns the YAML to append to the file of each host and group; empty for a file that lacks no variable."""
+    texts = {}
+    # Hosts first: after an interruption, the group's values must not apply to a host that differs.
+    for kind in ("host", "group"):
+        parent = Path(arguments["directory"] or os.devnull, f"{kind}_vars")
+        for name, variables in arguments[f"{kind}s"].items():
+            path = _variables_file(parent, name)
+            texts[path] = _yaml_to_append(path, variables)
+    return texts
 
 
-def _read(path: Path) -> str:
-    return path.read_bytes().decode() if path.exists() else ""
+def _variables_file(parent: Path, name: str) -> Path:
+    """Returns the file for the variables of a host or group, in the host_vars or group_vars directory `parent`."""
+    # Ansible reads only the first of these that exists, so a new file must not hide another.
+    for suffix in ("", ".yml", ".yaml", ".json"):
+        path = parent / f"{name}{suffix}"
+        if path.is_dir():
+            return path / "etcd_cluster.yml"
+        if path.exists():
+            return path
+    return parent / f"{name}.yml"
 
 
-def _addition(path: Path, variables: dict[str, t.Any]) -> str:
+def _read_if_exists(path: Path) -> str:
+    if path.exists():
+        return path.read_bytes().decode()
+    return ""
+
+
+def _yaml_to_append(path: Path, variables: dict[str, t.Any]) -> str:
+    """Returns the YAML for the variables that a file does not define yet. Raises Refused if it cannot be appended."""
     if not variables:
         return ""
     try:
-        existing = _names(_read(path))
-        new = {name: value for name, value in variables.items() if name not in existing}
-        text = yaml.dump(new, Dumper=_Dumper, sort_keys=False, width=1000) if new else ""
-        if _names(f"{_read(path)}\n{text}") == [*existing, *new]:
+        existing = _top_level_keys(_read_if_exists(path))
+        missing = {name: value for name, value in variables.items() if name not in existing}
+        text = yaml.dump(missing, Dumper=_Dumper, sort_keys=False, width=1000) if missing else ""
+        # The file must still parse with the text appended.
+        if _top_level_keys(f"{_read_if_exists(path)}\n{text}") == [*existing, *missing]:
             return text
     except (yaml.YAMLError, TypeError):
         pass
@@ -85,31 +105,42 @@ def _addition(path: Path, variables: dict[str, t.Any]) -> str:
     raise Refused(Refusal(PATH_UNUSABLE, message, f"Move it into a directory {directory}, and run this again."))
 
 
-def _names(text: str) -> list[str]:
-    """The top-level keys. Values are not constructed, so tags such as !vault need no support."""
+def _top_level_keys(text: str) -> list[str]:
+    """Returns the top-level keys of a YAML document. Raises TypeError unless it is a mapping or empty."""
+    # Values are not constructed, so tags such as !vault need no support.
     root = yaml.compose(text, yaml.SafeLoader)
     if root is not None and not isinstance(root, yaml.MappingNode) and root.value:
         raise TypeError("not a mapping")
-    return [key.value for key, _value in root.value] if root else []
+    if root:
+        return [key.value for key, _value in root.value]
+    return []
 
 
-def _append(additions: dict[Path, str], directory: str) -> None:
+def _append_to_files(additions: dict[Path, str], directory: str) -> None:
+    """Appends each text to its file atomically. Raises Refused if the inventory's `directory` is unknown."""
     if not directory:
         message = "the variables cannot be saved, because the group is not from a single inventory file or directory"
-        step = "Run the playbook with --check, add the variables that it prints to the inventory, and run it again."
-        raise Refused(Refusal(PATH_UNUSABLE, message, step))
+        next_step = (
+            "Run the playbook with --check, add the variables that it prints to the inventory, and run it again."
+        )
+        raise Refused(Refusal(PATH_UNUSABLE, message, next_step))
     for path, text in additions.items():
-        target, before = path.resolve(), _read(path)
+        target = path.resolve()
+        before = _read_if_exists(path)
         target.parent.mkdir(parents=True, exist_ok=True)
-        content = (f"{before}\n" if before else "---\n") + _HEADER + text
+        beginning = before or "---"
+        content = f"{beginning}\n{_HEADER}{text}"
         # Ansible ignores a file that ends with a tilde.
         replace_file(str(target), content, 0o666, ".new~", keep_access=True)
 
 
 class _Dumper(yaml.SafeDumper):
     def represent_str(self, data: str) -> yaml.ScalarNode:
-        """Text from a host must never be read as a template."""
-        return self.represent_scalar("!unsafe", data) if re.search(r"\{[{%#]", data) else super().represent_str(data)
+        """Represents a string, with the tag !unsafe if it contains Jinja syntax."""
+        # Text from a host must never be read as a template.
+        if re.search(r"\{[{%#]", data):
+            return self.represent_scalar("!unsafe", data)
+        return super().represent_str(data)
 
 
 _Dumper.add_representer(str, _Dumper.represent_str)

@@ -24,13 +24,16 @@ class ActionModule(Action):
 
     def execute(self, task_vars: dict[str, t.Any]) -> Result:
         _valid, arguments = self.validate_argument_spec(argument_spec=OPTIONS)
-        host, directory = task_vars["inventory_hostname"], self._connection._shell.tmpdir
+        host = task_vars["inventory_hostname"]
+        directory = self._connection._shell.tmpdir
         diff = {
             "before": "",
             "after": f"the binaries of the archive in {arguments['dest'] or arguments['staging_dir']}\n",
         }
+        result: Result = {"changed": True}
         try:
-            result: Result = {"changed": True} if self._task.check_mode else self._unpack(arguments, task_vars)
+            if not self._task.check_mode:
+                result = self._transfer_and_unpack(arguments, task_vars)
         finally:
             self._remove_tmp_path(directory)
         if result.get("failed"):
@@ -39,26 +42,36 @@ class ActionModule(Action):
                 "failed": True,
                 "msg": f"Cannot stage the etcd binaries on {host}. No member was restarted. {cause}",
             }
-        return {**result, "diff": [*result["diff"], diff] if result.get("diff") else diff}
+        if result.get("diff"):
+            return {**result, "diff": [*result["diff"], diff]}
+        return {**result, "diff": diff}
 
-    def _unpack(self, arguments: Result, task_vars: dict[str, t.Any]) -> Result:
-        source, checksum, host = arguments["archive"], arguments["checksum"], task_vars["inventory_hostname"]
-        is_url, shell = re.match("(https?|ftp)://", source), self._connection._shell
+    def _transfer_and_unpack(self, arguments: Result, task_vars: dict[str, t.Any]) -> Result:
+        """Uploads or downloads the archive to the host, and runs the module on that copy."""
+        source = arguments["archive"]
+        checksum = arguments["checksum"]
+        host = task_vars["inventory_hostname"]
+        is_url = re.match("(https?|ftp)://", source)
+        shell = self._connection._shell
         if not (is_url or os.path.isfile(source)):
-            message, step = f"there is no file {source} on the controller", "Correct etcd_cluster_archive."
-            return {"failed": True, **refusal_result(Refusal(BINARY_UNAVAILABLE, message, step))}
-        copy = shell.join_path(shell.tmpdir, "archive.tar.gz")
+            message = f"there is no file {source} on the controller"
+            next_step = "Correct etcd_cluster_archive."
+            return {"failed": True, **refusal_result(Refusal(BINARY_UNAVAILABLE, message, next_step))}
+        remote_path = shell.join_path(shell.tmpdir, "archive.tar.gz")
         if not is_url:
             transfer = Transfer(os.path.getsize(source), is_upload=True, is_compressed=True)
             reporting = progress(lambda: f"Copying the archive ({size_text(transfer.size)}) to {host}")
             with reporting, at_link_speed(self, task_vars, transfer):
-                self._transfer_file(source, copy)
-            self._fixup_perms2((shell.tmpdir, copy), execute=False)
+                self._transfer_file(source, remote_path)
+            self._fixup_perms2((shell.tmpdir, remote_path), execute=False)
+        # get_url also verifies an uploaded archive whose checksum is a URL.
         if is_url or "://" in checksum:
-            request = {"url": source if is_url else f"file://{copy}", "dest": copy, "checksum": checksum}
+            request = {"url": source if is_url else f"file://{remote_path}", "dest": remote_path, "checksum": checksum}
             with progress(lambda: f"Downloading the archive to {host}"):
                 fetched: Result = self._execute_module("ansible.legacy.get_url", request, task_vars=task_vars)
             if fetched.get("failed"):
                 return fetched
-        given = {name: value for name, value in arguments.items() if value is not None}
-        return t.cast(Result, self._execute_module(module_args={**given, "archive": copy}, task_vars=task_vars))
+        options = {name: value for name, value in arguments.items() if value is not None}
+        return t.cast(
+            Result, self._execute_module(module_args={**options, "archive": remote_path}, task_vars=task_vars)
+        )

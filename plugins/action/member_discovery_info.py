@@ -14,23 +14,29 @@ from ..plugin_utils._secrecy import conceal_commands
 
 
 class ActionModule(ActionBase):  # type: ignore[misc]
-    """Parses the YAML files that the module finds. A manifest can name another file, so it may ask more than once."""
+    """Runs the module member_discovery_info, and parses the YAML files that it finds on the host.
+
+    A manifest can name another file, so the module runs again until no file is left unparsed.
+    """
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         conceal_commands(self._connection)
         result = super().run(tmp, task_vars)
         documents: dict[str, t.Any] = {}
         while True:
-            found = self._execute_module(module_args={**self._task.args, "documents": documents}, task_vars=task_vars)
-            found.pop("invocation", None)
-            if not found.get("unparsed"):
-                return {**result, **found}
-            documents.update({path: _parse(text) for path, text in found["unparsed"].items()})
+            discovery = self._execute_module(
+                module_args={**self._task.args, "documents": documents}, task_vars=task_vars
+            )
+            discovery.pop("invocation", None)
+            if not discovery.get("unparsed"):
+                return {**result, **discovery}
+            documents.update({path: _parse_yaml(text) for path, text in discovery["unparsed"].items()})
 
 
-def _parse(text: str) -> t.Any:
-    """etcd and the kubelet cannot start with an invalid file either, so it counts as empty."""
+def _parse_yaml(text: str) -> t.Any:
+    """Returns a YAML document as JSON-compatible values, or None if it is invalid."""
     try:
         return json.loads(json.dumps(yaml.safe_load(text.encode()), default=str))
     except (yaml.YAMLError, TypeError, ValueError):
+        # etcd and the kubelet cannot start with an invalid file either, so it counts as empty.
         return None

@@ -8,4 +8,4 @@ from ..plugin_utils._staging import StagingAction
 
 
 class ActionModule(StagingAction):
-    """Runs the module of the same name, and transfers the selected keys."""
+    """Runs the module member_keys, and transfers the keys that were selected from a backup."""

@@ -15,26 +15,30 @@ from ..plugin_utils._progress import progress
 
 
 class ActionModule(Action):
-    """Runs the module on the controller. On macOS, a network call can crash Ansible's forked worker."""
+    """Downloads a release in a module on the controller: on macOS, a network call can crash Ansible's forked worker."""
 
     _requires_connection = False
 
     def execute(self, task_vars: dict[str, t.Any]) -> Result:  # noqa: ARG002
         _valid, args = self.validate_argument_spec(argument_spec=OPTIONS)
         algorithm, _colon, source = args["checksum"].partition(":")
-        args.update(mirror=_absolute(args["mirror"]), dest=_absolute(args["dest"]))
+        args.update(mirror=_absolute_location(args["mirror"]), dest=_absolute_location(args["dest"]))
         if "/" in source:
-            args["checksum"] = f"{algorithm}:{_absolute(source)}"
+            args["checksum"] = f"{algorithm}:{_absolute_location(source)}"
         # The play's proxy variables are those of the hosts.
         self._task.environment = []
-        with progress(lambda: f"Downloading etcd {args['version']}: {_received(args['dest'])}"):
+        with progress(lambda: f"Downloading etcd {args['version']}: {_downloaded_size(args['dest'])}"):
             return self.controller.run("quorum.etcd.release_archive", args, self._task.check_mode, module_only=True)
 
 
-def _absolute(location: str) -> str:
-    """A local module runs in the playbook's directory, not in the user's."""
-    return location if "://" in location else os.path.abspath(os.path.expanduser(location))
+def _absolute_location(location: str) -> str:
+    """Returns a path as an absolute path, and a URL unchanged."""
+    if "://" in location:
+        return location
+    # A local module runs in the playbook's directory, not in the user's.
+    return os.path.abspath(os.path.expanduser(location))
 
 
-def _received(directory: str) -> str:
+def _downloaded_size(directory: str) -> str:
+    """Returns the total size of the unfinished downloads in a directory, as text."""
     return size_text(sum(file.stat().st_size for file in Path(directory).glob(f".*{PARTIAL_SUFFIX}")))

@@ -34,7 +34,7 @@ ARGUMENTS = {
 
 
 class ActionModule(Action):
-    """Fails with the refusals of a check in the core."""
+    """Runs the role's check `name`, and fails with its refusals. If it passes, returns the requested role `value`."""
 
     _requires_connection = False
 
@@ -47,4 +47,7 @@ class ActionModule(Action):
             step.require(CHECKS[arguments["name"]](step.run))
         except End as end:
             return step.result(end.result)
-        return step.result({"value": VALUES[arguments["value"]](step.run)} if arguments["value"] else {})
+        if not arguments["value"]:
+            return step.result({})
+        compute_value = VALUES[arguments["value"]]
+        return step.result({"value": compute_value(step.run)})

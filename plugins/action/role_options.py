@@ -66,16 +66,16 @@ class ActionModule(Action):
         self._role_id = task_vars.get("role_uuid", "")
         self._known_options: t.Mapping[str, t.Any] = {}
         self._host = HostDiscovery(self.target(task_vars["inventory_hostname"]))
-        raw = {
+        raw_variables = {
             **task_vars,
             **as_data(with_prefix(self._arguments["overrides"])),
             "ansible_search_path": self._task.get_search_path(),
             # Hides the result of an earlier use of the role.
             OPTIONS: {},
         }
-        self._variables = RoleVariables(raw, self._templar, self._loader)
+        self._variables = RoleVariables(raw_variables, self._templar, self._loader)
         try:
-            return self._run()
+            return self._build_options()
         except Refused as refused:
             return {"failed": True, **refusal_result(refused.refusal)}
         except AnsibleConnectionFailure as error:
@@ -85,47 +85,52 @@ class ActionModule(Action):
             return {"changed": False, "connection_error": str(error), "role_id": self._role_id}
 
     def options(self, _task_vars: dict[str, t.Any]) -> t.Mapping[str, t.Any]:
+        """Returns the role's options for this host; empty until this action has built them."""
         return self._known_options
 
-    def _run(self) -> Result:
+    def _build_options(self) -> Result:
+        """Parses the role's variables, adds defaults from the host, and verifies them. Raises Refused."""
         # The placeholder shows whether the address is unset, and which URLs are derived from it.
         parsed = self._variables.parse(PLACEHOLDER)
         needs_address = parsed.variables.get("address") == PLACEHOLDER
         needs_host = needs_address or not self._operation.tolerates_unreadable_hosts
-        _required(check_task(self._task, self._task_vars, parsed.variables.get("group", ""), needs_host))
-        _required(entry_points.missing_variable(self._entry_point, parsed))
+        _raise_if_refusal(check_task(self._task, self._task_vars, parsed.variables.get("group", ""), needs_host))
+        _raise_if_refusal(entry_points.missing_variable(self._entry_point, parsed))
         explicit = self._variables.explicit(self._task)
 
         discovered = self._discover(parsed, explicit, needs_address)
         self._variables.discovered = discovered.defaults
-        addressing = self._addressing(parsed, discovered, needs_address)
+        addressing = self._describe_addressing(parsed, discovered, needs_address)
         address = addresses.first_guess(addressing, parsed.variables.get("network", ""))
         if needs_address or discovered.defaults:
             parsed = self._variables.parse(address)
 
         facts = {"explicit": explicit, "addressing": addressing, "default_address": address}
         try:
-            return self._verify(self._inputs(parsed, discovered, facts))
+            return self._verify(self._verification_inputs(parsed, discovered, facts))
         except parser.EvaluationError as error:
             causes = list(parsed.errors.values()) or [str(error)]
             raise Refused(combined(invalid_variables(causes))) from None
 
     def _discover(self, parsed: parser.Parsed, explicit: list[str], needs_address: bool) -> Discovered:
+        """Finds the host's etcd instances, and derives defaults from them. `explicit` names the user's variables."""
         query = discovery_query(parsed.variables, needs_address, self._entry_point, explicit)
         scope = entry_points.scope_of(self._entry_point, parsed.values)
-        found = self._host.instances(query, self._operation, is_required=scope.needs_all_hosts)
-        found, warnings = reclaim_unit(found, parsed.variables, self._entry_point)
+        discovery = self._host.instances(query, self._operation, is_required=scope.needs_all_hosts)
+        discovery, warnings = reclaim_unit(discovery, parsed.variables, self._entry_point)
         _warn(warnings)
-        return _required(interpret(found, parsed.variables, explicit, self._entry_point))
+        return _raise_if_refusal(interpret(discovery, parsed.variables, explicit, self._entry_point))
 
-    def _addressing(self, parsed: parser.Parsed, discovered: Discovered, needs_address: bool) -> Addressing:
+    def _describe_addressing(self, parsed: parser.Parsed, discovered: Discovered, needs_address: bool) -> Addressing:
+        """Returns the network facts from which the member's address is selected."""
         network = self._host.network(self._variables, discovered.found, needs_address and not discovered.address)
         return addresses.describe_addressing(
             parsed.variables, self._entry_point, network, discovered.address, self._arguments["selected_address"]
         )
 
-    def _inputs(self, parsed: parser.Parsed, discovered: Discovered, facts: Data) -> Inputs:
-        found = discovered.found
+    def _verification_inputs(self, parsed: parser.Parsed, discovered: Discovered, facts: Data) -> Inputs:
+        """Combines the variables, the host's facts and the desired state into the options that are to be verified."""
+        discovery = discovered.found
         adopted = self._variables.unsaved(discovered.adoptable, parsed, self._arguments["overrides"])
         facts = {
             **facts,
@@ -134,7 +139,9 @@ class ActionModule(Action):
             "instance": discovered.instance,
             "requests_plaintext": self._variables.requests_plaintext(),
             "accept_is_extra": is_extra_variable(self._task, "etcd_cluster_accept"),
-            "other_data": unclaimed_data(parsed.variables, found.get("instances", []), found.get("data_dirs", ())),
+            "other_data": unclaimed_data(
+                parsed.variables, discovery.get("instances", []), discovery.get("data_dirs", ())
+            ),
             "adopted": adopted,
             "sources": self._variables.sources_of(self._task, self._task_vars, adopted)._asdict(),
             "command_line": self._variables.command_line(parsed.values),
@@ -152,6 +159,7 @@ class ActionModule(Action):
         return Inputs(options, parsed, secrets, discovered, controller)
 
     def _describe_controller(self, parsed: parser.Parsed) -> Controller:
+        """Returns the access to the inventory, the play and the controller's files that verification needs."""
         excluded = outside_limit(self._task_vars, self._operation, parsed.variables.get("group", ""))
         # The role's next task finds out whether these are reachable, and refuses accordingly.
         dropped = play_hosts_of(self._task_vars).dropped if self._task_vars.get("ansible_role_name") == ROLE else []
@@ -163,18 +171,19 @@ class ActionModule(Action):
         )
 
     def _verify(self, inputs: Inputs) -> Result:
+        """Verifies the options, prints their warnings, and returns them as the task's result. Raises Refused."""
         options = inputs.options
 
         def derive(name: str) -> t.Any:
             return self._variables.derive(name, inputs.parsed, options)
 
-        self._require_spelling(options)
+        self._refuse_misspellings(options)
         self._warn_of_names(inputs.parsed)
-        verified = _required(verify_options(inputs, lambda: derive(_UNIT)))
+        verified = _raise_if_refusal(verify_options(inputs, lambda: derive(_UNIT)))
         _warn(verified.warnings)
         if inputs.discovered.scope.needs_all_hosts:
             check_given_options(options, self._loader, self._templar, self._task_vars)
-        options["survey"] = self._survey(inputs)
+        options["survey"] = self._survey_directories(inputs)
         if self._operation.only_backs_up:
             _warn(backup_warnings(options))
 
@@ -191,7 +200,8 @@ class ActionModule(Action):
             "_ansible_verbose_override": True,
         }
 
-    def _require_spelling(self, options: Options) -> None:
+    def _refuse_misspellings(self, options: Options) -> None:
+        """Raises Refused if a variable that would limit what the run discards appears to be misspelled."""
         if not limits_of(options):
             return
         stray_text = str(self._task_vars.get(misspellings.STRAY_TEXT, ""))
@@ -201,12 +211,14 @@ class ActionModule(Action):
             raise Refused(combined(refusals))
 
     def _warn_of_names(self, parsed: parser.Parsed) -> None:
+        """Warns about unknown role variables and deprecated names."""
         _warn(misspellings.unknown_variables(map(str, self._task_vars)))
         used = {**parsed.values, deprecated_names.ENTRY_POINT: self._entry_point}
         for message in deprecated_names.deprecations(used):
             Display().deprecated(message, version="10.0.0", collection_name="quorum.etcd")
 
-    def _survey(self, inputs: Inputs) -> Data:
+    def _survey_directories(self, inputs: Inputs) -> Data:
+        """Describes the candidates for the default CA and backup directories; empty if no default is used."""
         if not default_directories(inputs.options):
             return {}
         values = {**inputs.parsed.values, "etcd_cluster_name": directory_name(inputs.options)}
@@ -214,7 +226,7 @@ class ActionModule(Action):
         return survey(inputs.options, self._task_vars, paths)
 
 
-def _required(result: T | Refusal) -> T:
+def _raise_if_refusal(result: T | Refusal) -> T:
     if isinstance(result, Refusal):
         raise Refused(result)
     return result

@@ -18,6 +18,8 @@ ARGUMENTS: dict[str, t.Any] = {}
 
 
 class ActionModule(Action):
+    """Reports the summary of a run of the role."""
+
     def execute(self, task_vars: dict[str, t.Any]) -> Result:
         self.validate_argument_spec(argument_spec=ARGUMENTS)
         if OPTIONS not in task_vars:
