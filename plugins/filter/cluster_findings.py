@@ -95,19 +95,22 @@ import typing as t
 
 from ansible.errors import AnsibleFilterError
 
-Found = t.Mapping[str, t.Any]
+ModuleResult = t.Mapping[str, t.Any]
 
 
 def cluster_findings(
     cluster: t.Any,
-    hosts: t.Sequence[Found] = (),
+    hosts: t.Sequence[ModuleResult] = (),
     unreachable: t.Sequence[str] = (),
-    handshakes: t.Sequence[Found] = (),
+    handshakes: t.Sequence[ModuleResult] = (),
     backup_dir: str = "",
     clients: t.Sequence[str] = (),
     foreign: bool = False,
 ) -> dict[str, t.Any]:
-    """See DOCUMENTATION. Raises AnsibleFilterError for invalid input."""
+    """Diagnoses a cluster from module results, and returns its failures, its warnings and a report as text.
+
+    Raises AnsibleFilterError for invalid input.
+    """
     # Imported lazily, because an Ansible worker that uses one filter loads all filters in the collection.
     from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.diagnose import diagnose
     from ansible_collections.quorum.etcd.plugins.module_utils._core.output.status_text import check_text
@@ -118,16 +121,16 @@ def cluster_findings(
     context = FOREIGN if foreign else PLAYBOOK
     try:
         fields = {"unreachable": dict.fromkeys(unreachable, ""), "handshakes": handshakes, "context": context}
-        seen = from_results(cluster, hosts, backup_dir, clients, **fields)
-        found = diagnose(seen).findings
+        observation = from_results(cluster, hosts, backup_dir, clients, **fields)
+        findings = diagnose(observation).findings
     except (AttributeError, KeyError, TypeError) as error:
         raise AnsibleFilterError(
             f"cluster_findings received invalid input ({error}). Pass the results of the quorum.etcd modules."
         ) from error
     return {
-        "failures": [one.text(context) for one in found if one.severity == FAILURE],
-        "warnings": [one.text(context) for one in found if one.severity == WARNING],
-        "text": check_text(seen, found),
+        "failures": [finding.text(context) for finding in findings if finding.severity == FAILURE],
+        "warnings": [finding.text(context) for finding in findings if finding.severity == WARNING],
+        "text": check_text(observation, findings),
     }
 
 

@@ -51,7 +51,7 @@ import typing as t
 
 
 def inventory_paths(directory: str, sources: t.Sequence[str], cluster: t.Any = "etcd") -> dict[str, str]:
-    """See DOCUMENTATION."""
+    """Returns the default locations of a cluster's CAs and backups on the controller, for an inventory."""
     # Imported lazily, because an Ansible worker that uses one filter loads all filters in the collection.
     from ansible_collections.quorum.etcd.plugins.module_utils._core.options import inventory_paths as rules
 
@@ -59,10 +59,11 @@ def inventory_paths(directory: str, sources: t.Sequence[str], cluster: t.Any = "
 
 
 def _may_exist(path: str) -> bool:
-    """A directory that cannot be examined may hold the CAs. The task that reads them reports the cause."""
+    """Returns whether a path exists, or cannot be examined for lack of permission."""
     try:
         os.lstat(path)
     except (OSError, ValueError) as error:
+        # A directory that cannot be examined may hold the CAs. The task that reads them reports the cause.
         return isinstance(error, PermissionError)
     return True
 

@@ -64,7 +64,7 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.service.etcd_log
 
 
 def log_complaints(lines: t.Sequence[str], most: int = 4) -> list[str]:
-    """The last `most` distinct errors and warnings in these lines, the oldest first."""
+    """Returns the last `most` distinct errors and warnings in lines of etcd's log, the oldest first."""
     # Not in meta/runtime.yml: Ansible would warn whenever it loads any filter of the collection.
     message = "The filter log_complaints is deprecated. Read the log with journalctl."
     Display().deprecated(message, version="10.0.0", collection_name="quorum.etcd")

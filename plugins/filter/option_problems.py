@@ -67,16 +67,19 @@ from ansible.utils.display import Display
 def option_problems(
     options: t.Any, release: str | None = "", secrets: t.Mapping[str, t.Any] | None = None
 ) -> list[str]:
-    """See DOCUMENTATION. Raises AnsibleFilterError unless the input is a dictionary."""
+    """Returns a message for each problem with the role's variables, and warns about deprecated ones.
+
+    Raises AnsibleFilterError unless the input is a dictionary.
+    """
     # Imported lazily, because an Ansible worker that uses one filter loads all filters in the collection.
     from ansible_collections.quorum.etcd.plugins.module_utils._core.config import settings
     from ansible_collections.quorum.etcd.plugins.module_utils._core.options import deprecated_names, validation
 
     if not isinstance(options, t.Mapping):
         raise AnsibleFilterError(f"option_problems needs a dictionary of variables, not {options!r}")
-    given = options.get(settings.SETTINGS)
-    if isinstance(given, t.Mapping):
-        for deprecation in settings.deprecations(given, str(release or "")):
+    etcd_settings = options.get(settings.SETTINGS)
+    if isinstance(etcd_settings, t.Mapping):
+        for deprecation in settings.deprecations(etcd_settings, str(release or "")):
             Display().warning(deprecation)
     for message in deprecated_names.deprecations(options):
         Display().deprecated(message, version="10.0.0", collection_name="quorum.etcd")

@@ -55,7 +55,7 @@ from ansible.errors import AnsibleFilterError
 
 
 def prometheus_targets(members: t.Sequence[t.Mapping[str, t.Any]], cluster: str) -> list[dict[str, t.Any]]:
-    """See DOCUMENTATION. Raises AnsibleFilterError if a member lacks a required key."""
+    """Returns the Prometheus scrape targets for the members. Raises AnsibleFilterError if one lacks a required key."""
     # Imported lazily, because an Ansible worker that uses one filter loads all filters in the collection.
     from ansible_collections.quorum.etcd.plugins.module_utils._core.output.monitoring import (
         ScrapedMember,

@@ -59,7 +59,10 @@ from ansible.errors import AnsibleFilterError
 def restore_token(
     name: str, label: t.Any, hosts: t.Sequence[t.Mapping[str, t.Any]], snapshot: t.Mapping[str, t.Any]
 ) -> str:
-    """See DOCUMENTATION."""
+    """Returns the initial cluster token for a restore: the cluster's name, followed by the restore's label.
+
+    Among equivalent spellings of the label, it prefers one with which a host has already been restored.
+    """
     # Imported lazily, because an Ansible worker that uses one filter loads all filters in the collection.
     from ansible_collections.quorum.etcd.plugins.module_utils._core.options import converters
     from ansible_collections.quorum.etcd.plugins.module_utils._core.state import model, peer_urls
@@ -67,15 +70,18 @@ def restore_token(
 
     try:
         members = {host["name"]: peer_urls.normalise(list(host["peer_urls"])) for host in hosts}
-        existing = {host["data_dir"]["cluster_id"] for host in hosts}
+        existing_cluster_ids = {host["data_dir"]["cluster_id"] for host in hosts}
         sha256 = snapshot["sha256"]
     except (KeyError, TypeError, ValueError) as error:
         raise AnsibleFilterError(
             f"restore_token needs the results of etcd_host_info and etcd_snapshot: {error!r}"
         ) from None
-    tokens = [f"{name}{one}" for one in converters.equivalent_restore_labels(str(label))]
-    used = (token for token in tokens if model.hex_id(restored_cluster(members, token, sha256).cluster_id) in existing)
-    return next(used, tokens[0])
+    tokens = [f"{name}{spelling}" for spelling in converters.equivalent_restore_labels(str(label))]
+    for token in tokens:
+        cluster_id = restored_cluster(members, token, sha256).cluster_id
+        if model.hex_id(cluster_id) in existing_cluster_ids:
+            return token
+    return tokens[0]
 
 
 class FilterModule:

@@ -60,7 +60,10 @@ from ansible.errors import AnsibleFilterError
 
 
 def settings_as_environment(settings: t.Any, release: str | None = "") -> dict[str, str]:
-    """See DOCUMENTATION. Raises AnsibleFilterError unless the input is a dictionary of plain values."""
+    """Returns etcd settings as the ETCD_* environment variables of an etcd release.
+
+    Raises AnsibleFilterError unless the input is a dictionary of plain values.
+    """
     # Imported lazily, because an Ansible worker that uses one filter loads all filters in the collection.
     from ansible_collections.quorum.etcd.plugins.module_utils._core.config import environment
     from ansible_collections.quorum.etcd.plugins.module_utils._core.options import etcd_settings
@@ -69,7 +72,8 @@ def settings_as_environment(settings: t.Any, release: str | None = "") -> dict[s
         raise AnsibleFilterError(f"settings_as_environment needs a dictionary of settings, not {settings!r}")
     settings = etcd_settings.convert(settings)
     for name, value in settings.items():
-        if not all(map(environment.is_one_line, value if isinstance(value, (list, tuple)) else [value])):
+        elements = value if isinstance(value, (list, tuple)) else [value]
+        if not all(map(environment.is_one_line, elements)):
             raise AnsibleFilterError(f"the setting {name} must be a plain value on a single line, not {value!r}")
     return environment.environment_of(settings, str(release or ""))
 

@@ -66,13 +66,16 @@ import typing as t
 
 from ansible.errors import AnsibleFilterError
 
-Found = t.Mapping[str, t.Any]
+ModuleResult = t.Mapping[str, t.Any]
 
 
 def status_table(
-    cluster: t.Any, hosts: t.Sequence[Found] = (), backup_dir: str = "", findings: t.Sequence[str] = ()
+    cluster: t.Any, hosts: t.Sequence[ModuleResult] = (), backup_dir: str = "", findings: t.Sequence[str] = ()
 ) -> str:
-    """See DOCUMENTATION. Raises AnsibleFilterError unless the input is a result of etcd_cluster_info."""
+    """Returns a table of the members and their findings, as text.
+
+    Raises AnsibleFilterError unless the input is a result of etcd_cluster_info.
+    """
     # Imported lazily, because an Ansible worker that uses one filter loads all filters in the collection.
     from ansible_collections.quorum.etcd.plugins.module_utils._core.diagnosis.diagnose import diagnose
     from ansible_collections.quorum.etcd.plugins.module_utils._core.output.status_text import status_text
@@ -80,10 +83,11 @@ def status_table(
     from ansible_collections.quorum.etcd.plugins.plugin_utils._observation import from_results
 
     try:
-        seen = from_results(cluster, hosts, backup_dir, findings)
+        observation = from_results(cluster, hosts, backup_dir, findings)
+        # Only the result of a refused query has `endpoints`.
         if "endpoints" in cluster:
-            return status_text(seen, [Finding(cluster["refusal"]["code"], cluster["refusal"]["next_step"])])
-        return status_text(seen, diagnose(seen).findings)
+            return status_text(observation, [Finding(cluster["refusal"]["code"], cluster["refusal"]["next_step"])])
+        return status_text(observation, diagnose(observation).findings)
     except (AttributeError, KeyError, TypeError) as error:
         raise AnsibleFilterError(
             f"status_table received invalid input ({error}). Pass the result of quorum.etcd.etcd_cluster_info."
