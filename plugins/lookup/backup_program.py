@@ -55,6 +55,7 @@ raise SystemExit(main(sys.argv[1:]))
 
 
 def program() -> bytes:
+    """Returns the Python zip application that runs the scheduled jobs on a host."""
     return archive({"__main__.py": MAIN, **sources([ENTRY], PACKAGE)})
 
 

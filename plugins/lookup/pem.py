@@ -75,12 +75,12 @@ class LookupModule(LookupBase):  # type: ignore[misc]
         return texts
 
     def read(self, path: str, kind: str, variables: t.Any) -> str:
-        """The normalized text of one file. Raises PemError."""
-        found = self.find_file_in_search_path(variables, "files", path.strip(), ignore_missing=True)
-        if not found:
+        """Returns the normalized PEM text of a file in Ansible's search path, decrypted if needed. Raises PemError."""
+        resolved_path = self.find_file_in_search_path(variables, "files", path.strip(), ignore_missing=True)
+        if not resolved_path:
             raise PemError("was not found on the controller: correct the path, or make it absolute")
         try:
-            data = file_content(self._loader, found)
+            data = file_content(self._loader, resolved_path)
         except AnsibleVaultError:
             raise PemError("is encrypted with ansible-vault and cannot be decrypted: give its vault password") from None
         except AnsibleError as error:
