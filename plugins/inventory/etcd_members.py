@@ -154,7 +154,7 @@ except ImportError:  # before ansible-core 2.19, strings are trusted unless mark
 
 ENDINGS = (".etcd_members.yml", ".etcd_members.yaml")
 # Every template, and every expression with side effects, contains one of these characters.
-_CODE = re.compile(r"[{}()|]")
+_TEMPLATE_CHARACTERS = re.compile(r"[{}()|]")
 
 
 class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: ignore[misc]
@@ -170,10 +170,10 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
         self._refuse_unknown(config)
         naming = self._naming()
         try:
-            connection = connection_options(self._given(config))
+            connection = connection_options(self._configured_connection(config))
             for warning in environment_warnings(connection):
                 self.display.warning(f"{path}: {warning}")
-            cluster = self._cluster(path, connection, cache)
+            cluster = self._load_cluster(path, connection, cache)
         except InventoryError as problem:
             raise AnsibleParserError(str(problem)) from None
         for message in inventory_warnings(cluster):
@@ -181,54 +181,63 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
         for group in naming.groups:
             self.inventory.add_group(group)
         for host in hosts_of(cluster, naming):
-            self._add(host)
+            self._add_member_host(host)
 
     def set_options(
         self, task_keys: t.Any = None, var_options: t.Any = None, direct: dict[str, t.Any] | None = None
     ) -> None:
         # Render templates before Ansible's type conversion, which would split a list template at its commas.
-        super().set_options(task_keys=task_keys, var_options=var_options, direct=direct and self._parsed(direct))
+        super().set_options(task_keys=task_keys, var_options=var_options, direct=direct and self._parse_config(direct))
 
-    def _parsed(self, config: dict[str, t.Any]) -> dict[str, t.Any]:
-        """Parses the file like a module's options. Ansible alone would read a misspelled boolean as false."""
+    def _parse_config(self, config: dict[str, t.Any]) -> dict[str, t.Any]:
+        """Parses the inventory file like a module's options. Ansible alone would read a misspelled boolean as false."""
         definitions = self.option_definitions
         spec = {
-            **{name: {"type": "bool"} for name, one in definitions.items() if one.get("type") in ("bool", "boolean")},
+            **{
+                name: {"type": "bool"}
+                for name, option in definitions.items()
+                if option.get("type") in ("bool", "boolean")
+            },
             **{name: definitions[name] for name in ("hostname_from", "ansible_host_from", "group")},
             **CONNECTION,
         }
         try:
-            return parse_options(spec, {**config, **self._filled_in(config)}, self.display.warning)
+            return parse_options(spec, {**config, **self._render_connection(config)}, self.display.warning)
         except InvalidOption as problem:
             raise AnsibleParserError(str(problem)) from None
 
-    def _filled_in(self, config: dict[str, t.Any]) -> dict[str, t.Any]:
-        """The file's connection options, with templates rendered."""
-        return {name: self._rendered(name, config[name]) for name in CONNECTION if name in config}
+    def _render_connection(self, config: dict[str, t.Any]) -> dict[str, t.Any]:
+        """Returns the inventory file's connection options, with templates rendered."""
+        return {name: self._render_option(name, config[name]) for name in CONNECTION if name in config}
 
-    def _rendered(self, name: str, value: t.Any) -> t.Any:
+    def _render_option(self, name: str, value: t.Any) -> t.Any:
         try:
             return self.templar.template(value)
         except AnsibleError as error:
             raise AnsibleParserError(f"the template in {name} cannot be rendered: {error}") from None
 
     def _refuse_unknown(self, config: dict[str, t.Any]) -> None:
-        """A misspelled option would keep its default, which for `endpoints` could list a different cluster."""
+        """Raises AnsibleParserError if the inventory file has an unknown option."""
+        # A misspelled option would keep its default, which for `endpoints` could list a different cluster.
         unknown = sorted(set(config) - set(self.option_definitions))
         if unknown:
             known = ", ".join(sorted(self.option_definitions))
             raise AnsibleParserError(f"unknown option {', '.join(unknown)}. Use one of: {known}")
 
-    def _given(self, config: dict[str, t.Any]) -> dict[str, t.Any]:
-        """The connection options from the file and ansible.cfg. Environment variables and defaults are left to the
-        argument specification, which interprets them as etcdctl does."""
+    def _configured_connection(self, config: dict[str, t.Any]) -> dict[str, t.Any]:
+        """Returns the connection options from the inventory file and ansible.cfg.
+
+        Environment variables and defaults are left to the argument specification, which interprets them as etcdctl
+        does.
+        """
         return {
             name: self.get_option(name)
-            for name, rule in CONNECTION.items()
-            if name in config or not (_is_in_environment(rule) or has_default_value(self, name))
+            for name, spec in CONNECTION.items()
+            if name in config or not (_is_in_environment(spec) or has_default_value(self, name))
         }
 
     def _naming(self) -> Naming:
+        """Returns how to name the hosts and their group. Raises AnsibleParserError for an invalid group name."""
         group = self.get_option("group")
         if not group or self._sanitize_group_name(group) != group:
             raise AnsibleParserError(
@@ -237,55 +246,53 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
             )
         return Naming(self.get_option("hostname_from"), self.get_option("ansible_host_from"), group)
 
-    def _cluster(self, path: str, connection: dict[str, t.Any], cache: bool) -> dict[str, t.Any]:
-        """Return the cached cluster state if caching is enabled and the entry is valid, or else query the cluster."""
+    def _load_cluster(self, path: str, connection: dict[str, t.Any], cache: bool) -> dict[str, t.Any]:
+        """Returns the cluster state from the cache if that is enabled and valid, or else queries the cluster."""
         if not self.get_option("cache"):
             return describe_members(connection)
         key = self.get_cache_key(path)
         endpoints = connection["endpoints"]
-        kept = self._cache.get(key) if cache else None
-        if kept and kept["endpoints"] == endpoints:
-            return kept["cluster"]
+        cached = self._cache.get(key) if cache else None
+        if cached and cached["endpoints"] == endpoints:
+            return cached["cluster"]
         cluster = describe_members(connection)
         self._cache[key] = {"endpoints": endpoints, "cluster": cluster}
         return cluster
 
-    def _add(self, host: InventoryHost) -> None:
+    def _add_member_host(self, host: InventoryHost) -> None:
+        """Adds a host with its groups and variables, and applies `compose`, `groups` and `keyed_groups` to it."""
         for group in host.groups:
             self.inventory.add_host(host.name, group=group)
         variables = _harmless(host.variables)
-        self._set(host.name, variables)
+        self._set_host_variables(host.name, variables)
         strict = self.get_option("strict")
         composed = self.get_option("compose")
         self._set_composite_vars(composed, variables, host.name, strict)
-        self._set(
-            host.name,
-            {
-                name: _harmless(value)
-                for name, value in self.inventory.get_host(host.name).vars.items()
-                if name in composed
-            },
-        )
+        host_vars = self.inventory.get_host(host.name).vars
+        composed_vars = {name: _harmless(value) for name, value in host_vars.items() if name in composed}
+        self._set_host_variables(host.name, composed_vars)
         self._add_host_to_composed_groups(self.get_option("groups"), variables, host.name, strict)
         self._add_host_to_keyed_groups(self.get_option("keyed_groups"), variables, host.name, strict)
 
-    def _set(self, host: str, variables: dict[str, t.Any]) -> None:
+    def _set_host_variables(self, host: str, variables: dict[str, t.Any]) -> None:
         for name, value in variables.items():
             self.inventory.set_variable(host, name, value)
 
 
-def _is_in_environment(rule: dict[str, t.Any]) -> bool:
-    return any(os.environ.get(variable) for variable in rule.get("fallback", (None, ()))[1])
+def _is_in_environment(spec: dict[str, t.Any]) -> bool:
+    """Returns whether one of the environment variables that an option falls back to has a value."""
+    _function, variables = spec.get("fallback", (None, ()))
+    return any(os.environ.get(variable) for variable in variables)
 
 
 def _harmless(value: t.Any) -> t.Any:
-    """Prevent templating, so that a member name cannot run code on the controller.
+    """Returns a value that is protected from templating, so that a member name cannot run code on the controller.
 
     Text that cannot be code is trusted, since Ansible writes any other as a dictionary (`__ansible_unsafe`) into
     `ansible-inventory --list`.
     """
     if isinstance(value, str):
-        return as_data(value) if _CODE.search(value) else trust_as_template(value)
+        return as_data(value) if _TEMPLATE_CHARACTERS.search(value) else trust_as_template(value)
     if isinstance(value, list):
         return [_harmless(part) for part in value]
     if isinstance(value, dict):
