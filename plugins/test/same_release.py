@@ -56,7 +56,7 @@ import typing as t
 
 
 def same_release(version: str | None, release: str) -> bool:
-    """See DOCUMENTATION."""
+    """Returns whether an etcd version is the given release, ignoring a vendor suffix."""
     # Imported lazily, because every Ansible worker loads test plugins again.
     from ansible_collections.quorum.etcd.plugins.module_utils._core.state import versions
 
