@@ -26,4 +26,5 @@ from ansible.plugins.connection.local import Connection as LocalConnection
 
 class Connection(LocalConnection):  # type: ignore[misc]
     def set_become_plugin(self, plugin: t.Any) -> None:  # noqa: ARG002
+        """Ignores the plugin, so that tasks on the controller never use `become`."""
         super().set_become_plugin(None)
