@@ -16,7 +16,9 @@ from .change import data_paths
 
 @writes(BACKUP_HOST)
 def take(step: Step) -> Result:
-    options, backup = step.run.options, step.run.desired["backup"]
+    """Stores a backup on the controller, or rehearses an existing backup. Warns of v2 keys, which it leaves out."""
+    options = step.run.options
+    backup = step.run.desired["backup"]
     if not backup["src"]:
         protections.require_recipients(step, step.run)
     args = {
@@ -33,7 +35,7 @@ def take(step: Step) -> Result:
         "recipients": options["backup_recipients"],
         "identity": options["backup_identity"] or None,
     }
-    result = step.call(step.etcd("etcd_backup", **{**args, **_source(step)})._replace(required=False))
+    result = step.call(step.etcd("etcd_backup", **{**args, **_data_dir_options(step)})._replace(required=False))
     if result.get("failed"):
         _handle_failure(step, result)
     if not backup["src"] and may_have_v2_keys(step.run.of(step.host).observed["version"]):
@@ -43,23 +45,32 @@ def take(step: Step) -> Result:
     return tolerated(result)
 
 
-def _source(step: Step) -> Result:
-    """After `uninstall` has removed the binary, only the database can be used. A clean stop has committed it."""
+def _data_dir_options(step: Step) -> Result:
+    """Returns the options with which etcd_backup reads this host's data directory, or {} to use the snapshot API."""
     run = step.run.of(step.host)
     if not disposal.planned(run)["backup_host"]:
         return {}
     source = {**data_paths(run), "program": run.desired["binary"]}
     if not run.observed["version"]:
+        # After `uninstall` has removed the binary, only the database can be used. A clean stop has committed it.
         return {**source, "database_only": True, "rehearse_with": None}
-    # The module copies a running member's data only with a rehearsal.
-    return {**source, "rehearse_with": source["program"]} if run.observed["host"]["running"] else source
+    if run.observed["host"]["running"]:
+        # The module copies a running member's data only with a rehearsal.
+        return {**source, "rehearse_with": source["program"]}
+    return source
 
 
 def _handle_failure(step: Step, result: Result) -> None:
-    """`check` reports a failed rehearsal or off-site copy."""
-    run, is_saved, message = step.run, "snapshot" in result, result.get("msg", "")
+    """Ends the step with the failed result of etcd_backup, or only warns if the run may continue."""
+    run = step.run
+    is_saved = "snapshot" in result
+    message = result.get("msg", "")
     if not disposal.may_continue(run, is_saved, result.get("refusal", {}).get("code", "")):
         if not run.operation.only_backs_up:
             step.warn("The backup has failed. To continue without one, use -e etcd_cluster_backup_before_change=false.")
         raise End(result)
-    step.warn(message if is_saved else disposal.missing_backup(run, disposal.planned(run), message.rstrip(".")))
+    if is_saved:
+        # `check` reports a failed rehearsal or off-site copy.
+        step.warn(message)
+    else:
+        step.warn(disposal.missing_backup(run, disposal.planned(run), message.rstrip(".")))

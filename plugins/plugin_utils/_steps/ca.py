@@ -25,7 +25,9 @@ from .._step import Call, End, Step
 
 @reads(CA_HOST)
 def read(step: Step) -> Result:
-    run, options = step.run, step.run.options
+    """Returns the state of the private CAs, or of the given CA bundles. A lack of permission is only a warning."""
+    run = step.run
+    options = run.options
     step.when(run.desired["manages_tls"], "the role manages the certificates", keep=certificates.NO_CA)
     args: Result = {"former_paths": run.former_ca_dirs, "passphrase": run.ca_passphrase or None}
     if run.desired["private_ca"]:
@@ -44,6 +46,7 @@ def read(step: Step) -> Result:
 
 
 def _check_directory(step: Step) -> None:
+    """Checks that the CA directory belongs to this cluster, and refuses the run or warns of any problem."""
     verdict = check_ca_directory(step.run.options, step.run.options_of.values())
     if isinstance(verdict, Refusal):
         step.require([verdict])
@@ -53,11 +56,12 @@ def _check_directory(step: Step) -> None:
 
 
 def _key_access(step: Step) -> Result:
+    """Returns the options of ca_files for the mode and the group of the key files."""
     return {"mode": step.run.ca["access"]["key"], "group": step.run.ca["access"]["group"] or None}
 
 
-def _directory(run: Run, path: str) -> Result:
-    """The options with which ca_files creates it."""
+def _directory_options(run: Run, path: str) -> Result:
+    """Returns the options with which ca_files creates the directory `path`."""
     # Only once, so that the user can delete the file to keep the CAs in Git.
     gitignore = None if run.ca["exists"] else f"{run.options['ca_dir']}/.gitignore"
     return {"directory": path, "directory_mode": run.ca["access"]["directory"], "gitignore": gitignore}
@@ -65,40 +69,47 @@ def _directory(run: Run, path: str) -> Result:
 
 @writes(CA_HOST)
 def protect(step: Step) -> Result:
-    """Group access is removed too: CAs that are shared with a group on purpose would not be open to all users."""
+    """Restricts the access to exposed CA keys, and encrypts unencrypted keys. Returns the new state of the CAs."""
     run = step.run
     step.when(pending.installation(run).protect_ca, "a CA key is exposed or not encrypted yet", keep=run.ca)
-    plain = [f"{run.options['ca_dir']}/{name}" for name in certificates.keys_to_encrypt(run)]
-    _write_cas(step, restrict=run.ca["exposed"], encrypt=plain)
+    unencrypted = [f"{run.options['ca_dir']}/{name}" for name in certificates.keys_to_encrypt(run)]
+    # Group access is removed too: CAs that are shared with a group on purpose would not be open to all users.
+    _write_cas(step, restrict=run.ca["exposed"], encrypt=unencrypted)
     return read(step)
 
 
 @writes(CA_HOST)
 def create(step: Step) -> Result:
+    """Creates the private CAs if they are needed and do not exist. Returns their directory."""
     step.when(pending.installation(step.run).create_ca, "the private CAs do not exist")
-    _create(step, step.run.options["ca_dir"])
+    _create_cas(step, step.run.options["ca_dir"])
     return {"directory": step.run.options["ca_dir"]}
 
 
-def _create(step: Step, directory: str) -> None:
+def _create_cas(step: Step, directory: str) -> None:
     options = step.run.options
     paths = [f"{directory}/{name}" for name in CAS]
     name = composed(options["name"])
-    _write_cas(step, **_directory(step.run, directory), create=paths, organization=name, days=options["ca_days"])
+    _write_cas(
+        step, **_directory_options(step.run, directory), create=paths, organization=name, days=options["ca_days"]
+    )
 
 
 def _write_cas(step: Step, **args: t.Any) -> None:
+    """Runs ca_files with these options, the passphrase and the permissions for keys."""
     step.call(Call("ca_files", {**args, "passphrase": step.run.ca_passphrase or None, **_key_access(step)}))
 
 
-def _vaulted(step: Step, path: str) -> str:
-    """A key that is encrypted with ansible-vault is decrypted in memory only."""
+def _read_vaulted_key(step: Step, path: str) -> str:
+    """Returns the text of a key that is encrypted with ansible-vault. It is decrypted in memory only."""
     return step.lookup("ansible.builtin.file", path, rstrip=False)
 
 
 @writes(CA_HOST)
 def extend(step: Step) -> Result:
-    run, directory = step.run, step.run.options["ca_dir"]
+    """Extends the validity of the expired CAs, which keep their keys. Returns the new state of the CAs."""
+    run = step.run
+    directory = run.options["ca_dir"]
     expired = run.certificate_plan["expired_cas"]
     for name in expired:
         args = {
@@ -107,7 +118,9 @@ def extend(step: Step) -> Result:
             # The clock of the CA host may be behind.
             "expires_within_days": 0.5,
             "passphrase": run.ca_passphrase or None,
-            "key_content": _vaulted(step, f"{directory}/{name}.key") if run.ca["keys"].get(name) == "vault" else None,
+            "key_content": _read_vaulted_key(step, f"{directory}/{name}.key")
+            if run.ca["keys"].get(name) == "vault"
+            else None,
         }
         step.call(Call("etcd_ca_extend", args))
     if "ca" in map(posixpath.basename, expired):
@@ -121,7 +134,10 @@ def extend(step: Step) -> Result:
 
 @writes(CA_HOST)
 def issue(step: Step, for_clients: bool = False, only_unusable: bool = False) -> Result:
-    """Each host gets its own keys over the Ansible connection."""
+    """Issues the due certificates of this host's member, or with `for_clients` those of the clients.
+
+    Each host gets its own keys over the Ansible connection. `only_unusable` skips a host whose certificates still work.
+    """
     run = step.run
     is_due = certificates_to_issue(run) if for_clients else pending.installation(run).issue_certificates
     step.when(is_due, "a certificate is due")
@@ -131,19 +147,21 @@ def issue(step: Step, for_clients: bool = False, only_unusable: bool = False) ->
 
 
 def sign(step: Step, requests: t.Sequence[Result], **validity: t.Any) -> Result:
+    """Issues the requested certificates with the private CAs. `validity` overrides their configured lifetime."""
     run = step.run
     args = {
         "certificates": requests,
         "organization": composed(run.options["name"]),
         "days": run.options["certificate_days"],
         "passphrase": run.ca_passphrase or None,
-        "ca_keys": {path: _vaulted(step, path) for path in certificates.vaulted_keys(run, requests)},
+        "ca_keys": {path: _read_vaulted_key(step, path) for path in certificates.vaulted_keys(run, requests)},
     }
     return step.call(Call("member_certificates", {**args, **validity}))
 
 
 @reads(CA_KEY_HOST)
 def read_key(step: Step) -> Result:
+    """Returns the name and the Base64 content of one CA key of an adopted cluster, from the host that has the key."""
     wanted = step.run.ca_import
     step.when(wanted["key"], "the CA directory lacks this key")
     return {
@@ -157,50 +175,58 @@ def store(step: Step) -> Result:
     """Makes the CAs of an adopted cluster the role's private CAs."""
     run = step.run
     directory = run.options["ca_dir"]
-    imported = (result for result in (run.imported_keys["results"] if run.imported_keys else ()) if "content" in result)
-    keys = {f"{directory}/{key['name']}.key": base64.b64decode(key["content"]).decode() for key in imported}
+    keys = {}
+    if run.imported_keys:
+        for key in run.imported_keys["results"]:
+            if "content" in key:
+                keys[f"{directory}/{key['name']}.key"] = base64.b64decode(key["content"]).decode()
     texts = {f"{directory}/{ca['name']}.crt": ca["text"] for ca in ca_imports(run)}
     with step.secret():
-        _write_cas(step, **_directory(run, directory), keys=keys, certificates=texts)
+        _write_cas(step, **_directory_options(run, directory), keys=keys, certificates=texts)
     return read(step)
 
 
-def _rename(step: Step, old: str, new: str) -> None:
+def _rename_in_ca_dir(step: Step, old: str, new: str) -> None:
     directory = step.run.options["ca_dir"]
     _write_cas(step, renames={f"{directory}/{old}": f"{directory}/{new}"})
 
 
 @writes(CA_HOST)
 def prepare_new(step: Step) -> Result:
-    directory, lost = step.run.options["ca_dir"], signing.keyless(step.run)
-    if lost:
-        # First, because they include the new CAs of an earlier rotation that the hosts depend on.
-        texts = {f"{directory}/{name}.crt": text for name, text in lost.common_cas.items()}
-        _write_cas(step, **_directory(step.run, directory), certificates=texts)
+    """Begins a CA rotation: creates new CAs in `new-prepared`, and deletes the stages of any earlier rotation."""
+    directory = step.run.options["ca_dir"]
+    without_keys = signing.keyless(step.run)
+    if without_keys:
+        # Store the CAs of the hosts first: they include the new CAs of an earlier rotation that the hosts depend on.
+        texts = {f"{directory}/{name}.crt": text for name, text in without_keys.common_cas.items()}
+        _write_cas(step, **_directory_options(step.run, directory), certificates=texts)
     step.remove(*(f"{directory}/new-{stage}" for stage in ("prepared", "trusted", "signing")))
-    _create(step, f"{directory}/new-prepared")
+    _create_cas(step, f"{directory}/new-prepared")
     # Tells this result from that of an earlier rotation in the same play.
     return {"replaces": step.run.ca["signing"]}
 
 
 @writes(CA_HOST)
 def trust_new(step: Step) -> Result:
-    """Both new CAs must exist before the members trust them."""
-    _rename(step, "new-prepared", "new-trusted")
+    """Advances a CA rotation to the stage in which members trust the new CAs. Returns the new state of the CAs."""
+    # Both new CAs must exist before the members trust them.
+    _rename_in_ca_dir(step, "new-prepared", "new-trusted")
     return read(step)
 
 
 @writes(CA_HOST)
 def sign_with_new(step: Step) -> Result:
-    _rename(step, "new-trusted", "new-signing")
+    """Advances a CA rotation to the stage in which the new CAs sign. Returns the new state of the CAs."""
+    _rename_in_ca_dir(step, "new-trusted", "new-signing")
     return read(step)
 
 
 @writes(CA_HOST)
 def replace_old(step: Step) -> Result:
+    """Ends a CA rotation by copying the new CAs over the old ones. Returns the new state of the CAs."""
     directory = step.run.options["ca_dir"]
     # The CA in new-signing keeps signing until its certificate has been copied.
-    names = [f"{ca}.{kind}" for kind in ("key", "crt") for ca in CAS]
+    names = [f"{ca}.key" for ca in CAS] + [f"{ca}.crt" for ca in CAS]
     _write_cas(step, copies={f"{directory}/new-signing/{name}": f"{directory}/{name}" for name in names})
     step.remove(f"{directory}/new-signing")
     return read(step)

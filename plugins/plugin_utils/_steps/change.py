@@ -31,35 +31,43 @@ _QUERY_RETRIES = 3
 
 
 def data_paths(run: Run) -> Data:
+    """Returns the module options `data_dir` and `wal_dir` for the host's member."""
     return {"data_dir": run.options["data_dir"], "wal_dir": run.desired["custom_wal_dir"] or None}
 
 
 def member_data(run: Run) -> Data:
-    """The options with which etcd_host_info finds the member's data."""
+    """Returns the options with which etcd_host_info finds the member's data."""
     return {"name": run.member_name, "peer_urls": run.options["peer_urls"], **data_paths(run)}
 
 
 def call(step: Step, state: str, **args: t.Any) -> Call:
+    """Returns the call of member_change that brings the change of this host's files to `state`."""
     options = step.run.options
     shared = {"record": step.run.desired["change_record"], "service": options["service"], "run_id": lease.run_id(step)}
     return Call("member_change", {"state": state, **shared, "wait_timeout": options["wait_timeout"], **args})
 
 
 def handshakes_call(run: Run, handshakes: list[Data]) -> Call:
-    """Connects as etcd does: to the names in the URLs, with the live certificates."""
+    """Returns a call that tries TLS handshakes as etcd does: to the names in the URLs, with the live certificates."""
     args = {"listen_urls": run.options["listen_peer_urls"], "request_timeout": run.options["request_timeout"]}
     return Call("etcd_served_certificate", {"certificates": handshakes, **args})
 
 
 @writes(EACH_HOST)
 def stage(step: Step) -> Result:
+    """Writes this host's changed files beside the live ones, and tests that etcd can start with them."""
     step.when(pending.needs_staging(step.run), "this host has files to compare, or a start to test")
     return stage_files(step)
 
 
 def stage_files(step: Step, unpacked: t.Sequence[str] = (), live_settings: str = "") -> Result:
-    """Writes the new files beside the live ones and tests them. No live file changes."""
-    run, desired = step.run, step.run.desired
+    """Writes the new files beside the live ones and tests them. No live file changes.
+
+    `unpacked` lists new binaries in the staging directory. `live_settings` is the text of the current settings file,
+    for a member that is restarted only for its certificates.
+    """
+    run = step.run
+    desired = run.desired
     renews = pending.stages_certificates(run) and certificates.planned_certificates(run)["renews"]
     args = {
         "program": desired["former_binary"] or desired["binary"],
@@ -80,9 +88,11 @@ def stage_files(step: Step, unpacked: t.Sequence[str] = (), live_settings: str =
 
 @writes(EACH_HOST)
 def stage_usable_certificates(step: Step) -> Result:
-    """etcd reads a new certificate at the next connection. Only an expired CA needs a restart."""
-    run, path = step.run, step.run.desired["settings_file"]
+    """Stages the replacements for this host's unusable certificates."""
+    run = step.run
+    path = run.desired["settings_file"]
     step.when(run.member_name in run.certificate_plan["unusable"], "this host has an unusable certificate")
+    # etcd reads a new certificate at the next connection. Only an expired CA needs a restart.
     if run.member_name in run.certificate_plan["restart_together"] and run.observed["files"][path]:
         with step.secret():
             text = base64.b64decode(step.call(Call("ansible.legacy.slurp", {"src": path}))["content"]).decode()
@@ -92,6 +102,7 @@ def stage_usable_certificates(step: Step) -> Result:
 
 @writes(EACH_HOST)
 def activate_tls(step: Step) -> Result:
+    """Puts those staged TLS files in place that the running member does not depend on."""
     unused = pending.unused_tls_files(step.run)
     step.when(unused, "the running member does not depend on some staged TLS files")
     return step.call(call(step, "committed", only=unused))
@@ -99,7 +110,10 @@ def activate_tls(step: Step) -> Result:
 
 @writes(MOVE_HOST)
 def renew_certificates(step: Step) -> Result:
-    """If the new certificates are not served, the end of the run restores the previous ones."""
+    """Puts a running member's new certificates in place, and verifies that it serves them.
+
+    If it does not, the end of the run restores the previous certificates.
+    """
     handshakes = certificates.renewal_handshakes(step.run)
     step.calls(
         call(step, "activated", handshakes=handshakes["before"], only=step.run.desired["leaf_files"]),
@@ -110,6 +124,7 @@ def renew_certificates(step: Step) -> Result:
 
 @writes(EACH_HOST)
 def commit_certificates(step: Step) -> Result:
+    """Commits the certificates that are still staged. Returns what the run has changed on this host."""
     run = step.run
     if run.change and run.change["pending"]:
         step.call(call(step, "committed"))
@@ -118,43 +133,58 @@ def commit_certificates(step: Step) -> Result:
 
 @reads(EACH_HOST)
 def record(step: Step) -> Result:
+    """Returns what the run has changed on this host so far, for the summary."""
     return dict(history(step.run))
 
 
 def _commit(step: Step, *live_files: FileData) -> None:
-    """The remaining files need no restart, for example a unit whose [Unit] section has changed."""
-    run, files = step.run, list(live_files)
+    """Commits the files that are still staged, writes `live_files` and the host's history, and enables the unit.
+
+    These files need no restart. An example is a unit whose [Unit] section has changed.
+    """
+    run = step.run
+    files = list(live_files)
     record = final_record(run, identity.read)
     if pending.needs_commit(run) or (record and record["cluster_id"] == NEW_CLUSTER_ID):
-        due = record and {"path": history_file(run), "record": record, **data_paths(run)}
-        step.call(call(step, "committed", live_files=files, history=due))
+        history_option = None
+        if record:
+            history_option = {"path": history_file(run), "record": record, **data_paths(run)}
+        step.call(call(step, "committed", live_files=files, history=history_option))
     else:
-        step.calls(
-            *([Call("etcd_host_files", {"files": files})] if files else []), *identity.history_calls(run, record)
-        )
+        calls = []
+        if files:
+            calls.append(Call("etcd_host_files", {"files": files}))
+        step.calls(*calls, *identity.history_calls(run, record))
     if pending.needs_enabling(run):
         step.call(Call("member_service", {"state": "enabled", "service": run.options["service"]}))
 
 
 def script_files(run: Run) -> list[FileData]:
-    """On a new host, check mode shows only the plan."""
-    script = due_script(run) if run.options["is_deployed"] or not run.check_mode else None
+    """Returns the host's etcdctl script if it must be written, or else an empty list."""
+    if not run.options["is_deployed"] and run.check_mode:
+        # On a new host, check mode shows only the plan.
+        return []
+    script = due_script(run)
     return [script] if script else []
 
 
 @writes(EACH_HOST)
 def commit(step: Step) -> Result:
+    """Commits the files that are still staged. Returns what the run has changed on this host."""
     _commit(step)
     return dict(history(step.run))
 
 
 def _tls_calls(run: Run) -> list[Call]:
-    return [handshakes_call(run, certificates.handshakes(run))] if run.options["tls"] and not run.check_mode else []
+    """Returns the call that verifies this host's TLS connections, or no call without TLS and in check mode."""
+    if not run.options["tls"] or run.check_mode:
+        return []
+    return [handshakes_call(run, certificates.handshakes(run))]
 
 
 @writes(EACH_HOST)
 def verify_tls(step: Step) -> Result:
-    """Also releases the lease, if the run holds it."""
+    """Verifies the TLS connections between members and from clients. Then releases the lease, if the run holds it."""
     step.when(_tls_calls(step.run), "the cluster uses TLS, and this is not check mode")
     (result,) = step.calls(*_tls_calls(step.run))
     lease.finish(step)
@@ -170,14 +200,16 @@ def finish(step: Step, release: bool = True) -> Result:
     step.calls(*protections.marker_calls(run, run.checked.get("encryption", "")))
     jobs.correct_installed(step)
     step.calls(*_tls_calls(run))
-    verifies = run.operation.deploys and run.plan["has_moves"] and step.host == query_host(run)
-    verified = {"status": _verify_members(step)} if verifies else {}
+    verified = {}
+    if run.operation.deploys and run.plan["has_moves"] and step.host == query_host(run):
+        verified = {"status": _verify_members(step)}
     if release and not (run.operation.deploys and run.plan["needs_completion"]):
         lease.finish(step)
     return {**history(run), **verified}
 
 
 def _verify_members(step: Step) -> Result:
+    """Returns the cluster's status. Fails unless every host has a healthy voting member."""
     query = step.etcd("etcd_cluster_info", expires_within_days=0, desired_members=desired_members(step.run))
     # Right after a change, a busy member may miss one request.
     for _attempt in range(_QUERY_RETRIES):

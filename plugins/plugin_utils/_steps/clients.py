@@ -14,6 +14,7 @@ from .._step import Call, Step
 
 
 def authentication(step: Step) -> Call:
+    """Returns the call that enables authentication with the inventory's root password."""
     options = step.run.options
     args = {
         "root_password": step.run.root_password,
@@ -25,16 +26,21 @@ def authentication(step: Step) -> Call:
 
 @writes(QUERY_HOST)
 def enable_authentication(step: Step) -> Result:
-    """After the moves, so that no member joins while users and roles are incomplete."""
+    """Enables authentication or changes the root password, if the inventory sets one.
+
+    This follows the moves, so that no member joins while users and roles are incomplete.
+    """
     step.when(authenticates(step.run) and not step.run.check_mode, "etcd_cluster_root_password is set")
     return step.call(authentication(step))
 
 
 def account_calls(step: Step) -> list[Call]:
-    accounts, calls = clients.client_accounts(step.run), []
-    for one in accounts:
-        calls.append(step.etcd("etcd_role", name=one["name"], permissions=one["permissions"]))
-    for name, password in ((one["name"], passwords(step.run.raw_clients)[one["name"]]) for one in accounts):
+    """Returns the calls that create or update the etcd roles of the clients, and then their users."""
+    accounts = clients.client_accounts(step.run)
+    calls = [step.etcd("etcd_role", name=account["name"], permissions=account["permissions"]) for account in accounts]
+    for account in accounts:
+        name = account["name"]
+        password = passwords(step.run.raw_clients)[name]
         # Roles that an administrator has granted stay.
         args = {"user_password": password or None, "no_password": not password, "roles": [name], "append": True}
         calls.append(step.etcd("etcd_user", name=name, **args))
@@ -43,6 +49,7 @@ def account_calls(step: Step) -> list[Call]:
 
 @writes(QUERY_HOST)
 def create_accounts(step: Step) -> Result:
+    """Creates or updates an etcd user and role for each client that has prefixes."""
     step.when(clients.client_accounts(step.run) and not step.run.check_mode, "a client has prefixes")
     step.calls(*account_calls(step))
     return {}
@@ -50,13 +57,17 @@ def create_accounts(step: Step) -> Result:
 
 @writes(MOVE_QUERY_HOST)
 def before_update(step: Step) -> Result:
-    """Clients that are moved to other endpoints are reloaded, and must then be able to log in."""
+    """Creates the clients' users and roles early if the clients are about to move to other endpoints.
+
+    Such clients are reloaded, and must then be able to log in.
+    """
     run = step.run
     step.when(clients.is_draining(run) and not run.operation.removes_member, "endpoints are about to close")
     return create_accounts(step)
 
 
-def _files(step: Step) -> Result:
+def _client_files_options(step: Step) -> Result:
+    """Returns the options of client_files that describe the current client of the loop."""
     client = step.run.client
     shared = {name: client[name] for name in ("dest", "owner", "reload_command")}
     return {**shared, "manifest": client["manifest"] or None, **clients.client_request(step.run)}
@@ -64,7 +75,8 @@ def _files(step: Step) -> Result:
 
 @reads(CLIENT)
 def inspect(step: Step, show: bool = False) -> Result:
-    args = {**_files(step), "request_timeout": step.run.options["request_timeout"]}
+    """Compares one client's files with the inventory. Only with `show` does a difference count as a change."""
+    args = {**_client_files_options(step), "request_timeout": step.run.options["request_timeout"]}
     result = step.call(Call("client_files", {**args, "access": clients.access_request(step.run)}))
     step.changed &= show
     return result
@@ -72,7 +84,9 @@ def inspect(step: Step, show: bool = False) -> Result:
 
 @writes(CLIENT)
 def update(step: Step) -> Result:
-    client, request = step.run.client, _files(step)
+    """Writes the files of one client, reloads it if needed, and waits until it is healthy."""
+    client = step.run.client
+    request = _client_files_options(step)
     args = {
         **request,
         "certificate": None,
@@ -86,18 +100,21 @@ def update(step: Step) -> Result:
 
 @reads(CONTROLLER)
 def require_inspected(step: Step) -> Result:
+    """Fails if the inspection of a client has failed."""
     step.verify(client_checks.inspected_clients(step.run))
     return {}
 
 
 @reads(CONTROLLER)
 def require_updated(step: Step) -> Result:
+    """Fails if the update of a client has failed."""
     step.verify(client_checks.updated_clients(step.run))
     return {}
 
 
 @reads(CONTROLLER)
 def require_connected(step: Step) -> Result:
+    """Fails unless the clients use their endpoints, and shows any notes about them."""
     step.verify(client_checks.inspected_clients(step.run))
     step.require(client_checks.connected_clients(step.run))
     return step.show(client_checks.client_notes(step.run))
@@ -105,7 +122,7 @@ def require_connected(step: Step) -> Result:
 
 @reads(QUERY_HOST)
 def plan(step: Step) -> Result:
-    """Stops before the cluster changes if the clients could not follow."""
+    """Refuses the run before the cluster changes if the clients could not follow the plan."""
     run = step.run
     step.verify(client_checks.inspected_clients(run))
     step.require(client_checks.client_preflight(run))
@@ -116,11 +133,12 @@ def plan(step: Step) -> Result:
 
 @reads(QUERY_HOST)
 def find_work(step: Step) -> Result:
-    """For a deployment that has no work on the members."""
+    """Returns as `has_work` whether the clients or their users must change, when the members need no change."""
     run = step.run
     step.when(clients.has_clients(run), "the role manages clients", keep={"has_work": False})
     step.verify(client_checks.inspected_clients(run))
     if not clients.clients_need_work(run):
         step.calls(*account_calls(step))
-    has_work, step.changed = step.changed or clients.clients_need_work(run), False
+    has_work = step.changed or clients.clients_need_work(run)
+    step.changed = False
     return {"has_work": has_work}

@@ -21,6 +21,10 @@ from . import reachability, restore_source
 
 @reads(CONTROLLER)
 def check(step: Step) -> Result:
+    """Refuses a run whose play is unsupported, whose backup recipients are unusable, or that lacks a required host.
+
+    Also deletes the temporary snapshots that killed runs have left on the controller.
+    """
     _plaintext.remove_leftovers()
     # The task's own host may be unreachable.
     run = step.run if step.run.maybe_options else next(connected(step.run), None)
@@ -39,6 +43,7 @@ def check(step: Step) -> Result:
 
 
 def _check_play(step: Step, run: Run) -> None:
+    """Refuses a play whose strategy or selection of hosts the role cannot work with."""
     if play.needs_lockstep(run):
         step.require(strategy_problems(step.task))
     refusal = play.check_hosts(run)
@@ -48,4 +53,5 @@ def _check_play(step: Step, run: Run) -> None:
 
 @reads(EACH_HOST)
 def refuse_condition(step: Step) -> Result:
+    """Refuses a play in which the role's `when` condition is false on the first host."""
     step.refuse(play.first_host_skipped(step.run))

@@ -12,24 +12,28 @@ from .._step import Call, Step
 from .change import data_paths
 
 
-def _call(step: Step, host: str, **args: t.Any) -> dict[str, t.Any]:
+def _read_member_data(step: Step, host: str, **args: t.Any) -> dict[str, t.Any]:
     return step.call(Call("member_data", {**data_paths(step.run.of(host)), **args}, required=False, host=host))
 
 
 def compare(step: Step, hosts: t.Sequence[str], revision: int | None = None) -> dict[str, Copy]:
-    """By host. One on which the module fails has no digests.
+    """Returns comparable digests of each host's database. A host on which the module fails has no digests.
 
     Without `revision`, the origins are read too, and each pair has a digest at the last revision that both have.
     """
-    stored = [_call(step, host).get("data", {}) for host in hosts]
+    databases = [_read_member_data(step, host).get("data", {}) for host in hosts]
+    if revision is None:
+        revisions = sorted({database["revision"] for database in databases if database.get("revision")})
+    else:
+        revisions = [revision]
     request = {
-        "compacted": max((one.get("compacted_revision") or 0 for one in stored), default=0),
-        "revisions": sorted({one.get("revision") or 0 for one in stored} - {0}) if revision is None else [revision],
+        "compacted": max((database.get("compacted_revision") or 0 for database in databases), default=0),
+        "revisions": revisions,
         "origin": revision is None,
     }
-    return {host: _copy(_call(step, host, digest=request)) for host in hosts}
+    return {host: _copy_from_result(_read_member_data(step, host, digest=request)) for host in hosts}
 
 
-def _copy(result: t.Mapping[str, t.Any]) -> Copy:
-    digests = {int(revision): one for revision, one in result.get("digests", {}).items()}
+def _copy_from_result(result: t.Mapping[str, t.Any]) -> Copy:
+    digests = {int(revision): digest for revision, digest in result.get("digests", {}).items()}
     return Copy(digests, result.get("damage", ""), result.get("was_copied"))

@@ -36,21 +36,27 @@ from . import copies, lease, recover
 from .hosts import brief_inspection, with_evidence
 
 # The steps that start, await or query members.
-_USE_MEMBERS = ("members.", "reboot.", "plan.", "change.finish", "identity.verify")
+_STEPS_USING_MEMBERS = ("members.", "reboot.", "plan.", "change.finish", "identity.verify")
 
 
-def _query(step: Step, host: str = "") -> Result:
+def _query_cluster(step: Step, host: str = "") -> Result:
+    """Returns the result of etcd_cluster_info, even a failed one, from `host` or else from the step's host."""
     return step.call(Call("etcd_cluster_info", query_options(step.run, host or step.host), required=False, host=host))
 
 
-def _diagnose(step: Step, seen: Observation) -> Diagnosis:
-    """Compares the databases if etcd has reported a difference, and asks the planner of each offered playbook."""
-    names = {one.host: one.name for one in hosts_to_compare(seen)}
-    seen = replace(seen, copies={names[host]: one for host, one in copies.compare(step, list(names)).items()})
-    return offers.verified_diagnosis(step.run, seen, _planners(step))
+def _diagnose(step: Step, observed: Observation) -> Diagnosis:
+    """Returns the diagnosis, after checking each playbook that it recommends with that playbook's planner.
+
+    Also compares the members' databases if etcd has reported a difference.
+    """
+    member_names = {member.host: member.name for member in hosts_to_compare(observed)}
+    copies_by_host = copies.compare(step, list(member_names))
+    observed = replace(observed, copies={member_names[host]: copy for host, copy in copies_by_host.items()})
+    return offers.verified_diagnosis(step.run, observed, _planners(step))
 
 
 def _planners(step: Step) -> offers.Planners:
+    """Returns the callbacks with which a diagnosis runs planning modules and reads data directories, in check mode."""
     run = step.run
 
     def ask(module: str, args: Result) -> Result:
@@ -63,46 +69,57 @@ def _planners(step: Step) -> offers.Planners:
     return offers.Planners(ask, read_data)
 
 
-def _observe(run: Run, cluster: t.Mapping[str, t.Any], others: t.Iterable[Finding] = ()) -> Observation:
-    seen = observation(run, with_login_step(run, cluster), run.reachable, identity_findings(run, cluster))
-    backups = all_backups(seen.results, run.options.get("backup_dir", ""))
-    return replace(seen, backups=backups, others=[*credential_findings(run), *dependent_findings(run), *others])
+def _observe(run: Run, cluster: t.Mapping[str, t.Any], other_findings: t.Iterable[Finding] = ()) -> Observation:
+    """Returns the input of a diagnosis: the result of etcd_cluster_info, the inspected hosts and the backups."""
+    observed = observation(run, with_login_step(run, cluster), run.reachable, identity_findings(run, cluster))
+    backups = all_backups(observed.results, run.options.get("backup_dir", ""))
+    return replace(
+        observed, backups=backups, others=[*credential_findings(run), *dependent_findings(run), *other_findings]
+    )
 
 
-def _published(run: Run, findings: t.Iterable[Finding]) -> Result:
-    return {"findings": [one.data(context_of(run)) for one in findings]}
+def _findings_result(run: Run, findings: t.Iterable[Finding]) -> Result:
+    return {"findings": [finding.data(context_of(run)) for finding in findings]}
 
 
 @reads(QUERY_HOST)
 def status(step: Step) -> Result:
+    """Shows the members and a diagnosis of their problems. Fails only if the cluster cannot be described at all."""
     run = step.run
     lease.warn(step)
     if clusters_text(run):
-        return {**_published(run, identity_findings(run, {})), **step.show(clusters_text(run))}
-    cluster = with_login_step(run, _query(step))
-    seen = _observe(run, cluster, () if "members" in cluster else plaintext_findings(run))
-    diagnosis = _diagnose(step, seen)
-    text = status_text(seen, diagnosis.findings)
+        return {**_findings_result(run, identity_findings(run, {})), **step.show(clusters_text(run))}
+    cluster = with_login_step(run, _query_cluster(step))
+    other_findings = () if "members" in cluster else plaintext_findings(run)
+    observed = _observe(run, cluster, other_findings)
+    diagnosis = _diagnose(step, observed)
+    text = status_text(observed, diagnosis.findings)
     # If authentication is impossible, the result still describes the endpoints.
     if "members" in cluster or "endpoints" in cluster:
-        return {**tolerated(cluster), **_published(run, diagnosis.findings), **step.show(text)}
-    return {**failures.explained(cluster, diagnosis, seen.context), "msg": text, "text": text}
+        return {**tolerated(cluster), **_findings_result(run, diagnosis.findings), **step.show(text)}
+    return {**failures.explained(cluster, diagnosis, observed.context), "msg": text, "text": text}
 
 
 @reads(CONTROLLER)
 def check(step: Step) -> Result:
+    """Reports the cluster's problems and its differences from the inventory. Fails if a finding is a failure."""
     run = step.run
     if clusters_text(run):
-        return {**_published(run, identity_findings(run, {})), "failed": True, "msg": clusters_text(run)}
-    seen = _observe(run, run.status, [*drift_findings(run), *client_findings(run)])
-    seen = replace(seen, handshakes=[one.handshakes for one in run.everywhere if one.handshakes])
-    findings = _diagnose(step, seen).findings
-    text, has_failed = check_text(seen, findings), any(one.severity == FAILURE for one in findings)
-    return {**_published(run, findings), **({"failed": True, "msg": text} if has_failed else step.show(text))}
+        return {**_findings_result(run, identity_findings(run, {})), "failed": True, "msg": clusters_text(run)}
+    observed = _observe(run, run.status, [*drift_findings(run), *client_findings(run)])
+    observed = replace(observed, handshakes=[host.handshakes for host in run.everywhere if host.handshakes])
+    findings = _diagnose(step, observed).findings
+    text = check_text(observed, findings)
+    if any(finding.severity == FAILURE for finding in findings):
+        return {**_findings_result(run, findings), "failed": True, "msg": text}
+    return {**_findings_result(run, findings), **step.show(text)}
 
 
 def explain(step: Step, name: str, result: Result) -> Result:
-    """Inspects the hosts again after the step of this name has failed. If that fails too, the result stays as it is."""
+    """Returns the failed result of the step `name`, with a diagnosis where that helps.
+
+    The diagnosis inspects the hosts again. If that fails too, the result gets none.
+    """
     run = step.run
     if "findings" in result or not (run.maybe_options and run.reachable):
         return result
@@ -111,15 +128,17 @@ def explain(step: Step, name: str, result: Result) -> Result:
     offer = failures.discarding_offer(result, context)
     with contextlib.suppress(AnsibleError, End):
         is_refused = offer and offers.objection_to(run, observation(run, {}, run.reachable), offer, _planners(step))
-        if is_refused or failures.needs_diagnosis(result, name.startswith(_USE_MEMBERS)):
-            seen = observation(run, _query(step, query_host(run)), dict(_inspect_all(step)))
+        if is_refused or failures.needs_diagnosis(result, name.startswith(_STEPS_USING_MEMBERS)):
+            observed = observation(run, _query_cluster(step, query_host(run)), dict(_inspect_all(step)))
             # After a plan, the run may have enabled TLS.
-            seen = seen if run.maybe_plan else replace(seen, others=plaintext_findings(run))
-            return dict(failures.explained(result, _diagnose(step, seen), context))
+            if not run.maybe_plan:
+                observed = replace(observed, others=plaintext_findings(run))
+            return dict(failures.explained(result, _diagnose(step, observed), context))
     return dict(failures.after_rollback(result, run.member_name, context))
 
 
 def _inspect_all(step: Step) -> t.Iterator[tuple[str, Observed]]:
+    """Yields each host that is still reachable, with a new inspection that has the evidence for a diagnosis."""
     for host in step.run.reachable:
         with contextlib.suppress(AnsibleConnectionFailure):
             call = Call("etcd_host_info", brief_inspection(step.run.of(host)), host=host)

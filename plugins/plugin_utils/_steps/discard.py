@@ -16,21 +16,31 @@ from .change import data_paths
 
 
 def read(step: Step, host: str) -> StoredData:
+    """Returns what the host's data directory holds. For a restore, also reads the revisions of earlier clusters."""
     run = step.run.of(host)
-    past = {"backup_dir": run.options["backup_host_dir"], "revision_file": revision.host_file(run)}
-    args = {**data_paths(run), **(past if run.operation.restores else {})}
+    revision_sources = {"backup_dir": run.options["backup_host_dir"], "revision_file": revision.host_file(run)}
+    args = data_paths(run)
+    if run.operation.restores:
+        args.update(revision_sources)
     return t.cast(StoredData, step.call(Call("member_data", args, host=host))["data"])
 
 
 def assess(step: Step, hosts: t.Sequence[str], responds: bool, new_cluster_id: str = "") -> Disposal:
-    """Decides what happens to the data of these hosts, and refuses if that needs consent."""
-    found = {host: read(step, host) for host in hosts}
-    live = _live(step) if hosts and responds else None
-    result = disposal.decide(step.run, found, live, time.strftime("%Y%m%dT%H%M%SZ", time.gmtime()), new_cluster_id)
-    for host in [host for host, fate in result["fates"].items() if fate == disposal.REPLICA]:
+    """Decides what happens to the data of these hosts, and refuses if that needs consent.
+
+    `responds` says whether the cluster can be queried. `new_cluster_id` is that of the cluster that a restore creates.
+    """
+    stored_data = {host: read(step, host) for host in hosts}
+    live = _query_live_cluster(step) if hosts and responds else None
+    timestamp = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime())
+    result = disposal.decide(step.run, stored_data, live, timestamp, new_cluster_id)
+    replica_hosts = [host for host, fate in result["fates"].items() if fate == disposal.REPLICA]
+    for host in replica_hosts:
         remaining = disposal.remaining_hosts(step.run, hosts, t.cast(disposal.Live, live))
-        own, *others = copies.compare(step, [host, *remaining], found[host]["revision"] or 0).values()
-        result["fates"][host] = disposal.replica_fate(own, others)
+        own_copy, *remaining_copies = copies.compare(
+            step, [host, *remaining], stored_data[host]["revision"] or 0
+        ).values()
+        result["fates"][host] = disposal.replica_fate(own_copy, remaining_copies)
     for refusal in disposal.check_consent(step.run, result):
         step.changed = False
         step.show(disposal.plan_text(result))
@@ -40,7 +50,8 @@ def assess(step: Step, hosts: t.Sequence[str], responds: bool, new_cluster_id: s
     return result
 
 
-def _live(step: Step) -> disposal.Live | None:
+def _query_live_cluster(step: Step) -> disposal.Live | None:
+    """Returns the running cluster's ID, member IDs and highest revision, or None if it has no quorum."""
     status = step.call(step.etcd("etcd_cluster_info", expires_within_days=0)._replace(required=False))
     if not status.get("has_quorum"):
         return None
@@ -49,7 +60,7 @@ def _live(step: Step) -> disposal.Live | None:
 
 
 def keep(step: Step) -> None:
-    """Precedes every deletion of a member's data."""
+    """Sets this host's data aside if the plan keeps it. Must precede every deletion of a member's data."""
     planned = disposal.planned(step.run)
     if disposal.kept_paths(planned, step.host):
         step.call(Call("member_data", {**data_paths(step.run), "keep_as": planned["suffix"]}))

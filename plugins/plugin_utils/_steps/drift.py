@@ -30,95 +30,113 @@ from . import change, clients, firewall, hosts, identity
 _CONSENTS = (codes.WOULD_LOCK_OUT_CLIENTS, codes.ROOT_PASSWORD_UNKNOWN)
 
 
-def _result(found: t.Iterable[DifferenceData], **fields: t.Any) -> Result:
-    return {"differences": list(found), "unknown": "", "obstacle": "", "consents": [], **fields}
+def _comparison(drift: t.Iterable[DifferenceData], **fields: t.Any) -> Result:
+    """Returns the result of a comparison. In `fields`, `unknown` says why the comparison is incomplete."""
+    return {"differences": list(drift), "unknown": "", "obstacle": "", "consents": [], **fields}
 
 
 @reads(EACH_HOST)
 def compare_host(step: Step) -> Result:
+    """Returns how this host differs from the inventory. If that cannot be told, lists only missing protections."""
     step.when(check_comparison.has_member(step.run), "this host is reachable and has a member's data")
     run = check_comparison.as_plan(step.run)
     try:
         reason = check_comparison.reason_not_to_compare(run)
-        return _protections(step, run, reason) if reason else _everything(step, run)
+        if reason:
+            return _compare_only_protections(step, run, reason)
+        return _compare_everything(step, run)
     except AnsibleConnectionFailure as error:
-        return _result(check_comparison.missing_protections(run), unknown=str(error))
+        return _comparison(check_comparison.missing_protections(run), unknown=str(error))
     except AnsibleError as error:
         # For example, a given certificate is not on this controller.
         obstacle = "Correct what has prevented the comparison, and run quorum.etcd.check again."
-        return {**_protections(step, run, str(error)), "obstacle": obstacle}
+        return {**_compare_only_protections(step, run, str(error)), "obstacle": obstacle}
     except End as end:
-        return _protections(step, run, end.result["msg"])
+        return _compare_only_protections(step, run, end.result["msg"])
 
 
-def _protections(step: Step, run: Run, reason: str) -> Result:
+def _compare_only_protections(step: Step, run: Run, reason: str) -> Result:
+    """Returns the protections, such as TLS, that the host lacks. `reason` says why nothing else is compared."""
     settings = {flag: value for flag, value in run.desired["settings"].items() if flag in check_comparison.TLS_FLAGS}
     if settings and run.options["tls"]:
         args = {"service": run.options["service"], "program": run.desired["binary"], "settings": settings}
-        found = step.probe(Call("etcd_host_info", {**change.member_data(run), **args}, required=False))
-        run = run.updated(observed={**run.observed, "host": found.get("host", run.observed["host"])})
-    return _result(check_comparison.missing_protections(run), unknown=reason)
+        inspection = step.probe(Call("etcd_host_info", {**change.member_data(run), **args}, required=False))
+        run = run.updated(observed={**run.observed, "host": inspection.get("host", run.observed["host"])})
+    return _comparison(check_comparison.missing_protections(run), unknown=reason)
 
 
-def _everything(step: Step, run: Run) -> Result:
-    problems: list[object] = [check_job_units(run.options)]
+def _compare_everything(step: Step, run: Run) -> Result:
+    """Returns all that a deployment would change on the host, and as `obstacle` the first reason to refuse one."""
+    verdicts: list[object] = [check_job_units(run.options)]
     if not run.desired["is_foreign"]:
-        paths = (run.options["ca_cert"], run.options["peer_ca_cert"]) if run.desired["given_certificates"] else ()
-        bundles = [step.lookup("quorum.etcd.pem", path, kind="bundle") for path in paths]
+        bundles = _given_ca_bundles(step, run)
         run = check_comparison.with_inspection(run, t.cast(Observed, step.probe(hosts.inspection(run))), bundles)
-        problems += [verify(run, host_problems(run)), *host_preflight(run, lambda: hosts.settings_problems(run))]
-    obstacles = [
-        f"First solve {one.code}: {one.message}. " + one.next_step if isinstance(one, Refusal) else one
-        for one in problems
-        if isinstance(one, (str, Refusal))
-    ]
+        verdicts += [verify(run, host_problems(run)), *host_preflight(run, lambda: hosts.settings_problems(run))]
+    refusals = [verdict for verdict in verdicts if isinstance(verdict, Refusal)]
+    obstacles = [f"First solve {refusal.code}: {refusal.message}. " + refusal.next_step for refusal in refusals]
     with step.rendering(run):
-        found = check_comparison.all_differences(run, identity.read)
-    for job in differences.outdated_jobs(run, found):
+        drift = check_comparison.all_differences(run, identity.read)
+    for job in differences.outdated_jobs(run, drift):
         with step.secret():
             stored = step.probe(Call("ansible.legacy.slurp", {"src": job["config_file"]}))["content"]
-        found += differences.login_differences(run, job, base64.b64decode(stored).decode(errors="replace"))
-    ports = firewall.ensure_ports(step) if opens_firewall(run) else None
-    return _result([*found, *differences.firewall_differences(ports or ())], obstacle=next(iter(obstacles), ""))
+        drift += differences.login_differences(run, job, base64.b64decode(stored).decode(errors="replace"))
+    closed_ports = firewall.ensure_ports(step) if opens_firewall(run) else None
+    drift += differences.firewall_differences(closed_ports or ())
+    return _comparison(drift, obstacle=obstacles[0] if obstacles else "")
+
+
+def _given_ca_bundles(step: Step, run: Run) -> list[str]:
+    """Returns the texts of the client and peer CA bundles, or [] unless the user provides the certificates."""
+    if not run.desired["given_certificates"]:
+        return []
+    paths = (run.options["ca_cert"], run.options["peer_ca_cert"])
+    return [step.lookup("quorum.etcd.pem", path, kind="bundle") for path in paths]
 
 
 @reads(QUERY_HOST)
 def compare_access(step: Step) -> Result:
+    """Returns how authentication, users and roles differ from the inventory, if it sets any and there is a quorum."""
     step.when(step.run.root_password or client_accounts(step.run), "the inventory has a root password or client users")
     if not step.run.status.get("has_quorum"):
-        return _result((), unknown="That needs a quorum that accepts the login.")
+        return _comparison((), unknown="That needs a quorum that accepts the login.")
     return access(step)
 
 
 def access(step: Step) -> Result:
-    """Runs the modules of a deployment in check mode. `consents` are the codes that it would need accepted."""
-    found: list[DifferenceData] = []
+    """Returns how authentication, users and roles differ from the inventory, by running their modules in check mode.
+
+    In the result, `consents` has the refusal codes that a deployment would need accepted.
+    """
+    drift: list[DifferenceData] = []
     consents: list[str] = []
     try:
         if step.run.root_password:
-            actions, consents = _authentication(step, [])
-            found += differences.authentication_differences(actions)
+            actions, consents = _plan_authentication(step, [])
+            drift += differences.authentication_differences(actions)
         for call in clients.account_calls(step):
-            found += differences.account_differences(call.args["name"], _actions(step, call))
+            drift += differences.account_differences(call.args["name"], _planned_actions(step, call))
     except End as end:
         if end.result.get("error", {}).get("code") == AUTH_FAILED:
-            found.append(differences.difference("~ set the root password", differences.LOGIN))
-        return _result(found, consents=consents, unknown=end.result["msg"])
-    return _result(found, consents=consents)
+            drift.append(differences.difference("~ set the root password", differences.LOGIN))
+        return _comparison(drift, consents=consents, unknown=end.result["msg"])
+    return _comparison(drift, consents=consents)
 
 
-def _actions(step: Step, call: Call, **args: t.Any) -> list[str]:
-    """It does not wait for a cluster that has just lost its quorum."""
+def _planned_actions(step: Step, call: Call, **args: t.Any) -> list[str]:
+    """Returns the actions that a module would take. `args` override those of the call."""
+    # Do not wait for a cluster that has just lost its quorum.
     args = {**call.args, **args, "wait_timeout": step.run.options["request_timeout"]}
-    return [one["action"] for one in step.probe(call._replace(args=args))["plan"]]
+    plan = step.probe(call._replace(args=args))["plan"]
+    return [planned["action"] for planned in plan]
 
 
-def _authentication(step: Step, accept: list[str]) -> tuple[list[str], list[str]]:
+def _plan_authentication(step: Step, accept: list[str]) -> tuple[list[str], list[str]]:
+    """Returns the actions that etcd_authentication would take, and the refusal codes that it needs accepted."""
     call = step.etcd("etcd_authentication", root_password=step.run.root_password)
     try:
-        return _actions(step, call, accept=accept), accept
+        return _planned_actions(step, call, accept=accept), accept
     except End as end:
         code = (end.result.get("refusal") or {}).get("code")
         if code not in _CONSENTS or code in accept:
             raise
-    return _authentication(step, [*accept, code])
+    return _plan_authentication(step, [*accept, code])

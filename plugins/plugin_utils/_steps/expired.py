@@ -17,13 +17,18 @@ from .members import gate, service
 
 @reads(CA_HOST)
 def plan(step: Step) -> Result:
-    """Signs in memory, so that a wrong key is found before any change, and in check mode."""
-    run, files = step.run, expired.expired_files(step.run)
+    """Shows the plan for renewing the expired certificates, and returns the new certificates.
+
+    They are signed in memory, so that a wrong key is found before any change, and in check mode.
+    """
+    run = step.run
+    files = expired.expired_files(run)
     signed: Result = {}
-    for key in dict.fromkeys(one.key for one in files if one.key):
-        signed.update(_sign(step, key, sorted({one.file["text"] for one in files if one.key == key})))
-    step.require(expired.check_renewed(run, {old: one["problem"] for old, one in signed.items()}))
-    renewals = {old: one["certificate"] for old, one in signed.items() if one["certificate"]}
+    for key in dict.fromkeys(file.key for file in files if file.key):
+        texts = {expired_file.file["text"] for expired_file in files if expired_file.key == key}
+        signed.update(_sign(step, key, sorted(texts)))
+    step.require(expired.check_renewed(run, {old: renewal["problem"] for old, renewal in signed.items()}))
+    renewals = {old: renewal["certificate"] for old, renewal in signed.items() if renewal["certificate"]}
     is_cut_off = expired.is_cut_off(run)
     result = {"renewals": renewals, "is_cut_off": is_cut_off, "is_due": is_cut_off or bool(renewals)}
     step.when(result["is_due"], "a certificate of the previous tool has expired", keep=result)
@@ -32,6 +37,7 @@ def plan(step: Step) -> Result:
 
 
 def _sign(step: Step, key: expired.Key, texts: list[str]) -> Result:
+    """Renews the certificates `texts` with a CA key. Returns the new certificate or the problem, by the old text."""
     with step.secret():
         content = step.lookup("ansible.builtin.file", key.path) if key.is_vaulted else None
         if key.host:
@@ -43,12 +49,13 @@ def _sign(step: Step, key: expired.Key, texts: list[str]) -> Result:
 
 
 def _renewals(step: Step) -> Result:
+    """Returns the text of each renewed certificate, by the text of the expired certificate."""
     return dict(step.run.expired["renewals"]) if step.run.expired else {}
 
 
 @writes(CA_HOST)
 def prepare(step: Step) -> Result:
-    """The CA directory may have a copy of the expired CA."""
+    """Checks the disks of the members to restart, and renews any copy of an expired CA in the CA directory."""
     run = step.run
     step.require(check_disks_of(run, expired.restarted(run)))
     paths = [f"{run.options['ca_dir']}/{name}.crt" for name in run.ca["certificates"] if run.desired["private_ca"]]
@@ -58,14 +65,16 @@ def prepare(step: Step) -> Result:
 
 @writes(EACH_HOST)
 def install(step: Step) -> Result:
-    """etcd reads its certificate for each new connection."""
-    paths = [one.file["path"] for one in expired.renewed_files(step.run, _renewals(step)) if one.host == step.host]
+    """Replaces this host's expired certificates. etcd reads its certificate for each new connection."""
+    renewed_files = expired.renewed_files(step.run, _renewals(step))
+    paths = [renewed.file["path"] for renewed in renewed_files if renewed.host == step.host]
     step.when(paths, "this host has an expired certificate")
     return step.call(Call("expired_certificates", {"paths": paths, "renewals": _renewals(step)}))
 
 
 @writes(EACH_HOST)
 def start(step: Step) -> Result:
+    """Starts a member that expired certificates may have cut off, or restarts it if its CA had expired."""
     run = step.run
     step.when(expired.is_cut_off(run) and expired.may_start(run), "the member has its data, and may be cut off")
     if not expired.has_expired_ca(run):
@@ -78,6 +87,6 @@ def start(step: Step) -> Result:
 
 @writes(QUERY_HOST)
 def await_members(step: Step) -> Result:
-    """The plan reports a member without data."""
-    step.calls(*(gate(step, "running", one.member_name) for one in step.run.everywhere if expired.may_start(one)))
+    """Waits until the members that have their data are healthy. The plan reports a member without data."""
+    step.calls(*(gate(step, "running", host.member_name) for host in step.run.everywhere if expired.may_start(host)))
     return {}

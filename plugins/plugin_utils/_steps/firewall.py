@@ -13,7 +13,9 @@ from .._step import End, Step
 
 @writes(EACH_HOST)
 def open_ports(step: Step, after_rehearsal: bool = False) -> Result:
-    run, ports = step.run, step.run.desired["firewall_ports"]
+    """Opens the member's ports in the active firewall, if requested. `recover` does so only after its rehearsal."""
+    run = step.run
+    ports = run.desired["firewall_ports"]
     step.when(opens_firewall(run), "etcd_cluster_manage_firewall is set, and the playbook deploys")
     step.when(after_rehearsal or not run.operation.uses_survivor, "the playbook may change the hosts already")
     closed = ensure_ports(step)
@@ -30,21 +32,33 @@ def ensure_ports(step: Step) -> list[str] | None:
     """Returns the ports that were closed, or None without a firewall. Opens them if the step may write."""
     has_firewalld = step.query("firewall-cmd", "--state", required=False)["rc"] == 0
     has_ufw = "Status: active" in step.query("ufw", "status", required=False).get("stdout", "")
+    if not (has_firewalld or has_ufw):
+        return None
     closed = []
     for port in step.run.desired["firewall_ports"]:
-        changes = [_open_in_firewalld(step, port, scope) for scope in (["--permanent"], []) if has_firewalld]
-        if (has_ufw and _open_in_ufw(step, port)) or any(changes):
+        was_closed = False
+        if has_firewalld:
+            was_closed |= _open_in_firewalld(step, port, scope=["--permanent"])
+            was_closed |= _open_in_firewalld(step, port, scope=[])
+        if has_ufw:
+            was_closed |= _open_in_ufw(step, port)
+        if was_closed:
             closed.append(port)
-    return closed if has_firewalld or has_ufw else None
+    return closed
 
 
 def _open_in_ufw(step: Step, port: str) -> bool:
+    """Returns whether ufw lacked a rule for the port. Adds the rule if the step may write."""
     rule = ("allow", f"{port}/tcp")
     result = step.command("ufw", *rule, changes=False) if step.may_write else step.query("ufw", "--dry-run", *rule)
     return "Skipping adding existing rule" not in result["stdout"]
 
 
 def _open_in_firewalld(step: Step, port: str, scope: list[str]) -> bool:
+    """Returns whether the port was closed in firewalld. Opens it if the step may write.
+
+    `scope` has the flag for the permanent configuration, or is empty for the runtime configuration.
+    """
     if step.may_write:
         result = step.command("firewall-cmd", *scope, f"--add-port={port}/tcp", changes=False)
         return "ALREADY_ENABLED" not in result["stderr"]

@@ -30,52 +30,66 @@ _NOT_CLEANED: Result = {"host": "", "deleted": [], "remaining": []}
 
 @writes(LEAVING_HOST)
 def clean(step: Step) -> Result:
+    """Deletes the role's secrets and timers on the host that leaves the cluster, if it is reachable."""
     step.when(not step.on_controller, "a host of the inventory leaves the cluster", keep=_NOT_CLEANED)
     if step.host in step.run.reachable:
-        return _clean(step, step.run.of(step.host))
+        return _delete_secrets_and_timers(step, step.run.of(step.host))
     # A replaced host is often dead, and may have lost its connection variables together with its group.
     try:
-        return _clean(step, step.run.of(query_host(step.run)))
+        return _delete_secrets_and_timers(step, step.run.of(query_host(step.run)))
     except (AnsibleError, End) as error:
         cause = error.result.get("msg") if isinstance(error, End) else error
         step.warn(f"Cannot delete the secrets and timers on {step.host}: {cause}")
         return _NOT_CLEANED
 
 
-def _clean(step: Step, run: Run) -> Result:
-    """`run` has the paths."""
-    found = t.cast(Discovery, step.call(Call("member_discovery_info", {"service": run.options["service"]})))
-    own, data = former_hosts.own_instance(run, found), step.call(Call("member_data", data_paths(run)))["data"]
-    if not former_hosts.has_left(run, step.host, own, data):
+def _delete_secrets_and_timers(step: Step, run: Run) -> Result:
+    """Deletes the keys and timers on the step's host and disables its unit, provided that its member has left.
+
+    The paths are taken from `run`, which may belong to another host.
+    """
+    discovery = t.cast(Discovery, step.call(Call("member_discovery_info", {"service": run.options["service"]})))
+    instance = former_hosts.own_instance(run, discovery)
+    data = step.call(Call("member_data", data_paths(run)))["data"]
+    if not former_hosts.has_left(run, step.host, instance, data):
         return _NOT_CLEANED
-    files, kept = former_hosts.tls_files(run, step.host, found)
-    timers = [jobs.removal(run, job) for job in former_hosts.own_jobs(run, step.host, found)]
-    # An interrupted change has left copies of the keys.
-    copies = [copy(path) for path in files for copy in (staged_path, previous_path)]
-    # Without its keys, an enabled member would fail at every boot.
-    member = [f"{run.options['service']}.service"] if own else []
-    args = {
-        "units": [*(unit for one in timers for unit in one["units"]), *member],
-        "paths": [*(path for one in timers for path in one["paths"]), marker_path(run), *copies, *files],
-        "kept": kept,
-    }
-    result = step.call(Call("host_cleanup", args))
+    tls_files, kept = former_hosts.tls_files(run, step.host, discovery)
+    units: list[str] = []
+    paths: list[str] = []
+    for job in former_hosts.own_jobs(run, step.host, discovery):
+        timer = jobs.removal(run, job)
+        units += timer["units"]
+        paths += timer["paths"]
+    if instance:
+        # Without its keys, an enabled member would fail at every boot.
+        units.append(f"{run.options['service']}.service")
+    paths.append(marker_path(run))
+    for path in tls_files:
+        # An interrupted change has left copies of the keys.
+        paths += [staged_path(path), previous_path(path)]
+    paths += tls_files
+    result = step.call(Call("host_cleanup", {"units": units, "paths": paths, "kept": kept}))
     if run.check_mode and result["deleted"]:
         step.show(f"Would delete the role's secrets and timers on {step.host}.")
     return {"host": step.host, "deleted": result["deleted"], "remaining": result["remaining"]}
 
 
 def plan_certificates(run: Run, request: Data) -> Result:
-    """Hosts whose certificates alone prevent a plan get new ones, if `former_hosts.check_former` agrees later."""
-    hosts, now = request["hosts"], request["hosts"][0]["time"]
+    """Returns the plan for the hosts' certificates, with new ones for hosts that may be returning former members.
+
+    Those are the hosts whose old certificates alone prevent a plan. `former` in the result has the refusal for each,
+    and `former_hosts.check_former` decides later whether it stands. Raises Refused.
+    """
+    hosts = request["hosts"]
+    now = request["hosts"][0]["time"]
     try:
         return plan_for_hosts(request, now)
     except Refused:
-        refusals = {one["host"]["name"]: _distrust({**request, "hosts": [one]}, now) for one in hosts}
+        refusals = {host["host"]["name"]: _trust_refusal({**request, "hosts": [host]}, now) for host in hosts}
         former = {name: refusal for name, refusal in refusals.items() if refusal}
         if not former_hosts.may_be_former(run, former):
             raise
-        hosts = [former_hosts.without_certificates(one) if one["host"]["name"] in former else one for one in hosts]
+        hosts = [former_hosts.without_certificates(host) if host["host"]["name"] in former else host for host in hosts]
         plan = plan_for_hosts({**request, "hosts": hosts}, now)
         # These certificates would be replaced before the cluster is queried.
         if plan["unusable"]:
@@ -83,7 +97,8 @@ def plan_certificates(run: Run, request: Data) -> Result:
         return {**plan, "former": former}
 
 
-def _distrust(request: Data, now: float) -> list[str]:
+def _trust_refusal(request: Data, now: float) -> list[str]:
+    """Returns the code, message and next step if a lost CA or an untrusted certificate prevents a plan, or else []."""
     try:
         plan_for_hosts(request, now)
     except Refused as refused:

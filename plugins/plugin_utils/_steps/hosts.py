@@ -32,7 +32,9 @@ from .jobs import checks as job_checks
 
 
 def brief_inspection(run: Run) -> Data:
-    options, desired = run.options, run.desired
+    """Returns the options of etcd_host_info that read the state of the member, its timers and its history."""
+    options = run.options
+    desired = run.desired
     return {
         **change.member_data(run),
         "client_urls": options["client_urls"],
@@ -52,7 +54,9 @@ def brief_inspection(run: Run) -> Data:
 
 
 def inspection(run: Run) -> Call:
-    options, desired = run.options, run.desired
+    """Returns the call of etcd_host_info that also compares settings, files and certificates with the inventory."""
+    options = run.options
+    desired = run.desired
     args = {
         **brief_inspection(run),
         "system_user": options["system_user"],
@@ -74,41 +78,45 @@ def inspection(run: Run) -> Call:
 
 
 def with_own_trust(run: Run, result: Result) -> Result:
-    """Completes the result of `inspection` for a run without the CA keys."""
+    """Returns a host's inspection. In a run without the CA keys, the host's own CA bundles count as desired."""
+    if not signing.lacks_keys(run):
+        return result
     observed = t.cast(Observed, result)
-    return dict(signing.with_trust(observed, signing.own_bundles(run, observed))) if signing.lacks_keys(run) else result
+    return dict(signing.with_trust(observed, signing.own_bundles(run, observed)))
 
 
-def _observe(step: Step, call: Call) -> Result:
-    """A run that holds the lease on the first host takes it here too."""
+def _run_inspection(step: Step, call: Call) -> Result:
+    """Runs a call of etcd_host_info. A run that holds the lease on the first host first takes it here too."""
     if _leases.hosts():
         lease.take(step)
-    return with_evidence(step, call) if step.run.operation.diagnoses else step.call(call)
+    if step.run.operation.diagnoses:
+        return with_evidence(step, call)
+    return step.call(call)
 
 
 @writes(EACH_HOST)
 def inspect(step: Step) -> Result:
-    return with_own_trust(step.run, _observe(step, inspection(step.run)))
+    """Returns the complete state of the host, including how its settings and certificates differ from the inventory."""
+    return with_own_trust(step.run, _run_inspection(step, inspection(step.run)))
 
 
 @writes(EACH_HOST)
 def inspect_briefly(step: Step) -> Result:
-    """For the playbooks that must work during an outage."""
-    return _observe(step, Call("etcd_host_info", brief_inspection(step.run)))
+    """Returns the basic state of the host's member, for the playbooks that must work during an outage."""
+    return _run_inspection(step, Call("etcd_host_info", brief_inspection(step.run)))
 
 
 @writes(EACH_HOST)
 def inspect_installation(step: Step) -> Result:
-    """Without the certificates, which would need the CAs."""
-    run, desired = step.run, step.run.desired
-    paths = {"settings_file": desired["settings_file"]}
-    return _observe(
-        step, Call("etcd_host_info", {**brief_inspection(run), **paths, "files": files.inspected_files(run)})
-    )
+    """Returns the state of the host's member and files. Does not check the certificates, which would need the CAs."""
+    run = step.run
+    args = {**brief_inspection(run), "settings_file": run.desired["settings_file"], "files": files.inspected_files(run)}
+    return _run_inspection(step, Call("etcd_host_info", args))
 
 
 @writes(EACH_HOST)
 def inspect_again(step: Step) -> Result:
+    """Returns the host's inspection, after repeating it if it is outdated or lacks the WAL."""
     run = step.run
     is_outdated = pending.needs_resuming(run) or run.options["addressing"]["selected"] or pending.lacks_raft_files(run)
     step.when(is_outdated, "the host was prepared, or its WAL must be read", keep=run.observed)
@@ -117,18 +125,20 @@ def inspect_again(step: Step) -> Result:
 
 @reads(EACH_HOST)
 def require_tls(step: Step) -> Result:
+    """Refuses a certificate rotation or a TLS migration that the TLS variables do not allow."""
     step.require(cluster_checks.tls_options(step.run))
     return {}
 
 
 def settings_problems(run: Run) -> list[str]:
+    """Returns the problems that etcd_cluster_settings has with the installed version of etcd."""
     return option_problems({"etcd_cluster_settings": run.options["settings"]}, run.observed["version"])
 
 
 @reads(EACH_HOST)
 def check(step: Step, is_prepared: bool = False) -> Result:
     """Identifies the cluster. Then plans the certificates and checks the prerequisites, once the hosts are prepared."""
-    _identify(step)
+    _identify_cluster(step)
     protections.check_timer(step)
     preparations = [] if is_prepared else pending.preparations(step.run)
     checked: Result = {"preparations": preparations, "certificates": certificates.NO_CERTIFICATES, "differences": []}
@@ -148,22 +158,28 @@ def check(step: Step, is_prepared: bool = False) -> Result:
     if run.operation.deploys and signing.keyless(run) and run.host == first_host(run):
         step.warn(signing.signing_note(run))
     checked["dropped_hardening"] = dropped_hardening(run)
-    return {**checked, "differences": host_differences(run, identity.read) if run.operation.reconciles else []}
+    if run.operation.reconciles:
+        return {**checked, "differences": host_differences(run, identity.read)}
+    return checked
 
 
-def _identify(step: Step) -> None:
-    """The first host reports the problem. On the others, the later checks would show only its consequences."""
+def _identify_cluster(step: Step) -> None:
+    """Ends the step unless the hosts' data and CAs belong to the cluster that the run means."""
     first = step.run.of(first_host(step.run))
-    problems = [*host_problems(first), *(ca_problems(first, identity.read) if first.desired["manages_tls"] else ())]
+    problems = list(host_problems(first))
+    if first.desired["manages_tls"]:
+        problems += ca_problems(first, identity.read)
     if first is step.run:
         identity.require(step, problems)
     elif isinstance(verify(first, problems), Refusal):
-        step.when(False, "the group is the cluster that the run means")
+        # The first host reports the problem. On the others, the later checks would show only its consequences.
+        step.when(is_true=False, condition="the group is the cluster that the run means")
 
 
 def _plan_certificates(step: Step) -> Result:
-    """Every host gets the same plan, by the clock of the first one."""
-    run, hosts = step.run, list(step.run.reachable.values())
+    """Returns the plan for the certificates of all hosts. Every host gets the same, by the clock of the first host."""
+    run = step.run
+    hosts = list(run.reachable.values())
     request = {
         "ca_certificates": run.ca["certificates"],
         "elsewhere": run.ca["elsewhere"],
@@ -182,27 +198,35 @@ def _plan_certificates(step: Step) -> Result:
 
 @writes(EACH_HOST)
 def resume(step: Step) -> Result:
+    """Finishes or rolls back a change of this host's files that an earlier run has left unfinished."""
     step.when(pending.needs_resuming(step.run), "a change was interrupted on this host")
     return step.call(change.call(step, "absent"))
 
 
 @reads(EACH_HOST)
 def select_address(step: Step) -> Result:
-    """A new member without an address in the inventory gets the one on the members' network. Returns the options."""
+    """Selects an address on the members' network for a new member that has none. Returns the host's new options."""
     run = step.run
     step.when(addresses.needs_address(run), "the inventory has no address for this new member", keep=run.options)
-    # A name that the host cannot resolve is reported when the members are queried.
-    found = {name: step.query("getent", "ahosts", name, required=False) for name in addresses.member_host_names(run)}
-    resolved = {name: [line.split()[0] for line in one.get("stdout_lines", ())] for name, one in found.items()}
+    resolved = {}
+    for name in addresses.member_host_names(run):
+        # A name that the host cannot resolve is reported when the members are queried.
+        lookup = step.query("getent", "ahosts", name, required=False)
+        resolved[name] = [line.split()[0] for line in lookup.get("stdout_lines", ())]
     address = addresses.selected_address(run, resolved)
-    step.require([address] if isinstance(address, Refusal) else [])
+    if isinstance(address, Refusal):
+        step.require([address])
     args = {"entry_point": run.operation.name, "unreachable": run.unreachable, "selected_address": address}
     return step.call(Call("role_options", {**args, "check_mode": run.check_mode}))
 
 
 def with_evidence(step: Step, call: Call) -> Result:
-    """Adds the evidence for a diagnosis to an inspection."""
+    """Runs a call of etcd_host_info so that it also collects the evidence for a diagnosis.
+
+    In the result, `requested` has the controller's time before and after the call.
+    """
     run = step.run.of(call.host or step.run.host)
-    args, before = {**configuration_files(run), **call.args, "evidence": evidence_request(run)}, time.time()
+    args = {**configuration_files(run), **call.args, "evidence": evidence_request(run)}
+    before = time.time()
     result = step.call(call._replace(args=args))
     return {**result, "requested": [before, time.time()]}

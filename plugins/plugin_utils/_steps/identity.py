@@ -27,14 +27,16 @@ from . import protections
 
 
 def read(host: str, file: str, text: str) -> Chain:
-    """A damaged file is no evidence. The plan of the certificates reports it."""
+    """Returns the certificates in the text of a host's file, or none if the file is damaged."""
     try:
         return read_chain(host, file, text)
     except EtcdError:
+        # A damaged file is no evidence. The plan of the certificates reports it.
         return ()
 
 
 def require(step: Step, problems: t.Iterable[identity.Problem]) -> None:
+    """Fails with the first problem of the cluster's identity that stops this operation, or else warns of each."""
     verdict = identity.verify(step.run, problems)
     if not isinstance(verdict, Refusal):
         for warning in verdict:
@@ -53,7 +55,7 @@ def warn_of_concerns(step: Step, result: Result) -> None:
 
 
 def query(step: Step, call: Call) -> Result:
-    """Makes a call that describes the cluster, and verifies who has responded."""
+    """Makes a call that describes the cluster, and verifies that the intended cluster has responded."""
     result = step.call(call._replace(required=False))
     require(step, identity.response_problems(step.run, result))
     if call.required and result.get("failed"):
@@ -63,14 +65,19 @@ def query(step: Step, call: Call) -> Result:
 
 @reads(QUERY_HOST)
 def verify(step: Step, queries: bool = True) -> Result:
-    """For a run without a plan. Returns the state of the cluster."""
+    """Verifies that the group is the intended cluster, for a run without a plan.
+
+    Returns the protections that the run removes and, with `queries`, the state of the cluster.
+    """
     run = step.run
-    # It would only repeat the report.
+    # An operation that is exempt from all guards only reports, and warnings would repeat its report.
     if run.operation.exempt == ~Guard.NONE and run.hosts:
         return {}
     step.require(cluster_checks.reachable_hosts(run))
     require(step, identity.host_problems(run))
-    reviewed = protections.review_without_plan(step) if run.operation.acts_without_plan else {}
+    reviewed = {}
+    if run.operation.acts_without_plan:
+        reviewed = protections.review_without_plan(step)
     # The rehearsal of an existing backup needs no cluster.
     if not queries or run.desired["backup"]["src"]:
         return reviewed
@@ -81,5 +88,8 @@ def verify(step: Step, queries: bool = True) -> Result:
 
 
 def history_calls(run: Run, record: HistoryRecord | None) -> list[Call]:
-    files = [{"path": host_history.history_file(run), "content": HISTORY.encode(record)}] if record else []
-    return [Call("etcd_host_files", {"directories": [{"path": STATE_DIR}], "files": files})] if files else []
+    """Returns the call that writes the record to the host's history file, or no call without a record."""
+    if not record:
+        return []
+    file = {"path": host_history.history_file(run), "content": HISTORY.encode(record)}
+    return [Call("etcd_host_files", {"directories": [{"path": STATE_DIR}], "files": [file]})]

@@ -20,7 +20,10 @@ from .change import data_paths
 
 
 def collected(step: Step) -> Bundle | None:
-    """Verifies the increments on the machine that has the backup. Returns None if there are none."""
+    """Verifies and bundles the archived WAL increments on the machine that has the backup.
+
+    Returns None if there are none, or if they cannot be read there.
+    """
     run = step.run
     if not run.source.get("has_increments"):
         return None
@@ -37,7 +40,8 @@ def collected(step: Step) -> Bundle | None:
     return bundle
 
 
-def _request(step: Step, snapshot: str) -> Request:
+def _collection_request(step: Step, snapshot: str) -> Request:
+    """Returns the request for the increments that continue the backup. `snapshot` is the path of its plain file."""
     run = step.run
     return Request(
         snapshot=snapshot,
@@ -55,7 +59,7 @@ def _collect_on_controller(step: Step) -> Bundle:
     identity = identity._replace(read=functools.lru_cache(maxsize=None)(identity.read))
     with snapshot_files.on_controller(step) as snapshot, progress(lambda: "Verifying the increments"):
         file = snapshot_files.new_file()
-        archive, warnings = collect(_request(step, snapshot), file, identity)
+        archive, warnings = collect(_collection_request(step, snapshot), file, identity)
     for warning in warnings:
         step.warn(warning)
     return {"archive": archive, "file": file, "copies": []}
@@ -63,28 +67,36 @@ def _collect_on_controller(step: Step) -> Bundle:
 
 def _collect_on_host(step: Step) -> Bundle:
     host = step.run.source["host"]
-    request = _request(step, snapshot_files.path_on(step.run, host))
-    result = _stage(step, host, state="collected", request={**request._asdict(), "wanted": request.wanted._asdict()})
+    request = _collection_request(step, snapshot_files.path_on(step.run, host))
+    result = _stage_on_host(
+        step, host, state="collected", request={**request._asdict(), "wanted": request.wanted._asdict()}
+    )
     return {"archive": result["archive"], "file": "", "copies": [snapshot_files.kept(step, host, result)]}
 
 
 def archived_on(step: Step, bundle: Bundle | None, host: str) -> Result | None:
-    """Gives the host a copy of the bundle unless it has one, and returns the option `archived` of member_replay."""
+    """Gives the host a copy of the bundle unless it has one.
+
+    Returns the option `archived` of member_replay, which is None without increments.
+    """
     if not (bundle and bundle["archive"]["count"]):
         return None
     archive = bundle["archive"]
-    copy = next((copy for copy in bundle["copies"] if copy["host"] == host), None) or _send(step, bundle, host)
+    existing = [copy for copy in bundle["copies"] if copy["host"] == host]
+    copy = existing[0] if existing else _send_bundle(step, bundle, host)
     return {"path": copy["path"], "last_index": archive["last_index"], "last_digest": archive["last_digest"]}
 
 
-def _send(step: Step, bundle: Bundle, host: str) -> HostFile:
+def _send_bundle(step: Step, bundle: Bundle, host: str) -> HostFile:
+    """Copies the bundle to a host through the controller. Returns the new copy, and records it in the bundle."""
     if not bundle["file"]:
         bundle["file"] = snapshot_files.fetched(step, bundle["copies"][0])
-    result = _stage(step, host, state="received", src=bundle["file"], sha256=bundle["archive"]["sha256"])
+    result = _stage_on_host(step, host, state="received", src=bundle["file"], sha256=bundle["archive"]["sha256"])
     copy = snapshot_files.kept(step, host, result)
     bundle["copies"].append(copy)
     return copy
 
 
-def _stage(step: Step, host: str, **args: object) -> Result:
+def _stage_on_host(step: Step, host: str, **args: object) -> Result:
+    """Runs member_replay so that its output stays in a temporary file on the host."""
     return step.call(Call("member_replay", {**data_paths(step.run.of(host)), **args, "keep_staged": True}, host=host))

@@ -25,24 +25,33 @@ from . import change, hosts, lease, packages
 
 @writes(CONTROLLER)
 def download(step: Step) -> Result:
-    """On the controller. It comes first, so that a wrong version or mirror changes nothing."""
+    """Downloads and verifies the release archives that the hosts need, on the controller.
+
+    This step comes first, so that a wrong version or mirror changes nothing.
+    """
     run = step.run
     is_needed = any(map(pending.needs_download, run.everywhere)) if run.desired["version"] else lacks_binaries(run)
-    releases = installation.releases(run) if is_needed and not run.check_mode else []
+    releases = []
+    if is_needed and not run.check_mode:
+        releases = installation.releases(run)
     step.when(releases, "a host needs an official release")
-    return {"archives": [{**step.call(Call("release_archive", one)), "release": one} for one in releases]}
+    archives = [{**step.call(Call("release_archive", release)), "release": release} for release in releases]
+    return {"archives": archives}
 
 
-def _unpack(step: Step, **more: object) -> list[str]:
-    desired, archive = step.run.desired, installation.archive(step.run)
+def _unpack_archive(step: Step, **extra_args: object) -> list[str]:
+    """Unpacks the downloaded release on the host with member_binaries, and returns the list of its binaries."""
+    desired = step.run.desired
+    archive = installation.archive(step.run)
     args = {"archive": archive["path"], "checksum": archive["checksum"], "staging_dir": desired["staging_dir"]}
-    result = step.call(Call("member_binaries", {**args, "version": desired["archive_version"] or None, **more}))
+    result = step.call(Call("member_binaries", {**args, "version": desired["archive_version"] or None, **extra_args}))
     return list(result["binaries"])
 
 
-def _resume(step: Step) -> None:
+def _resume_installation(step: Step) -> None:
     """Finishes an interrupted installation."""
-    run, unheld = step.run, step.run.observed["system"]["not_held"]
+    run = step.run
+    unheld = run.observed["system"]["not_held"]
     if unheld and not run.check_mode:
         packages.hold(step)
     elif unheld and run.options["hold_packages"]:
@@ -51,36 +60,43 @@ def _resume(step: Step) -> None:
     step.remove(run.desired["staging_dir"])
 
 
-def _account(step: Step, work: pending.Installation) -> list[Call]:
-    options, desired = step.run.options, step.run.desired
+def _account_calls(step: Step, work: pending.Installation) -> list[Call]:
+    """Returns the call that creates the system account and any due directories, or no call if neither is needed."""
+    options = step.run.options
+    desired = step.run.desired
     home = posixpath.dirname(options["data_dir"])
     args: Result = {"account": {"user": options["system_user"], "group": options["system_group"], "home": home}}
     if work.create_directories:
         args.update(directories=desired["directories"], files=[desired["unfinished_marker"]])
-    return [Call("etcd_host_files", args)] if work.create_account or work.create_directories else []
+    if work.create_account or work.create_directories:
+        return [Call("etcd_host_files", args)]
+    return []
 
 
 @writes(EACH_HOST)
 def host(step: Step, with_directories: bool = True) -> Result:
-    """Installs etcd, and returns the updated inspection."""
-    run, work, source = step.run, pending.installation(step.run), step.run.options.get("install_from")
+    """Installs the account, the directories and the binaries that the host lacks. Returns the updated inspection."""
+    run = step.run
+    work = pending.installation(run)
+    source = run.options.get("install_from")
     if not with_directories:
         work = work._replace(create_directories=False)
     is_due = work.resume or work.create_account or work.create_directories or work.binaries
     step.when(is_due, "this host lacks its account, directories or binaries", keep=run.observed)
     if work.resume:
-        _resume(step)
-    account = _account(step, work)
+        _resume_installation(step)
+    account_calls = _account_calls(step, work)
     if run.check_mode or not work.binaries:
-        step.calls(*account)
+        step.calls(*account_calls)
         return dict(run.observed)
     if source == "present":
         step.refuse(missing_binary(run))
     if source == "package":
-        step.calls(*account)
+        step.calls(*account_calls)
         packages.install(step)
     else:
-        _unpack(step, dest=run.options["program_dir"], host_files=account[0].args if account else None)
+        host_files = account_calls[0].args if account_calls else None
+        _unpack_archive(step, dest=run.options["program_dir"], host_files=host_files)
     observed = hosts.with_own_trust(run, step.call(hosts.inspection(run)))
     # The version is known only now. A refusal still comes before any membership change.
     installed = run.updated(observed=observed)
@@ -92,25 +108,29 @@ def host(step: Step, with_directories: bool = True) -> Result:
 
 @writes(EACH_HOST)
 def stage_version(step: Step) -> Result:
-    """Does everything that can fail before the first member is restarted."""
-    run, source = step.run, step.run.options["install_from"]
+    """Stages and tests another etcd version, so that all that can fail is done before the first restart."""
+    run = step.run
+    source = run.options["install_from"]
     if pending.installation(run).resume:
-        _resume(step)
+        _resume_installation(step)
     if pending.changes_version(run) and source == "present":
         packages.check_binary(step, run.desired["binary"])
     unpacked: list[str] = []
     if pending.needs_download(run):
         _leases.update(step.host, staging_dir=run.desired["staging_dir"])
-        unpacked = _unpack(step) if source == "archive" else _download_packages(step)
+        unpacked = _unpack_archive(step) if source == "archive" else _download_packages(step)
     # A run may have been interrupted between the start of a staged binary and the installation of its package.
     if source == "package" and pending.has_target_version(run) and not run.check_mode:
         packages.install(step)
-    result = change.stage_files(step, unpacked) if pending.needs_staging(run) else {}
+    result = {}
+    if pending.needs_staging(run):
+        result = change.stage_files(step, unpacked)
     lease.renew(step)
     return result
 
 
 def _download_packages(step: Step) -> list[str]:
+    """Returns the binaries of the downloaded packages. After a failure, deletes the files and refuses the run."""
     try:
         return packages.download(step)
     except End as end:

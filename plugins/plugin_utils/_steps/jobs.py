@@ -21,8 +21,9 @@ from .._step import Call, End, Step
 
 
 def checks(run: Run) -> list[Call]:
-    """What the jobs that are due need from the host."""
-    due, options = jobs.to_install(run), run.options
+    """Returns the calls that check whether the host accepts the schedules and recipients of the jobs to install."""
+    due = jobs.to_install(run)
+    options = run.options
     calls = [Call("member_preflight", {"calendar": job["calendar"]}) for job in due if not job["interval"]]
     is_uploading = any(job["name"] == BACKUP for job in due) and options["backup_host_offsite_command"]
     if is_uploading and options["backup_recipients"]:
@@ -31,8 +32,10 @@ def checks(run: Run) -> list[Call]:
     return calls
 
 
-def _files(run: Run, job: JobData) -> Call:
-    options, owner = run.options, {"owner": job["user"]}
+def _job_files_call(run: Run, job: JobData) -> Call:
+    """Returns the call that writes a job's directories, program, units and configuration."""
+    options = run.options
+    owner = {"owner": job["user"]}
     directories = [
         {"path": options["config_dir"], "group": options["system_group"]},
         {"path": job["directory"], "group": job["group"], **owner, "mode": "0700"},
@@ -47,48 +50,57 @@ def _files(run: Run, job: JobData) -> Call:
 
 @writes(EACH_HOST)
 def install(step: Step) -> Result:
+    """Installs and starts the timers of the jobs that are new, have changed or have failed. Returns what changed."""
     run = step.run
     due = jobs.to_install(run) if run.maybe_observed else []
     step.when(due, "a job is new, has changed or has failed")
     if has_unverified_login(run):
         verify_login(step)
     # A deployment has made these checks before its first change.
-    unchecked = checks(run) if run.desired["is_foreign"] else []
-    moved = [job for job in due if jobs.written_textfile(run, job) not in ("", textfile(run))]
-    step.calls(*unchecked, *(removal_call(run, job) for job in moved), *(_files(run, job) for job in due))
+    remaining_checks = checks(run) if run.desired["is_foreign"] else []
+    with_moved_textfile = [job for job in due if jobs.written_textfile(run, job) not in ("", textfile(run))]
+    removals = [removal_call(run, job) for job in with_moved_textfile]
+    installations = [_job_files_call(run, job) for job in due]
+    step.calls(*remaining_checks, *removals, *installations)
     if not run.check_mode:
         for job in due:
-            _enable(step, job)
-            step.command("systemctl", "stop" if jobs.is_dormant(run, job) else "restart", f"{job['unit']}.timer")
+            _enable_timer(step, job)
+            action = "stop" if jobs.is_dormant(run, job) else "restart"
+            step.command("systemctl", action, f"{job['unit']}.timer")
     changes = {job["name"]: jobs.due_change(run, job) for job in due}
     return {"jobs": list(changes), "changes": changes, "time": run.observed["time"]}
 
 
 def verify_login(step: Step) -> None:
+    """Fails if etcd rejects the login that the timers would get. Ignores other errors."""
     args = {"name": ROOT, "previous_password": None, "wait_timeout": 0}
     result = step.probe(step.etcd("etcd_user", **args)._replace(required=False))
     if result.get("error", {}).get("code") in PASSWORD_ERRORS:
         raise End(result)
 
 
-def _enable(step: Step, job: JobData) -> None:
-    """Also deletes the links from any other unit, and reloads the unit files."""
+def _enable_timer(step: Step, job: JobData) -> None:
+    """Enables the job's timer, deletes the links to it from any other unit, and reloads the unit files."""
     step.command("systemctl", "reenable", f"{job['unit']}.timer")
 
 
 @writes(EACH_HOST)
 def correct(step: Step) -> Result:
+    """Corrects the installed timers that would start a stopped etcd. Returns the names of their jobs."""
     step.when(step.run.maybe_observed and jobs.to_correct(step.run), "a timer on this host would start etcd")
     correct_installed(step)
     return {"jobs": [job["name"] for job, _timer in jobs.to_correct(step.run)], "time": step.run.observed["time"]}
 
 
 def correct_installed(step: Step) -> None:
-    """Edits the installed jobs, which keep their schedules and options."""
+    """Corrects timers that would start etcd, and the binary that rehearses scheduled backups.
+
+    The jobs are edited in place, and keep their schedules and options.
+    """
     for job, timer in jobs.to_correct(step.run):
         step.call(Call("ansible.legacy.replace", jobs.timer_correction(job)))
         if timer["enabled"]:
-            _enable(step, job)
+            _enable_timer(step, job)
         else:
             step.command("systemctl", "daemon-reload")
     edit = jobs.rehearsal_correction(step.run, bool(step.run.maybe_plan) and changes_version(step.run))
@@ -100,18 +112,20 @@ def correct_installed(step: Step) -> None:
 
 @writes(EACH_HOST)
 def run_once(step: Step) -> Result:
+    """Tests each job that this run has installed by running it once. Fails if any job fails."""
     run = step.run
     installed = run.scheduled["jobs"] if run.scheduled and not run.check_mode else []
     due = [job for job in run.desired["jobs"].values() if job["name"] in installed and not jobs.is_dormant(run, job)]
     step.when(due, "a job was installed on this host, and does not wait for a stopped member")
-    failures = "\n".join(filter(None, [_failure(step, job) for job in due]))
+    failures = "\n".join(filter(None, [_run_job(step, job) for job in due]))
     if failures:
         next_step = "Everything else is done. Fix the cause, and run the playbook again."
         step.fail(Failure(JOB_FAILED, failures.rstrip(". \n"), next_step))
     return {}
 
 
-def _failure(step: Step, job: JobData) -> str:
+def _run_job(step: Step, job: JobData) -> str:
+    """Runs the job's service. Returns a message with its last log line if it fails, or else ""."""
     result = step.command("systemctl", "start", f"{job['unit']}.service", required=False)
     if not result["rc"]:
         return ""
@@ -126,6 +140,7 @@ def removal_call(run: Run, job: JobData) -> Call:
 
 @writes(EACH_HOST)
 def remove(step: Step) -> Result:
+    """Removes the jobs that the inventory no longer schedules. Returns their names."""
     run = step.run
     due = jobs.to_remove(run) if run.maybe_observed else []
     step.when(due, "this host has a job that is no longer wanted")

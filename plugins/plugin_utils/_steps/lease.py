@@ -16,29 +16,43 @@ from .._leases import this_run
 from .._scope import EACH_HOST, FIRST_HOST, LEASED_HOST, MOVE_QUERY_HOST, reads, writes
 from .._step import Call, Step
 
+_MAX_CLEANUP_SECONDS = 30
 
-def _call(service: str, **args: t.Any) -> Call:
+
+def _lease_call(service: str, **args: t.Any) -> Call:
     return Call("etcd_host_lease", {"name": service, **args})
 
 
 @writes(FIRST_HOST)
 def take(step: Step) -> Result:
-    """A run that only reads takes no lease, but warns about a run in progress."""
+    """Takes the lease on the step's host. A run that only reads takes none, but warns about a run in progress."""
     if not step.may_write:
         return warn(step)
-    if not _leases.find(step.host):
-        run, began = step.run.of(step.host), _leases.uptime()
-        service, ttl = run.options["service"], run.desired["lease_ttl"]
-        lease = step.call(_call(service, ttl=ttl, wait_timeout=run.options["wait_for_run"]))
-        timeout, has_unit = run.options["wait_timeout"], bool(run.desired["unit"]) and step.host not in run.excluded
-        held = _leases.Held(service, lease["directory"], ttl, timeout, lease["previous_run"], began, has_unit)
-        _leases.store(step.host, held._replace(flush=left_to_flush(run), requires_flush=requires_flush(run)))
+    if _leases.find(step.host):
+        return {}
+    run = step.run.of(step.host)
+    requested_at = _leases.uptime()
+    service = run.options["service"]
+    ttl = run.desired["lease_ttl"]
+    lease = step.call(_lease_call(service, ttl=ttl, wait_timeout=run.options["wait_for_run"]))
+    held = _leases.Held(
+        service=service,
+        directory=lease["directory"],
+        ttl=ttl,
+        wait_timeout=run.options["wait_timeout"],
+        previous_run=lease["previous_run"],
+        renewed_at=requested_at,
+        has_unit=bool(run.desired["unit"]) and step.host not in run.excluded,
+        flush=left_to_flush(run),
+        requires_flush=requires_flush(run),
+    )
+    _leases.store(step.host, held)
     return {}
 
 
 @writes(EACH_HOST)
 def join(step: Step) -> Result:
-    """Follows `take`, which has got the lease on the first host."""
+    """Takes the lease on each reachable host, once the run holds it on the first host."""
     step.when(_leases.hosts(), "this run holds the lease on the first host")
     step.when(step.run.maybe_observed, "the host is reachable")
     return take(step)
@@ -46,15 +60,19 @@ def join(step: Step) -> Result:
 
 @reads(FIRST_HOST)
 def warn(step: Step) -> Result:
-    step.call(_call(step.run.of(step.host).options["service"])._replace(check_mode=True))
+    """Warns if another run holds the lease."""
+    step.call(_lease_call(step.run.of(step.host).options["service"])._replace(check_mode=True))
     return {}
 
 
 def renew(step: Step, force: bool = False) -> None:
-    """Stops a run whose lease another run has taken."""
-    held, now = _leases.find(step.host), _leases.uptime()
-    if held and (force or now is None or held.renewed_at is None or not is_fresh(now - held.renewed_at, held.ttl)):
-        step.call(_call(held.service, state="renewed", ttl=held.ttl))
+    """Renews the lease on the step's host unless it is still fresh. Fails if another run has taken it."""
+    held = _leases.find(step.host)
+    now = _leases.uptime()
+    if not held:
+        return
+    if force or now is None or held.renewed_at is None or not is_fresh(now - held.renewed_at, held.ttl):
+        step.call(_lease_call(held.service, state="renewed", ttl=held.ttl))
         _leases.update(step.host, renewed_at=now)
 
 
@@ -71,51 +89,66 @@ def keep(_step: Step) -> Result:
 
 
 def run_id(step: Step) -> str | None:
-    """Lets a module verify that the run still holds the lease."""
-    return this_run(step.task).run_id if _leases.find(step.host) else None
+    """Returns the ID with which a module verifies that the run still holds the lease, or None without a lease."""
+    if not _leases.find(step.host):
+        return None
+    return this_run(step.task).run_id
 
 
 def finish(step: Step) -> None:
-    """Releases the lease of a run that has nothing to undo."""
+    """Releases the lease of a run that has nothing to undo, and starts the units that have stopped with etcd."""
     held = _leases.find(step.host)
-    if held:
-        results = step.calls(_release(held), *([_start_dependents(held)] if has_dependents(step.run) else []))
-        _leases.forget(step.host)
-        _verify_flush(step, held, results[0])
+    if not held:
+        return
+    calls = [_release_call(held)]
+    if has_dependents(step.run):
+        calls.append(_start_dependents_call(held))
+    results = step.calls(*calls)
+    _leases.forget(step.host)
+    _verify_flush(step, held, results[0])
 
 
 def _verify_flush(step: Step, held: _leases.Held, released: Result) -> None:
+    """Fails if the release of the lease could not flush required files to disk, unless the run has already failed."""
     if released.get("flush_error") and held.requires_flush and not held.has_failed:
         step.fail(flush_failure(step.host, released["flush_error"]))
 
 
-def _release(held: _leases.Held) -> Call:
-    return _call(held.service, state="absent", flush=held.flush)
+def _release_call(held: _leases.Held) -> Call:
+    return _lease_call(held.service, state="absent", flush=held.flush)
 
 
-def _start_dependents(held: _leases.Held) -> Call:
+def _start_dependents_call(held: _leases.Held) -> Call:
     args = {"state": "dependents_started", "service": held.service, "wait_timeout": held.wait_timeout}
     return Call("member_service", args)
 
 
 @writes(LEASED_HOST, renews_lease=False)
 def release(step: Step) -> Result:
-    """Also after a failure, so it reads no registered result. Once another run has the lease, the files are its own."""
-    held, identity = _leases.find(step.host), run_id(step)
+    """Cleans up the run's unfinished change on a host, releases the lease, and starts the units that depend on etcd.
+
+    This step also runs after a failure, so it reads no registered result. Once another run has the lease, the files
+    belong to that run and are left alone.
+    """
+    held = _leases.find(step.host)
+    own_run_id = run_id(step)
     if held is None:
         return {}
     _leases.forget(step.host)
     if held.change_record:
-        args = {"state": "absent", "record": held.change_record, "service": held.service, "run_id": identity}
-        result = step.call(Call("member_change", {**args, "wait_timeout": min(held.wait_timeout, 30)}, required=False))
+        args = {"state": "absent", "record": held.change_record, "service": held.service, "run_id": own_run_id}
+        timeout = min(held.wait_timeout, _MAX_CLEANUP_SECONDS)
+        result = step.call(Call("member_change", {**args, "wait_timeout": timeout}, required=False))
         if result.get("failed"):
             step.warn(f"An unfinished change remains on {step.host} for the next run: {result['msg']}")
-    renewal = _call(held.service, state="renewed", ttl=held.ttl)._replace(required=False)
+    renewal = _lease_call(held.service, state="renewed", ttl=held.ttl)._replace(required=False)
     if held.staging_dir and not step.call(renewal).get("failed"):
         step.call(Call("host_cleanup", {"paths": [held.staging_dir]}, required=False))
-    # The dependents are last, so that a unit that does not start cannot keep the lease held.
-    dependents = [_start_dependents(held)._replace(required=not held.has_failed)] if held.has_unit else []
-    results = step.calls(_release(held), *dependents)
+    calls = [_release_call(held)]
+    if held.has_unit:
+        # The dependents are last, so that a unit that does not start cannot keep the lease held.
+        calls.append(_start_dependents_call(held)._replace(required=not held.has_failed))
+    results = step.calls(*calls)
     _verify_flush(step, held, results[0])
     result = results[-1]
     # A second failure would replace the cause and the code of the first.

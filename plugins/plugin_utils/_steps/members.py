@@ -28,16 +28,18 @@ _SNAPSHOT_RETRIES = 30
 
 
 def waiting_call(step: Step, module: str, **args: t.Any) -> Call:
-    """A call that waits for the cluster, and that the user may override."""
+    """Returns a call of a cluster module with the user's `wait_timeout` and accepted refusal codes as defaults."""
     options = step.run.options
     return step.etcd(module, **{"accept": options["accept"], "wait_timeout": options["wait_timeout"], **args})
 
 
 def gate(step: Step, state: str, name: str | None = None, **args: t.Any) -> Call:
+    """Returns the call that waits until the member `name`, or else every member, is in `state`."""
     return step.etcd("etcd_gate", state=state, name=name, wait_timeout=step.run.options["wait_timeout"], **args)
 
 
 def service(run: Run, state: str, **args: t.Any) -> Call:
+    """Returns the call that brings the member's unit or static pod to `state`."""
     options = run.options
     shared = {
         "service": options["service"],
@@ -48,12 +50,18 @@ def service(run: Run, state: str, **args: t.Any) -> Call:
 
 
 def stop_calls(run: Run, **args: t.Any) -> list[Call]:
-    is_known = run.observed["service"]["known"]
-    return [service(run, "disabled" if run.operation.removes_member else "stopped", **args)] if is_known else []
+    """Returns the call that stops the member, and for `remove` also disables it. Empty if there is no such service."""
+    if not run.observed["service"]["known"]:
+        return []
+    state = "disabled" if run.operation.removes_member else "stopped"
+    return [service(run, state, **args)]
 
 
-def _start(step: Step, restart: str, **args: t.Any) -> Call:
-    """Does not wait until the member is ready: that needs quorum, and Ansible may not start all hosts at once."""
+def _start_call(step: Step, restart: str, **args: t.Any) -> Call:
+    """Returns the call that starts the member. `restart` says when member_change restarts a running one.
+
+    The call does not wait until the member is ready: that needs quorum, and Ansible may not start all hosts at once.
+    """
     if step.run.desired["is_foreign"]:
         return service(step.run, "started")
     listen_urls = step.run.options["listen_peer_urls"]
@@ -62,36 +70,51 @@ def _start(step: Step, restart: str, **args: t.Any) -> Call:
 
 @writes(EACH_HOST)
 def start(step: Step) -> Result:
-    """Starts several members at once."""
-    run, action = step.run, step.run.move["action"]
+    """Starts several members at once: the stopped ones, or all those of a new or restored cluster."""
+    run = step.run
+    action = run.move["action"]
     if action == "start_existing":
         step.when(run.member_name in run.plan["start"], "this host's member is stopped")
-        registered = [url for one in run.plan["members"] if one["name"] == run.member_name for url in one["peer_urls"]]
+        registered = []
+        for member in run.plan["members"]:
+            if member["name"] == run.member_name:
+                registered += member["peer_urls"]
         # A member that is ready but does not respond may still vote, so several are never restarted together.
         mode = "if_changed" if len(run.plan["start"]) == 1 else "unless_ready"
-        return step.call(_start(step, mode, peer_urls=registered))
+        return step.call(_start_call(step, mode, peer_urls=registered))
     if action != "bootstrap":
-        return step.call(_start(step, "unless_ready"))
-    settings = {"": run.plan["initial_cluster"], "_STATE": "new", "_TOKEN": run.options["name"]}
-    file = first_start_file(run, {f"ETCD_INITIAL_CLUSTER{name}": one for name, one in settings.items()})
-    return step.call(_start(step, "unless_ready", live_files=[file]))
+        return step.call(_start_call(step, "unless_ready"))
+    settings = {
+        "ETCD_INITIAL_CLUSTER": run.plan["initial_cluster"],
+        "ETCD_INITIAL_CLUSTER_STATE": "new",
+        "ETCD_INITIAL_CLUSTER_TOKEN": run.options["name"],
+    }
+    file = first_start_file(run, settings)
+    return step.call(_start_call(step, "unless_ready", live_files=[file]))
 
 
 @writes(EACH_HOST)
 def restart_together(step: Step) -> Result:
+    """Restarts all members whose CA has expired at the same time, with their new files."""
     step.when(step.run.member_name in step.run.certificate_plan["restart_together"], "this member's CA has expired")
-    return step.call(_start(step, "if_changed"))
+    return step.call(_start_call(step, "if_changed"))
 
 
-def _reach_calls(step: Step) -> list[Call]:
-    """The role's units that were just started, and that this host checks."""
-    started = (one for one in step.run.everywhere if one.started and not one.desired["is_foreign"])
-    return [_reach(step, one) for one in started if one.host != step.host and other_host(one) == step.host]
+def _reachability_calls(step: Step) -> list[Call]:
+    """Returns the calls with which this host checks that it can reach members that the role has just started."""
+    started = (member for member in step.run.everywhere if member.started and not member.desired["is_foreign"])
+    return [
+        _reachability_call(step, member)
+        for member in started
+        if member.host != step.host and other_host(member) == step.host
+    ]
 
 
-def _reach(step: Step, run: Run) -> Call:
+def _reachability_call(step: Step, run: Run) -> Call:
+    """Returns the call that waits until the step's host can connect to the peer port on the host of `run`."""
     options = run.options
-    peer, client = urlsplit(options["peer_urls"][0]), urlsplit(options["client_urls"][0])
+    peer = urlsplit(options["peer_urls"][0])
+    client = urlsplit(options["client_urls"][0])
     message = (
         f"etcd is listening on {run.host}, but {step.host} cannot reach it at {options['peer_urls'][0]}. A firewall is "
         f"the likely cause. Allow TCP connections to port {peer.port} from the other members, and to port "
@@ -104,13 +127,16 @@ def _reach(step: Step, run: Run) -> Call:
 
 @writes(MOVE_OTHER_HOST)
 def check_reachable(step: Step) -> Result:
-    step.when(_reach_calls(step), "the role has started a unit, and the cluster has another host")
-    return step.calls(*_reach_calls(step))[-1]
+    """Verifies from another host that the peer port of the member that was just started is reachable."""
+    step.when(_reachability_calls(step), "the role has started a unit, and the cluster has another host")
+    return step.calls(*_reachability_calls(step))[-1]
 
 
 @writes(EACH_HOST)
 def await_started(step: Step) -> Result:
-    run, calls = step.run, _reach_calls(step)
+    """Waits until the members that were started together are reachable from another host, and healthy."""
+    run = step.run
+    calls = _reachability_calls(step)
     if step.host == query_host(run) and run.move["action"] != "start_existing":
         calls.append(gate(step, "running"))
     elif step.host == query_host(run):
@@ -123,54 +149,72 @@ def await_started(step: Step) -> Result:
 
 @writes(MOVE_HOST)
 def restart(step: Step) -> Result:
-    """The module waits until the cluster can spare the member, activates the staged files, and can roll back."""
-    move, run = step.run.move, step.run
-    desired, takes_snapshot = run.desired, move["action"] == "take_snapshot"
-    installs = not takes_snapshot and run.options.get("install_from") == "package" and pending.needs_download(run)
+    """Restarts one member with its staged files. In a version change, also installs any new packages."""
+    run = step.run
+    if run.move["action"] == "take_snapshot":
+        return _take_raft_snapshot(step, _restart_call(step, change_record=None))
+    installs_packages = run.options.get("install_from") == "package" and pending.needs_download(run)
     # Staged binaries are started before their packages are installed, so that a rollback needs no old packages.
-    is_staged = bool(run.change and desired["binary"] in run.change["staged"])
-    if installs and not is_staged:
+    is_staged = bool(run.change and run.desired["binary"] in run.change["staged"])
+    if installs_packages and not is_staged:
         packages.install_downloaded(step)
         lease.renew(step)
-    args = {
-        "name": move["name"],
-        "service": run.options["service"],
-        "manifest": desired["manifest"] or None,
-        "data_dir": run.options["data_dir"] if desired["is_foreign"] else None,
-        "run_id": lease.run_id(step),
-        "change_record": None if takes_snapshot else desired["change_record"],
-        # A member with new peer URLs is awaited in the next move.
-        "wait_for_return": not move["has_new_peer_urls"],
-    }
-    if takes_snapshot:
-        return _take_snapshot(step, waiting_call(step, "etcd_restart", **args))
-    result = step.call(waiting_call(step, "etcd_restart", **args))
-    if desired["version"] and not same_release(result["version"] or "", desired["version"]):
-        message = (
-            f"{move['name']} runs etcd {result['version']} after its restart, although {desired['binary']} is etcd "
-            f"{desired['version']}"
-        )
-        next_step = (
-            f"Make the unit start that binary (systemctl cat {run.options['service']}), and run the playbook again."
-        )
-        step.fail(Failure(VERIFICATION_FAILED, message, next_step))
-    if installs and is_staged:
+    result = step.call(_restart_call(step, change_record=run.desired["change_record"]))
+    if run.desired["version"]:
+        _verify_running_version(step, result["version"])
+    if installs_packages and is_staged:
         packages.install_downloaded(step)
     return result
 
 
-def _take_snapshot(step: Step, restart_call: Call) -> Result:
-    """etcd 3.6 and 3.7 panic on some WAL entries of older versions, but replay only those after the last snapshot."""
-    run, snapshot = step.run, step.run.move["snapshot"]
+def _restart_call(step: Step, change_record: str | None) -> Call:
+    """Returns the call that restarts the member as soon as the cluster can spare it.
+
+    With `change_record`, the module activates the staged files of that change, and can roll them back.
+    """
+    run = step.run
+    args = {
+        "name": run.move["name"],
+        "service": run.options["service"],
+        "manifest": run.desired["manifest"] or None,
+        "data_dir": run.options["data_dir"] if run.desired["is_foreign"] else None,
+        "run_id": lease.run_id(step),
+        "change_record": change_record,
+        # A member with new peer URLs is awaited in the next move.
+        "wait_for_return": not run.move["has_new_peer_urls"],
+    }
+    return waiting_call(step, "etcd_restart", **args)
+
+
+def _verify_running_version(step: Step, version: str | None) -> None:
+    """Fails unless `version`, which the restarted member reports, is the target of the upgrade or downgrade."""
+    run = step.run
+    if same_release(version or "", run.desired["version"]):
+        return
+    message = (
+        f"{run.move['name']} runs etcd {version} after its restart, although {run.desired['binary']} is etcd "
+        f"{run.desired['version']}"
+    )
+    next_step = f"Make the unit start that binary (systemctl cat {run.options['service']}), and run the playbook again."
+    step.fail(Failure(VERIFICATION_FAILED, message, next_step))
+
+
+def _take_raft_snapshot(step: Step, restart_call: Call) -> Result:
+    """Restarts the member so that it takes a Raft snapshot, and waits until that covers the planned WAL entry.
+
+    etcd 3.6 and 3.7 panic on some WAL entries of older versions, but replay only those after the last snapshot.
+    """
+    run = step.run
+    snapshot = run.move["snapshot"]
     # The unit deletes this file when the member is ready, so the setting applies to one start even after a kill.
     setting = first_start_file(run, {"ETCD_SNAPSHOT_COUNT": snapshot["snapshot_count"]})
-    read = Call("etcd_host_info", {**change.member_data(run), "raft_files": True}, required=False)
-    _written, result, found = step.calls(Call("etcd_host_files", {"files": [setting]}), restart_call, read)
+    inspect_call = Call("etcd_host_info", {**change.member_data(run), "raft_files": True}, required=False)
+    _written, result, inspection = step.calls(Call("etcd_host_files", {"files": [setting]}), restart_call, inspect_call)
     for _attempt in range(_SNAPSHOT_RETRIES):
-        if "host" in found and found["host"]["raft_files"]["snapshot_index"] >= snapshot["entry"]:
+        if "host" in inspection and inspection["host"]["raft_files"]["snapshot_index"] >= snapshot["entry"]:
             return result
         time.sleep(1)
-        found = step.call(read)
+        inspection = step.call(inspect_call)
     message = (
         f"{run.member_name} was restarted but took no snapshot that covers WAL entry {snapshot['entry']}, which etcd "
         f"{run.desired['version']} cannot replay. No member was upgraded"
@@ -181,74 +225,87 @@ def _take_snapshot(step: Step, restart_call: Call) -> Result:
 
 @writes(MOVE_QUERY_HOST)
 def enable_downgrade(step: Step) -> Result:
+    """Enables the cluster's downgrade to the target version, and waits until every member is ready for it."""
     args = {"release": step.run.desired["version"], "wait_timeout": step.run.options["wait_timeout"]}
     return step.call(step.etcd("etcd_downgrade", **args))
 
 
-def _rejoin(run: Run, state: str, **args: t.Any) -> Call:
+def _rejoin_call(run: Run, state: str, **args: t.Any) -> Call:
+    """Returns the call of member_service for one stage in rebuilding a member that another tool manages."""
     return service(run, state, **change.data_paths(run), user=run.options["system_user"], **args)
 
 
 @writes(MOVE_HOST)
 def fence(step: Step) -> Result:
-    """Without a WAL, another tool's settings could bootstrap a cluster as soon as the member is removed."""
+    """Prevents another tool's member from starting without data while it is rebuilt.
+
+    Without a WAL, that tool's settings could bootstrap a cluster as soon as the member is removed.
+    """
     discard.keep(step)
-    return step.call(_rejoin(step.run, "fenced"))
+    return step.call(_rejoin_call(step.run, "fenced"))
 
 
 @writes(MOVE_QUERY_HOST)
 def add(step: Step) -> Result:
-    """Returns the initial cluster from the live member list. The plan has already checked the members' WALs."""
-    run, move = step.run, step.run.move
+    """Adds a member to the cluster. The result has its initial cluster, from the live member list."""
+    run = step.run
+    move = run.move
     args = {"name": move["name"], "peer_urls": move["peer_urls"], "release": run.of(move["host"]).observed["version"]}
+    # The plan has already checked the members' WALs.
     return step.call(waiting_call(step, "etcd_member", **args, accept=[*run.options["accept"], "raft_files_unread"]))
 
 
 @writes(MOVE_HOST)
 def join(step: Step) -> Result:
-    """The next move waits until the member has caught up."""
-    run, added = step.run, step.run.joining
+    """Starts the member that was just added. The next move waits until it has caught up."""
+    run = step.run
+    added = run.joining
     if run.desired["is_foreign"]:
         identity = {"member_id": f"0x{added['member']['id']}", "cluster_id": f"0x{added['cluster_id']}"}
-        return step.call(_rejoin(run, "joined", **identity))
-    return step.call(_start(step, "always", live_files=[first_start_file(run, added["environment"])]))
+        return step.call(_rejoin_call(run, "joined", **identity))
+    return step.call(_start_call(step, "always", live_files=[first_start_file(run, added["environment"])]))
 
 
 @writes(MOVE_QUERY_HOST)
 def promote(step: Step) -> Result:
-    """Waits in short attempts while the learner advances, and shows its progress.
+    """Promotes a learner once it has caught up, and shows its progress meanwhile.
 
-    The last attempt gets the remaining time, so that the module can detect a stall.
+    Waits in short attempts while the learner advances. The last attempt gets the remaining time, so that the module can
+    detect a stall.
     """
-    move, options, began = step.run.move, step.run.options, time.monotonic()
+    move = step.run.move
+    options = step.run.options
+    began = time.monotonic()
 
-    def attempt(seconds: float) -> Call:
+    def promotion_call(seconds: float) -> Call:
         args = {"name": move["name"], "peer_urls": move["peer_urls"], "stall_timeout": options["stall_timeout"]}
         return waiting_call(step, "etcd_member", state="promoted", wait_timeout=seconds, **args)
 
-    def left() -> float:
+    def seconds_left() -> float:
         return float(options["wait_timeout"] - (time.monotonic() - began))
 
     if options["wait_timeout"] <= 2 * INTERVAL_SECONDS:
-        return step.call(attempt(options["wait_timeout"]))
+        return step.call(promotion_call(options["wait_timeout"]))
     positions: list[int | None] = []
-    while left() > 2 * INTERVAL_SECONDS and len(positions) == len(set(positions)):
-        started = time.monotonic()
-        result = step.call(attempt(INTERVAL_SECONDS)._replace(required=False))
-        if not result.get("failed") or time.monotonic() - started < INTERVAL_SECONDS:
+    # A position that occurs twice means that the learner no longer advances.
+    while seconds_left() > 2 * INTERVAL_SECONDS and len(positions) == len(set(positions)):
+        attempt_began = time.monotonic()
+        result = step.call(promotion_call(INTERVAL_SECONDS)._replace(required=False))
+        if not result.get("failed") or time.monotonic() - attempt_began < INTERVAL_SECONDS:
             return result
         refusal = result.get("refusal", {})
         if refusal.get("code") == "peer_url_unreachable":
             report("The voting members cannot connect to the learner")
-            return step.call(attempt(max(left(), 1)))
+            return step.call(promotion_call(max(seconds_left(), 1)))
         position = refusal.get("progress", {})
         report(learner_progress(position))
         if not position.get("receiving_snapshot"):
             positions.append(position.get("raft_index"))
-    return step.call(attempt(max(left(), 1)))
+    return step.call(promotion_call(max(seconds_left(), 1)))
 
 
 def learner_progress(position: Result) -> str:
+    """Returns a line on how far a learner has caught up. `position` is the `progress` of a refused promotion."""
     if not position:
         return "The learner is not ready"
     if position.get("receiving_snapshot"):
@@ -260,13 +317,14 @@ def learner_progress(position: Result) -> str:
 
 @writes(MOVE_HOST)
 def stop(step: Step) -> Result:
-    """Before a removal, if that costs no more fault tolerance."""
+    """Stops a member once the cluster can spare it. Precedes a removal if that costs no more fault tolerance."""
     step.calls(gate(step, "stoppable", step.run.member_name), *stop_calls(step.run))
     return {}
 
 
 @writes(MOVE_QUERY_HOST)
 def remove(step: Step) -> Result:
+    """Removes a member from the cluster, and tells the module if further membership changes follow."""
     variables = {} if is_last_membership_change(step.run) else {INTERIM_VARIABLE: "1"}
     with step.environment(**variables):
         return step.call(waiting_call(step, "etcd_member", member_id=f"0x{step.run.move['id']}", state="absent"))
@@ -274,23 +332,25 @@ def remove(step: Step) -> Result:
 
 @writes(MOVE_HOST)
 def wipe(step: Step) -> Result:
+    """Stops the member and deletes its data, after setting aside what the plan keeps. Returns the deleted paths."""
     run = step.run
-    # A configured host that has neither data nor the marker has lost its data.
-    marker = (
-        [] if run.desired["is_foreign"] else [Call("etcd_host_files", {"files": [run.desired["unfinished_marker"]]})]
-    )
-    step.calls(*stop_calls(run), *marker)
+    calls = stop_calls(run)
+    if not run.desired["is_foreign"]:
+        # A configured host that has neither data nor the marker has lost its data.
+        calls.append(Call("etcd_host_files", {"files": [run.desired["unfinished_marker"]]}))
+    step.calls(*calls)
     discard.keep(step)
     return {"deleted": step.remove(*run.desired["data_paths"])}
 
 
 @writes(MOVE_QUERY_HOST)
 def update_peer_urls(step: Step) -> Result:
-    """If the restarted member is unreachable at its new URLs, the next task rolls it back."""
+    """Registers a member's new peer URLs with the cluster."""
     move = step.run.move
     call = waiting_call(step, "etcd_member", member_id=f"0x{move['id']}", peer_urls=move["peer_urls"])
     result = step.call(call._replace(required=False))
     is_unreachable = result.get("refusal", {}).get("code") == "peer_url_unreachable"
+    # If the restarted member is unreachable at its new URLs, the next task rolls it back.
     if result.get("failed") and not (move["is_restarted"] and is_unreachable):
         raise End(result)
     return tolerated(result)
@@ -298,9 +358,11 @@ def update_peer_urls(step: Step) -> Result:
 
 @writes(MOVE_HOST)
 def commit_peer_urls(step: Step) -> Result:
-    """Once the cluster has the new peer URLs, the previous files must not be restored."""
-    move, update = step.run.move, step.run.update
+    """Commits the files of a member that was restarted with new peer URLs, or rolls back if those were refused."""
+    move = step.run.move
+    update = step.run.update
     step.when(move["is_restarted"], "the member was restarted with its new peer URLs")
     if "refusal" in update:
         return step.call(change.call(step, "rolled_back", cause=update["msg"].strip(".")))
+    # Once the cluster has the new peer URLs, the previous files must not be restored.
     return step.calls(gate(step, "running", move["name"]), change.call(step, "committed"))[-1]

@@ -15,16 +15,20 @@ from . import change
 
 # After any installation, needrestart may restart every service that has an outdated binary or library.
 _NO_NEEDRESTART = {"NEEDRESTART_SUSPEND": "1"}
+_APT_CACHE_SECONDS = 3600
+# The exit code with which policy-rc.d forbids a package to start or stop a service.
+_ACTION_FORBIDDEN = 101
 
 
-def _manager(step: Step) -> str:
+def _package_manager(step: Step) -> str:
+    """Returns the name of the host's package manager. Gathers that fact if the play has not."""
     if "pkg_mgr" in step.variables.get("ansible_facts", {}):
         return str(step.variables["ansible_facts"]["pkg_mgr"])
     result = step.call(Call("ansible.legacy.setup", {"gather_subset": ["!all", "!min", "pkg_mgr"]}))
     return str(result["ansible_facts"]["ansible_pkg_mgr"])
 
 
-def _apt(step: Step, **args: object) -> Call:
+def _apt_install_call(step: Step, **args: object) -> Call:
     options = step.run.options
     wanted = {"name": options["packages"], "state": "present", "install_recommends": False}
     allowed = {
@@ -35,9 +39,12 @@ def _apt(step: Step, **args: object) -> Call:
 
 
 def hold(step: Step) -> None:
-    """Unattended upgrades would restart all members at once. A package manager may lack the plugin for holds."""
+    """Holds etcd's packages at their version if requested: unattended upgrades would restart all members at once."""
     command = hold_command(step.run)
-    result = step.command(*command, changes=False, required=False) if command else {"rc": None}
+    if not command:
+        return
+    # A package manager may lack the plugin for holds.
+    result = step.command(*command, changes=False, required=False)
     step.changed |= result["rc"] == 0
     if result["rc"]:
         step.warn(
@@ -47,42 +54,54 @@ def hold(step: Step) -> None:
 
 
 def install(step: Step) -> None:
-    run, manager, other = step.run, _manager(step), package_unit(step.run)
+    """Installs and holds etcd's packages, without letting their scripts start or stop any unit."""
+    run = step.run
+    manager = _package_manager(step)
+    neighbor = package_unit(run)
     # The package must not start a member with its own settings. The role's unit replaces the mask if it has this name.
-    if not other and (run.options["service"] != "etcd" or not run.observed["service"]["known"]):
+    if not neighbor and (run.options["service"] != "etcd" or not run.observed["service"]["known"]):
         step.call(Call("ansible.legacy.systemd_service", {"name": "etcd.service", "masked": True}))
-    # It fails if there is no hold.
+    # The command fails if there is no hold to release.
     if run.desired["release_command"] and run.observed["version"]:
         step.command(*run.desired["release_command"], required=False)
     if manager == "apt":
         with step.environment(**_NO_NEEDRESTART):
-            step.call(_apt(step, update_cache=True, cache_valid_time=3600, policy_rc_d=101))
+            call = _apt_install_call(
+                step, update_cache=True, cache_valid_time=_APT_CACHE_SECONDS, policy_rc_d=_ACTION_FORBIDDEN
+            )
+            step.call(call)
     else:
         args = {"name": run.options["packages"], "state": "present", "use": manager}
         # rpm has no policy-rc.d. With this variable, systemctl ignores a script's request to start or stop a unit.
         with step.environment(SYSTEMD_OFFLINE="1", **_NO_NEEDRESTART):
             step.call(Call("ansible.legacy.package", args))
     # A first installation enables the unit of that name.
-    if other and not other["enabled"]:
+    if neighbor and not neighbor["enabled"]:
         step.call(Call("ansible.legacy.systemd_service", {"name": "etcd.service", "enabled": False}))
     # apt releases the hold on a package that it changes.
     hold(step)
 
 
 def _version_problems(step: Step, binary: str) -> list[Refusal]:
-    found = step.call(Call("etcd_host_info", {**change.member_data(step.run), "program": binary}))
-    return list(binary_version(step.run, binary, found["version"]))
+    """Returns a refusal if the binary on the host is not the requested etcd version, or else an empty list."""
+    inspection = step.call(Call("etcd_host_info", {**change.member_data(step.run), "program": binary}))
+    return list(binary_version(step.run, binary, inspection["version"]))
 
 
 def check_binary(step: Step, binary: str) -> None:
+    """Refuses the run unless the binary on the host is the requested etcd version."""
     step.require(_version_problems(step, binary))
 
 
 def download(step: Step) -> list[str]:
-    """Returns the unpacked binaries. Other package managers than apt download when they install."""
-    if _manager(step) != "apt":
+    """Downloads and unpacks the packages in the staging directory, and returns the relative paths of their binaries.
+
+    Returns an empty list for package managers other than apt, which download when they install.
+    """
+    if _package_manager(step) != "apt":
         return []
-    run, desired = step.run, step.run.desired
+    run = step.run
+    desired = run.desired
     step.remove(desired["staging_dir"])
     directories = [{"path": desired["staging_dir"], "mode": "0700"}]
     directories += [{"path": desired["packages_dir"]}, {"path": desired["unpacked_dir"]}]
@@ -92,12 +111,14 @@ def download(step: Step) -> list[str]:
     with step.environment(**_NO_NEEDRESTART):
         step.call(Call("ansible.legacy.apt", {"update_cache": True}))
     flags = ["--download-only", "--yes", "--no-install-recommends", "install"]
-    flags += ["--allow-change-held-packages"] if run.options["hold_packages"] else []
-    flags += ["--allow-downgrades"] if run.operation.downgrades else []
+    if run.options["hold_packages"]:
+        flags.append("--allow-change-held-packages")
+    if run.operation.downgrades:
+        flags.append("--allow-downgrades")
     with step.environment(APT_CONFIG=desired["apt_config"], DEBIAN_FRONTEND="noninteractive"):
         step.command("apt-get", *flags, *run.options["packages"])
     # apt-get ignores pins for an explicit version, but the apt module obeys them.
-    step.call(_apt(step)._replace(check_mode=True))
+    step.call(_apt_install_call(step)._replace(check_mode=True))
     binaries = _unpack(step)
     # apt does not copy packages from a local source. Their version is checked after the installation.
     if desired["binary"][1:] in binaries:
@@ -106,14 +127,16 @@ def download(step: Step) -> list[str]:
 
 
 def _unpack(step: Step) -> list[str]:
-    directory, target = step.run.options["program_dir"], step.run.desired["unpacked_dir"]
-    each = ("find", step.run.desired["packages_dir"], "-name", "*.deb")
-    sizes = step.query(*each, "-exec", "dpkg-deb", "--field", "{}", "Installed-Size", ";")["stdout_lines"]
+    """Extracts the downloaded .deb files if the disk has room, and returns the relative paths of their programs."""
+    directory = step.run.options["program_dir"]
+    target = step.run.desired["unpacked_dir"]
+    find_packages = ("find", step.run.desired["packages_dir"], "-name", "*.deb")
+    sizes = step.query(*find_packages, "-exec", "dpkg-deb", "--field", "{}", "Installed-Size", ";")["stdout_lines"]
     # A running member may write to the same disk, and would fail if it filled up. dpkg-deb reports KiB.
     needed = sum(1024 * int(line) for line in sizes if line)
     step.require(disk_space(step.run, directory, needed, step.free_bytes(directory)))
     # find succeeds even if dpkg-deb fails, so it prints the packages that failed.
-    failed = step.command(*each, "!", "-exec", "dpkg-deb", "--extract", "{}", target, ";", "-print")
+    failed = step.command(*find_packages, "!", "-exec", "dpkg-deb", "--extract", "{}", target, ";", "-print")
     if failed["stdout"]:
         cause = failed["stderr"] or f"Cannot unpack {failed['stdout']}."
         step.refuse(download_failure(step.run, cause, step.free_bytes(directory)))
@@ -122,8 +145,9 @@ def _unpack(step: Step) -> list[str]:
 
 
 def install_downloaded(step: Step) -> None:
+    """Installs the packages from the staging directory, verifies their version, and deletes that directory."""
     desired = step.run.desired
-    # First, to free disk space.
+    # Delete the unpacked files first, to free disk space.
     step.remove(desired["unpacked_dir"])
     with step.environment(APT_CONFIG=desired["apt_config"]):
         install(step)

@@ -33,32 +33,40 @@ from .._step import Call, End, Step
 from . import clients, discard, drift, identity, protections, restore_plan, root_password
 from .change import handshakes_call
 
+# The conditions of later tasks if the cluster cannot be queried for a plan.
 _CUT_OFF = {"is_cut_off": True, "needs_review": False, "needs_completion": False}
 
 
 def token(run: Run) -> str:
+    """Returns the initial cluster token of the cluster that the run restores, or "" if it restores none."""
     if not run.operation.restores:
         return ""
     return restore_token(run.options["name"], run.options["restore_again"], run.hosts, run.snapshot["snapshot"])
 
 
 def restored_id(run: Run) -> str:
+    """Returns the ID that the cluster will have after the restore."""
     members = {host["name"]: normalise(host["peer_urls"]) for host in run.hosts}
     return hex_id(restored_cluster(members, token(run), run.snapshot["snapshot"]["sha256"]).cluster_id)
 
 
 def initial_revision(run: Run, planned: Disposal) -> int:
+    """Returns the revision at which the restored cluster starts."""
     return revision.initial_revision(planned, run.snapshot["snapshot"]["revision"], restored_id(run), BUMP)
 
 
 def initial_raft_index(run: Run, planned: Disposal) -> int:
+    """Returns the Raft index at which the restored cluster starts."""
     return revision.initial_raft_index(planned, initial_revision(run, planned), restored_id(run))
 
 
-def _losses(step: Step, run: Run) -> Result:
+def _plan_data_losses(step: Step, run: Run) -> Result:
     """Adds the data that the moves discard to the plan. Only the hosts that lose data are read."""
-    hosts, restores = disposal.affected_hosts(run), run.plan["restore"]
-    planned = discard.assess(step, hosts, bool(run.plan["cluster_id"]), restored_id(run) if restores else "")
+    hosts = disposal.affected_hosts(run)
+    restores = run.plan["restore"]
+    responds = bool(run.plan["cluster_id"])
+    new_cluster_id = restored_id(run) if restores else ""
+    planned = discard.assess(step, hosts, responds, new_cluster_id)
     text = disposal.plan_text(planned) + former_hosts.plan_text(run)
     if restores:
         planned["revisions"] += past_revisions(run.options["backup_dir"], revision.controller_file(run))
@@ -68,16 +76,18 @@ def _losses(step: Step, run: Run) -> Result:
     return {"disposal": planned, "text": run.plan["text"] + text}
 
 
-def _query(step: Step) -> Result:
-    run, options = step.run, step.run.options
+def _request_plan(step: Step) -> Result:
+    """Returns the plan from etcd_cluster_plan. For a restore, also checks the snapshot."""
+    run = step.run
+    options = run.options
     args = {"restore_token": token(run), "accept": options["accept"], "wait_timeout": options["wait_timeout"]}
     try:
         plan = identity.query(step, step.etcd("etcd_cluster_plan", **plan_request(run), **args))
     except End as end:
-        # The user needs this to decide.
+        # The user needs a comparison with the snapshot to decide whether to replace the data.
         if (end.result.get("refusal") or {}).get("code") == WOULD_REPLACE_DATA and run.operation.restores:
-            found = {host: discard.read(step, host) for host in run.reachable}
-            end.result["text"] = restore_plan.comparison(step, found)
+            stored_data = {host: discard.read(step, host) for host in run.reachable}
+            end.result["text"] = restore_plan.comparison(step, stored_data)
             step.show(end.result["text"])
         raise
     if plan["restore"]:
@@ -101,24 +111,29 @@ def _check_snapshot(step: Step) -> None:
 
 @reads(QUERY_HOST)
 def cluster(step: Step, may_defer_checks: bool = True, may_reset: bool = False) -> Result:
-    """A member with an unusable certificate looks as if it had to be started, so that check precedes those here."""
+    """Plans and checks the changes to the cluster. Returns the plan with the conditions of the later tasks.
+
+    `may_defer_checks` lets the checks wait until certificates that stay on the hosts are verified. `may_reset` allows
+    planning a reset of the root password instead.
+    """
     run = step.run
     if run.operation.reconciles and run.certificate_plan["cut_off"]:
         step.changed = True
         return {**step.show(run.certificate_plan["cut_off"]), **protections.review(step), **_CUT_OFF}
     if may_reset and root_password.plan_reset(step):
         return {"resets_password": True, **protections.review(step), **_CUT_OFF}
-    plan = _query(step)
+    plan = _request_plan(step)
     run = run.updated(plan=plan)
+    # A member with an unusable certificate looks as if it had to be started, so the certificates are checked first.
     is_deferred = may_defer_checks and conditions.checks_host_certificates(run)
     if not is_deferred:
         try:
-            _check(step, run)
+            _check_plan(step, run)
         except End as end:
             # The plan is the cause, and Ansible shows no diff for a failure.
             step.changed = False
             raise End({**end.result, **step.show(plan["text"])}) from None
-    plan.update(_losses(step, run))
+    plan.update(_plan_data_losses(step, run))
     run = run.updated(plan={**plan, "changed": step.changed})
     plan.update(protections.review(step, backs_up_before_moves(run)))
     return {**plan, **conditions.conditions(run), "is_cut_off": False, "is_checked": not is_deferred}
@@ -126,7 +141,7 @@ def cluster(step: Step, may_defer_checks: bool = True, may_reset: bool = False) 
 
 @reads(QUERY_HOST)
 def first(step: Step) -> Result:
-    """Most deployments have nothing to do, so they plan before they take the lease."""
+    """Plans a deployment before it takes the lease, if possible, because most deployments have nothing to do."""
     step.when(
         conditions.can_plan_first(step.run),
         "the hosts need no preparation, and there is no limit",
@@ -137,18 +152,20 @@ def first(step: Step) -> Result:
 
 @reads(CONTROLLER)
 def update_conditions(step: Step) -> Result:
-    """After a change that leaves the moves as they are."""
+    """Returns the plan with updated conditions for the later tasks, after a change that does not affect its moves."""
     return {**step.run.plan, **conditions.conditions(step.run)}
 
 
 @reads(QUERY_HOST)
 def check(step: Step) -> Result:
+    """Runs the checks of the plan if the planning step has deferred them."""
     step.when(not step.run.plan["is_checked"], "the plan is not checked yet")
-    _check(step, step.run)
+    _check_plan(step, step.run)
     return {}
 
 
-def _check(step: Step, run: Run) -> None:
+def _check_plan(step: Step, run: Run) -> None:
+    """Refuses a plan that exceeds the playbook's purpose or --limit, or that would lock out clients."""
     step.require([*former_hosts.check_former(run), *plan_scope(run)])
     step.verify(silent_members(run))
     # Detects a lockout before any change. A cluster that does not respond is new, or is checked once it has started.
@@ -162,6 +179,7 @@ def _check(step: Step, run: Run) -> None:
 
 @reads(EACH_HOST)
 def check_host_certificates(step: Step) -> Result:
+    """Verifies, before any move, the certificates that something other than the role maintains on this host."""
     run = step.run
     is_due = run.desired["host_certificates"] and run.plan["plan"]
     step.when(is_due, "the plan has moves, and something else maintains this host's certificates")
@@ -175,20 +193,26 @@ def check_host_certificates(step: Step) -> Result:
 
 @reads(QUERY_HOST)
 def show_other_changes(step: Step) -> Result:
-    """Ends `plan` with all that a deployment would change apart from its moves."""
-    run, plan, access = step.run, step.run.maybe_plan, _access(step)
-    found = [*differences.on_hosts(run), *(("", one) for one in access["differences"])]
-    unknown = [f"authentication and users: {access['unknown']}"] if access["unknown"] else []
+    """Shows all that a deployment would change apart from its moves, at the end of the playbook `plan`."""
+    run = step.run
+    plan = run.maybe_plan
+    access = _access_changes(step)
+    changes = [*differences.on_hosts(run), *(("", difference) for difference in access["differences"])]
+    unknown = []
+    if access["unknown"]:
+        unknown.append(f"authentication and users: {access['unknown']}")
     if plan and plan["plans_clients"]:
-        found += differences.client_differences(run)
+        changes += differences.client_differences(run)
         unknown += [f"the client {label}, which cannot be reached" for label in unreachable_clients(run)]
-    lines = differences.listed(found)
+    lines = differences.listed(changes)
     step.changed = bool(lines)
     return {**step.show(differences.closing_text(run, lines, unknown)), "changes": lines}
 
 
-def _access(step: Step) -> Result:
-    run, plan = step.run, step.run.maybe_plan
+def _access_changes(step: Step) -> Result:
+    """Returns the changes to authentication and users as `differences`, and as `unknown` why some cannot be told."""
+    run = step.run
+    plan = run.maybe_plan
     if run.planned_reset:
         return {"differences": [differences.difference("~ reset the root password")], "unknown": "they need a login"}
     if plan and plan["bootstrap"]:
@@ -198,16 +222,20 @@ def _access(step: Step) -> Result:
         return {"differences": [], "unknown": "the cluster has no quorum" if is_wanted else ""}
     # The checks of the plan have run the same modules.
     may_differ = plan["changed"] or (run.client_plan and run.client_plan["changed"])
-    return drift.access(step) if may_differ else {"differences": [], "unknown": ""}
+    if may_differ:
+        return drift.access(step)
+    return {"differences": [], "unknown": ""}
 
 
 @writes(QUERY_HOST)
 def verify_version(step: Step) -> Result:
-    """Returns the state of the cluster after an upgrade or downgrade."""
-    run, plan = step.run, step.run.plan
+    """Verifies that all members run the target version, and finishes a downgrade. Returns the state of the cluster."""
+    run = step.run
+    plan = run.plan
     if plan["has_moves"]:
-        plan = t.cast(Planned, _query(step))
-        step.verify(unfinished_plan(f"\n{plan['text']}") if plan["plan"] else None)
+        plan = t.cast(Planned, _request_plan(step))
+        if plan["plan"]:
+            step.fail(unfinished_plan(f"\n{plan['text']}"))
     # Even if no member changed: an earlier run may have been interrupted here.
     if run.operation.downgrades and not run.check_mode:
         args = {"release": run.desired["version"], "wait_timeout": run.options["wait_timeout"]}

@@ -26,7 +26,7 @@ def require_recipients(step: Step, run: Run) -> None:
 
 
 def check_timer(step: Step) -> None:
-    """Requires the recipients if the run will write this host's backup timer."""
+    """Ends the run if it would write this host's backup timer without the recipients of an encrypting cluster."""
     run = step.run
     if encryption.schedules_backups(run) and run.desired["jobs"][BACKUP] in jobs.to_install(run):
         require_recipients(step, run)
@@ -49,8 +49,9 @@ def review(step: Step, stores_backup: bool = False, leaving: t.Container[str] = 
 
 
 def review_without_plan(step: Step) -> Result:
-    """Reviews `backup` and `maintain`, which also apply the schedules on another tool's cluster."""
+    """Checks the backup recipients, and shows the removed protections, for the playbooks `backup` and `maintain`."""
     run = step.run
+    # These playbooks also apply the schedules on another tool's cluster.
     for member in run.everywhere:
         if encryption.schedules_backups(member):
             require_recipients(step, member)
@@ -58,10 +59,12 @@ def review_without_plan(step: Step) -> Result:
 
 
 def due_state(run: Run) -> str:
+    """Returns the state to write to this host's encryption marker, or ABSENT if there is nothing to write."""
     return encryption.due_state(run, catalog.listing)
 
 
 def marker_calls(run: Run, state: str) -> list[Call]:
+    """Returns the call that writes `state` to the host's encryption marker, or no call for ABSENT."""
     if state == ABSENT:
         return []
     return [Call("etcd_host_files", {"directories": [{"path": STATE_DIR}], "files": [marker_file(run, state)]})]
@@ -69,12 +72,13 @@ def marker_calls(run: Run, state: str) -> list[Call]:
 
 @writes(EACH_HOST)
 def record_encryption(step: Step) -> Result:
-    """Updates the marker before a backup, which must also work without root and on a full or read-only disk."""
+    """Records on the host whether backups are encrypted, before a backup. A failure is only a warning."""
     run = step.run
     only_rehearses = run.desired["backup"]["src"] and not jobs.is_applied(run, BACKUP)
     step.when(run.maybe_observed and not only_rehearses, "this host is reachable, and the run stores a backup")
     calls = marker_calls(run, due_state(run))
     step.when(calls, "encryption begins or ends")
+    # A backup must also work without root, and on a full or read-only disk.
     result = step.call(calls[0]._replace(required=False))
     if result.get("failed"):
         step.warn(f"Cannot record on {run.host} whether backups are encrypted: {result.get('msg')}")

@@ -19,8 +19,9 @@ from .._step import Call, Step
 
 
 def require(step: Step, errors: t.Mapping[str, str]) -> None:
+    """Refuses the run, and lists the user's choices, if `errors` has the connection error of any host."""
     if errors:
-        step.refuse(reachability.host_unreachable(step.run, errors, _members(step)))
+        step.refuse(reachability.host_unreachable(step.run, errors, _query_members(step)))
 
 
 def dropped_errors(step: Step, run: Run) -> dict[str, str]:
@@ -38,13 +39,16 @@ def dropped_errors(step: Step, run: Run) -> dict[str, str]:
 
 
 def _connection_error(step: Step, host: str) -> str | None:
-    """Pings the host without `become`, whose failure can look like that of the connection."""
+    """Pings the host. Returns why Ansible cannot connect to it, or None if it can."""
     become = step.task.become
+    # A failure of `become` can look like that of the connection.
     step.task.become = False
     try:
         step.probe(Call("ansible.legacy.ping", {}, required=False, host=host))
-    except AnsibleError as error:
-        return str(error) if isinstance(error, AnsibleConnectionFailure) else None
+    except AnsibleConnectionFailure as error:
+        return str(error)
+    except AnsibleError:
+        return None
     finally:
         step.task.become = become
     return None
@@ -52,16 +56,21 @@ def _connection_error(step: Step, host: str) -> str | None:
 
 @reads(CONTROLLER)
 def require_any(step: Step, responding: list[str]) -> Result:
+    """Refuses the run if no host has responded to a ping."""
     step.require(reachability.all_unreachable(step.run, responding))
     return {}
 
 
-def _members(step: Step) -> list[MemberData]:
+def _query_members(step: Step) -> list[MemberData]:
+    """Returns the member list from the first host that can query the cluster, or an empty list if none can."""
     hosts = reachability.member_hosts(step.run)
-    urls = unique(url for one in hosts for url in (*one.options["endpoints"], *one.options["client_urls"]))
-    for one in hosts:
-        args = {**connection(one, one.host), "endpoints": urls, "expires_within_days": 0}
-        found = step.call(Call("etcd_cluster_info", args, required=False, host=one.host))
-        if found.get("members"):
-            return list(found["members"])
+    urls: list[str] = []
+    for host_run in hosts:
+        urls += [*host_run.options["endpoints"], *host_run.options["client_urls"]]
+    urls = unique(urls)
+    for host_run in hosts:
+        args = {**connection(host_run, host_run.host), "endpoints": urls, "expires_within_days": 0}
+        status = step.call(Call("etcd_cluster_info", args, required=False, host=host_run.host))
+        if status.get("members"):
+            return list(status["members"])
     return []

@@ -15,34 +15,42 @@ from . import lease
 from .members import gate, service
 
 
-def _stoppable(step: Step) -> Call:
+def _await_stoppable_call(step: Step) -> Call:
     return gate(step, "stoppable", step.run.member_name, accept=step.run.options["accept"])
 
 
 @writes(MOVE_HOST)
 def before_hook(step: Step) -> Result:
-    """The hook may stop etcd, for example by updating a package."""
+    """Waits until the cluster can spare the member, if the user's own tasks precede the reboot.
+
+    Those tasks may stop etcd, for example by updating a package.
+    """
     step.when(step.run.options["before_reboot_tasks"], "etcd_cluster_before_reboot_tasks is set")
-    return step.call(_stoppable(step))
+    return step.call(_await_stoppable_call(step))
 
 
 @writes(MOVE_HOST)
 def before(step: Step) -> Result:
-    dependents = [service(step.run, "dependents_recorded")] if has_dependents(step.run) else []
-    return step.calls(_stoppable(step), *dependents)[0]
+    """Waits until the cluster can spare the member, and records the dependent units to start after the reboot."""
+    calls = [_await_stoppable_call(step)]
+    if has_dependents(step.run):
+        calls.append(service(step.run, "dependents_recorded"))
+    return step.calls(*calls)[0]
 
 
 @writes(MOVE_HOST)
 def after(step: Step) -> Result:
+    """Waits until the member, its dependent units and any other etcd on the host run again after the reboot."""
     run = step.run
     # The reboot has cleared the lease.
     lease.renew(step, force=True)
-    is_disabled = run.desired["unit"] and not run.observed["service"]["enabled"]
-    step.calls(
-        *([service(run, "started")] if is_disabled else []),
-        gate(step, "running", run.member_name, stall_timeout=run.options["stall_timeout"]),
-        *([service(run, "dependents_started")] if has_dependents(run) else []),
-    )
+    calls = []
+    if run.desired["unit"] and not run.observed["service"]["enabled"]:
+        calls.append(service(run, "started"))
+    calls.append(gate(step, "running", run.member_name, stall_timeout=run.options["stall_timeout"]))
+    if has_dependents(run):
+        calls.append(service(run, "dependents_started"))
+    step.calls(*calls)
     for unit in running_units(run):
         # This joins the start at boot, and waits until the unit is ready.
         command = ("timeout", str(max(run.options["wait_timeout"], 1)), "systemctl", "start", unit)

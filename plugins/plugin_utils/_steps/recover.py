@@ -29,18 +29,25 @@ from .restore import require_space
 
 
 def read_call(run: Run) -> Call:
-    """A member with one damaged page cannot return."""
+    """Returns the call that reads the member's data directory, including all keys."""
+    # All keys are read, because a member with one damaged page cannot return.
     return Call("etcd_data_dir_info", {**data_paths(run), "count_keys": True})
 
 
 @reads(EACH_HOST)
 def read_data_dir(step: Step) -> Result:
+    """Returns the state of this host's data directory, from which the survivor is chosen."""
     return step.call(read_call(step.run))
 
 
 @reads(QUERY_HOST)
 def plan_recovery(step: Step, after_stop: bool = False) -> Result:
-    run, options = step.run, step.run.options
+    """Plans the recovery from a lost quorum, and chooses the survivor whose data is restored.
+
+    With `after_stop`, plans again once the members are stopped, and refuses if the quorum has returned.
+    """
+    run = step.run
+    options = run.options
     args = {
         "hosts": recovery_hosts(run),
         "unreachable": run.lost_hosts,
@@ -49,31 +56,33 @@ def plan_recovery(step: Step, after_stop: bool = False) -> Result:
         "accept": options["accept"],
     }
     result = step.call(step.etcd("etcd_recovery_plan", **args))
-    if after_stop and result["action"] != "recover":
+    recovers = result["action"] == "recover"
+    if after_stop and not recovers:
         message = "lost members have returned, and the cluster has quorum again. No data was replaced"
         step.refuse(Refusal(QUORUM_ALIVE, message, "Run the playbook again to start the members that it stopped."))
     # A real run names the data in the plan of the new cluster, but must get any consent before its trial.
-    if result["action"] == "recover" and not after_stop:
+    if recovers and not after_stop:
         planned = discard.assess(step, list(run.reachable), responds=False)
         text = disposal.plan_text(planned) if run.check_mode else ""
         step.extend_plan(text)
         result["text"] += text
-    remaining = "" if result["action"] == "recover" else restoration.remaining_work_text(run)
+    remaining_work = "" if recovers else restoration.remaining_work_text(run)
     if not result["changed"]:
         text = "The cluster has quorum and a healthy member on every reachable host."
-        result.update(step.show(f"{text} {remaining or 'There is nothing to recover.'}"))
-    elif remaining:
-        step.extend_plan(f"\n{remaining}\n")
-        result["text"] += f"\n{remaining}\n"
-    if not after_stop and (result["action"] == "recover" or remaining):
-        result.update(protections.review(step, stores_backup=result["action"] == "recover"))
+        result.update(step.show(f"{text} {remaining_work or 'There is nothing to recover.'}"))
+    elif remaining_work:
+        step.extend_plan(f"\n{remaining_work}\n")
+        result["text"] += f"\n{remaining_work}\n"
+    if not after_stop and (recovers or remaining_work):
+        result.update(protections.review(step, stores_backup=recovers))
     return result
 
 
 @reads(QUERY_HOST)
 def resume_recovery(step: Step) -> Result:
     """Returns a plan without moves, with which the run sets up the files, the history, the clients and the timers."""
-    run, no_work = step.run, {"needs_staging": False, "needs_completion": False}
+    run = step.run
+    no_work = {"needs_staging": False, "needs_completion": False}
     step.when(restoration.is_resumed(run), "the data is already recovered", keep=no_work)
     query = step.etcd("etcd_cluster_info", expires_within_days=0)
     status = step.probe(query._replace(required=run.recovery["action"] != START))
@@ -83,6 +92,7 @@ def resume_recovery(step: Step) -> Result:
 
 @writes(EACH_HOST)
 def end_recovery(step: Step) -> Result:
+    """Deletes the file that marks the recovery as unfinished on this host."""
     step.when(step.run.maybe_plan and not step.run.check_mode, "the run has finished a recovery")
     step.remove(recovery_marker(step.run))
     return {}
@@ -90,21 +100,28 @@ def end_recovery(step: Step) -> Result:
 
 @writes(SURVIVOR)
 def save_survivor(step: Step, is_trial: bool = False) -> Result:
-    run, survivor = step.run, step.run.of(step.host)
+    """Saves the survivor's data as a snapshot on the controller, and returns the snapshot's description.
+
+    A trial snapshot is rehearsed before any member is stopped. The final snapshot replaces it.
+    """
+    run = step.run
+    survivor = run.of(step.host)
     if not run.options["backup_dir"]:
         next_step = f"Set it to a directory on the controller in which to save the data of {survivor.member_name}."
         step.refuse(Refusal(INVALID_VARIABLE, "etcd_cluster_backup_dir is empty", next_step))
-    # First, so that the final snapshot needs no more disk space than the trial.
+    # Delete the trial snapshot first, so that the final snapshot needs no more disk space than the trial.
     if step.may_write and not is_trial:
         snapshot_records.remove_snapshot(run.snapshot["snapshot"]["path"])
     _plaintext.remove()
-    binary, encrypts = survivor.desired["binary"], step.may_write and run.options["backup_recipients"]
+    binary = survivor.desired["binary"]
+    encrypts = step.may_write and run.options["backup_recipients"]
     # The run keeps the plaintext until it ends, so a recovery needs no private key.
     directory = _plaintext.new_directory() if encrypts else run.options["backup_dir"]
     args = {"dest": directory, "database_only": run.recovery["database_only"], **data_paths(survivor)}
     # The run needs the plain file, and its plan has verified the recipients.
     args["recipients"] = []
-    result = step.call(step.etcd("etcd_backup", **args, program=binary, rehearse_with=binary if is_trial else None))
+    rehearsal_binary = binary if is_trial else None
+    result = step.call(step.etcd("etcd_backup", **args, program=binary, rehearse_with=rehearsal_binary))
     file = result["snapshot"]["path"]
     if encrypts:
         result["snapshot"]["path"] = _store_encrypted(run, file)
@@ -117,6 +134,7 @@ def save_survivor(step: Step, is_trial: bool = False) -> Result:
 
 
 def _store_encrypted(run: Run, file: str) -> str:
+    """Stores an encrypted copy of a snapshot in the backup directory, and returns the copy's path."""
     try:
         return store_encrypted(read_snapshot(file), run.options["backup_dir"], run.options["backup_recipients"]).path
     except OSError as error:
@@ -125,7 +143,10 @@ def _store_encrypted(run: Run, file: str) -> str:
 
 @reads(EACH_HOST)
 def require_recovery_space(step: Step) -> Result:
-    """`stage` checks the space only after the members are stopped."""
+    """Refuses the recovery while members still run if this host lacks the disk space for the restore.
+
+    `restore.stage` checks the space only after the members are stopped.
+    """
     step.when(any(host["running"] for host in step.run.hosts), "a member is still running")
     require_space(step, host_prerequisites.restore_bytes(step.run))
     return {}
@@ -133,5 +154,5 @@ def require_recovery_space(step: Step) -> Result:
 
 @writes(EACH_HOST)
 def stop_and_read(step: Step) -> Result:
-    """The members may have received more entries before they stopped."""
+    """Stops the member and reads its data directory again, since it may have received more entries meanwhile."""
     return step.calls(*members.stop_calls(step.run), read_call(step.run))[-1]

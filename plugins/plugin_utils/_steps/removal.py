@@ -17,17 +17,23 @@ from . import change, discard, members, protections
 
 
 def is_leaving(run: Run) -> bool:
+    """Returns whether the host is reachable and has the member to remove."""
     return run.maybe_observed is not None and run.member_name == run.options["member"]
 
 
 @reads(QUERY_HOST)
 def check(step: Step) -> Result:
-    """A member that is down is removed at once, so that nothing delays the repair."""
-    run, name = step.run, step.run.options["member"]
-    for one in (one for one in run.everywhere if is_leaving(one) and one.observed["service"]["dependents"]):
-        units = ", ".join(one.observed["service"]["dependents"])
-        step.show(f"These units on {one.host} depend on etcd, and stay stopped once the member is removed: {units}")
+    """Shows the side effects of the removal, and checks that a healthy member can be removed."""
+    run = step.run
+    name = run.options["member"]
+    for member in filter(is_leaving, run.everywhere):
+        units = ", ".join(member.observed["service"]["dependents"])
+        if units:
+            step.show(
+                f"These units on {member.host} depend on etcd, and stay stopped once the member is removed: {units}"
+            )
     reviewed = protections.review(step, leaving=[leaving_host(run)])
+    # A member that is down is removed at once, so that nothing delays the repair.
     is_drained = leaving_member(run)["is_healthy"] and not run.check_mode
     step.when(is_drained, "the member serves requests, and this is not check mode", keep=reviewed)
     result = step.call(members.waiting_call(step, "etcd_member", name=name, state="absent"))
@@ -37,6 +43,7 @@ def check(step: Step) -> Result:
 
 @reads(QUERY_HOST)
 def plan_wipe(step: Step) -> Result:
+    """Decides and shows what happens to the removed member's data, if a wipe is requested."""
     hosts = disposal.affected_hosts(step.run)
     step.when(hosts, "the member's data is to be wiped")
     planned = discard.assess(step, hosts, responds=True)
@@ -45,6 +52,7 @@ def plan_wipe(step: Step) -> Result:
 
 @writes(EACH_HOST)
 def stop_first(step: Step) -> Result:
+    """Stops the member before its removal, if that costs no more fault tolerance than the removal."""
     run = step.run
     step.when(is_leaving(run) and not run.check_mode, "this host's member is being removed")
     step.when(leaving_member(run)["stops_first"], "the stop costs no more fault tolerance than the removal")
@@ -53,6 +61,7 @@ def stop_first(step: Step) -> Result:
 
 @writes(QUERY_HOST)
 def remove(step: Step) -> Result:
+    """Removes the requested member. Refuses to continue if its host turns out to belong to a remaining member."""
     member = leaving_member(step.run)
     identity = {"name": member["name"] or None, "member_id": member["id"] or None}
     result = step.call(members.waiting_call(step, "etcd_member", state="absent", **identity))
@@ -62,6 +71,7 @@ def remove(step: Step) -> Result:
 
 @writes(EACH_HOST)
 def decommission(step: Step) -> Result:
+    """Stops and disables the removed member's service, and wipes its data if requested."""
     run = step.run
     step.when(is_leaving(run), "this host's member was removed")
     if run.options["wipe_stale_data"] and not run.check_mode:
@@ -72,6 +82,7 @@ def decommission(step: Step) -> Result:
 
 @writes(EACH_HOST)
 def update_script(step: Step) -> Result:
+    """Updates the endpoints in the etcdctl script of each remaining host."""
     run = step.run
     files = change.script_files(run) if run.maybe_observed and not is_leaving(run) else []
     step.when(files, "this host's etcdctl script has outdated endpoints")

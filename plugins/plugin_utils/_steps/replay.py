@@ -20,6 +20,7 @@ from .change import data_paths
 
 @reads(EACH_HOST)
 def read_logs(step: Step) -> Result:
+    """Returns descriptions of this host's WALs, and for a point-in-time restore its records of earlier restores."""
     run = step.run
     step.when(run.maybe_observed, "the host is reachable")
     replays = bool(run.options["restore_until"])
@@ -37,12 +38,45 @@ def read_logs(step: Step) -> Result:
 
 @reads(QUERY_HOST)
 def apply(step: Step) -> Result:
-    """Returns the snapshot to restore. Without a target, it only adds to the plan what a replay could keep."""
-    run, backup = step.run, dict(step.run.snapshot)
+    """Replays the writes after the backup up to etcd_cluster_restore_until, and returns the snapshot to restore.
+
+    Without that target, returns the backup, with notes for the plan on what a replay could keep.
+    """
+    run = step.run
+    backup = dict(run.snapshot)
+    earlier_result = _result_of_earlier_restore(step)
+    if earlier_result:
+        return earlier_result
+    earlier_bundle = run.source.get("bundle")
+    bundle = earlier_bundle or increments.collected(step)
+    choice = replay.choose(run, bundle)
+    if isinstance(choice, Refusal):
+        step.when(run.options["restore_until"], "a WAL continues the backup", keep=backup)
+        step.refuse(choice)
+    if run.options["restore_until"] and not run.check_mode:
+        if bundle and not earlier_bundle and not replay.has_binary(run, choice):
+            # The tasks install etcd, and run this step again.
+            return {**backup, "bundle": bundle}
+        return _replay_wal(step, choice, "")
+    searched = wal.search(step, choice)
+    if isinstance(searched, wal.Unusable):
+        if run.options["restore_until"]:
+            raise End(searched.result)
+        return {**backup, "notes": replay.unavailable_text(searched.cause)}
+    used_wal, later_writes = searched
+    listing = deletions.deletions_text(run, later_writes)
+    if run.options["restore_until"] and replay.has_binary(run, choice):
+        return _replay_wal(step, choice, listing)
+    return {**backup, "notes": replay.plan_text(run, choice, used_wal, is_applied=False) + listing}
+
+
+def _result_of_earlier_restore(step: Step) -> Result | None:
+    """Returns the replayed snapshot with which an earlier run has begun or finished this restore, if any."""
+    run = step.run
     for sha256 in earlier_restores.result_checksums(run):
         # This identifies the cluster, which is all that the plan of a finished restore needs.
         without_file = {
-            **backup,
+            **run.snapshot,
             "snapshot": {**run.snapshot["snapshot"], "sha256": sha256},
             "file": "",
             "on_host": None,
@@ -51,57 +85,40 @@ def apply(step: Step) -> Result:
         if earlier_restores.is_finished(run, cluster_id):
             return without_file
         if earlier_restores.is_begun(run, cluster_id):
-            return _resume(step, sha256, cluster_id)
-    waiting = run.source.get("bundle")
-    bundle = waiting or increments.collected(step)
-    choice = replay.choose(run, bundle)
-    if isinstance(choice, Refusal):
-        step.when(run.options["restore_until"], "a WAL continues the backup", keep=backup)
-        step.refuse(choice)
-    if run.options["restore_until"] and not run.check_mode:
-        if bundle and not waiting and not replay.has_binary(run, choice):
-            # The tasks install etcd, and run this step again.
-            return {**backup, "bundle": bundle}
-        return _replayed(step, choice, "")
-    searched = wal.search(step, choice)
-    if isinstance(searched, wal.Unusable):
-        if run.options["restore_until"]:
-            raise End(searched.result)
-        return {**backup, "notes": replay.unavailable_text(searched.cause)}
-    used, found = searched
-    listing = deletions.deletions_text(run, found)
-    if run.options["restore_until"] and replay.has_binary(run, choice):
-        return _replayed(step, choice, listing)
-    return {**backup, "notes": replay.plan_text(run, choice, used, is_applied=False) + listing}
+            return _find_replayed_snapshot(step, sha256, cluster_id)
+    return None
 
 
-def _resume(step: Step, sha256: str, cluster_id: str) -> Result:
-    """Finds the result with which an interrupted restore has begun."""
+def _find_replayed_snapshot(step: Step, sha256: str, cluster_id: str) -> Result:
+    """Returns the replayed snapshot with which an interrupted restore has begun. Refuses if no host has it anymore."""
     for host, path in earlier_restores.copies(step.run, sha256):
         file: HostFile = {"host": host, "path": path, "is_temporary": False}
-        found = restore_source.described_on_host(step, file, step.run.snapshot["snapshot"]["path"], required=False)
-        if found and found["snapshot"]["sha256"] == sha256:
-            return _result(step.run, found, "")
+        description = restore_source.described_on_host(
+            step, file, step.run.snapshot["snapshot"]["path"], required=False
+        )
+        if description and description["snapshot"]["sha256"] == sha256:
+            return _replay_result(step.run, description, "")
     return step.refuse(earlier_restores.result_lost(cluster_id))
 
 
-def _replayed(step: Step, choice: Choice, listing: str) -> Result:
+def _replay_wal(step: Step, choice: Choice, listing: str) -> Result:
+    """Replays a WAL on a copy of the backup, and describes the new snapshot. `listing` is appended to its notes."""
     run = step.run
-    used, file = wal.replay(step, choice)
-    found = restore_source.described_on_host(step, file, run.snapshot["snapshot"]["path"])
-    step.require(earlier_restores.check_unrecorded(run, used, found["snapshot"]["revision"], BUMP))
-    return _result(run, found, replay.plan_text(run, choice, used, is_applied=True) + listing)
+    used_wal, file = wal.replay(step, choice)
+    description = restore_source.described_on_host(step, file, run.snapshot["snapshot"]["path"])
+    step.require(earlier_restores.check_unrecorded(run, used_wal, description["snapshot"]["revision"], BUMP))
+    return _replay_result(run, description, replay.plan_text(run, choice, used_wal, is_applied=True) + listing)
 
 
-def _result(run: Run, found: Result, notes: str) -> Result:
-    """The result has the time and the cluster ID of the backup."""
+def _replay_result(run: Run, replayed: Result, notes: str) -> Result:
+    """Returns the step's result for a replayed snapshot, which keeps the time and the cluster ID of the backup."""
     backup = run.snapshot["snapshot"]
     taken_at = backup["taken_at"] or run.snapshot_contents["modified"]
-    origin = {"host": found["on_host"]["host"], "origin": replay.origin(run), "last_index": found["raft_index"]}
+    origin = {"host": replayed["on_host"]["host"], "origin": replay.origin(run), "last_index": replayed["raft_index"]}
     return {
-        **found,
-        "snapshot": {**found["snapshot"], "cluster_id": backup["cluster_id"], "taken_at": taken_at},
-        "time": f"entry {found['raft_index']}",
+        **replayed,
+        "snapshot": {**replayed["snapshot"], "cluster_id": backup["cluster_id"], "taken_at": taken_at},
+        "time": f"entry {replayed['raft_index']}",
         "notes": notes,
         "host": run.source["host"],
         "is_encrypted": run.source["is_encrypted"],
@@ -110,11 +127,14 @@ def _result(run: Run, found: Result, notes: str) -> Result:
 
 
 def save_calls(run: Run) -> list[Call]:
-    """For the host that has made the result, once it has the copy that it will restore."""
-    made = run.operation.restores_file and run.source["replay"]
-    if not (made and made["host"] == run.host):
+    """Returns the call that stores a replayed snapshot among this host's backups, if this host has made it.
+
+    The host must already have the copy that it will restore.
+    """
+    replayed = run.operation.restores_file and run.source["replay"]
+    if not (replayed and replayed["host"] == run.host):
         return []
     names = ("size", "sha256", "revision", "cluster_id", "taken_at", "members")
     record = {name: dict(run.snapshot["snapshot"])[name] for name in names}
     args = {"path": run.desired["snapshot_copy"], "directory": run.options["backup_host_dir"]}
-    return [Call("member_backups", {"state": "stored", **args, "record": {**record, "replay": made["origin"]}})]
+    return [Call("member_backups", {"state": "stored", **args, "record": {**record, "replay": replayed["origin"]}})]

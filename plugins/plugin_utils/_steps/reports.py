@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The steps that query the cluster and report on it, and those of `maintain`."""
+"""The steps that query the cluster and report on it, write the monitoring files, and cancel a downgrade."""
 
 from __future__ import annotations
 
@@ -29,25 +29,26 @@ from .._step import Call, Step, tolerated
 from . import change, identity
 
 
-def _info(step: Step, **args: object) -> Call:
+def _cluster_info_call(step: Step, **args: object) -> Call:
     return step.etcd("etcd_cluster_info", expires_within_days=0, **args)._replace(required=False)
 
 
 @reads(QUERY_HOST)
 def query(step: Step) -> Result:
-    """A later task reports any error."""
-    return tolerated(step.call(_info(step)))
+    """Returns the cluster's status. Does not fail, because a later task reports any error."""
+    return tolerated(step.call(_cluster_info_call(step)))
 
 
 @reads(QUERY_HOST)
 def compare(step: Step) -> Result:
     """Compares the members with the group, and their data with each other."""
     step.when(not clusters_text(step.run), "the group has one cluster")
-    return _compared(step)
+    return _query_with_hashes_if_safe(step)
 
 
 @reads(EACH_HOST)
 def try_handshakes(step: Step) -> Result:
+    """Tries the TLS connections from this host to the healthy members. Returns any error instead of failing."""
     run = step.run
     handshakes = certificates.handshakes(run) if run.options["tls"] else []
     step.when(handshakes, "this host has a healthy member that uses TLS")
@@ -56,7 +57,10 @@ def try_handshakes(step: Step) -> Result:
 
 @writes(CONTROLLER)
 def write_monitoring_files(step: Step) -> Result:
-    run, directory, name = step.run, step.run.options["monitoring_dir"], step.run.options["name"]
+    """Writes the Prometheus targets, the alert rules and the dashboard to a directory on the controller."""
+    run = step.run
+    directory = run.options["monitoring_dir"]
+    name = run.options["name"]
     step.require(cluster_checks.monitoring_targets(run, is_in_lockstep(step.task)))
     pending = [host for host in run.group if not run.latest_options(host)]
     if pending:
@@ -78,19 +82,21 @@ def write_monitoring_files(step: Step) -> Result:
 
 @writes(QUERY_HOST)
 def cancel_downgrade(step: Step) -> Result:
+    """Cancels the cluster's downgrade, and waits for all members."""
     result = step.call(step.etcd("etcd_downgrade", state="cancelled", wait_timeout=step.run.options["wait_timeout"]))
     step.show(result["text"])
     return result
 
 
 def summarize(step: Step) -> Result:
+    """Shows and returns the summary of the run. Unless the run is read-only, also adds it to Ansible's statistics."""
     run = step.run
     if run.desired["read_only"]:
         data = summary(run, None, os.path.exists)
         return {"summary": data, **step.show(summary_text(data)), **changes.reported(run)}
     state = known_state(run)
     if not (state and state.get("quorum")) and not run.operation.removes_cluster:
-        status = step.call(_info(step))
+        status = step.call(_cluster_info_call(step))
         state = t.cast(Membership, status)
         if run.operation.maintains:
             identity.warn_of_concerns(step, status)
@@ -99,20 +105,21 @@ def summarize(step: Step) -> Result:
     return {"summary": data, **step.show(summary_text(data)), **changes.reported(run), "ansible_stats": stats}
 
 
-def _compared(step: Step) -> Result:
-    """The result of etcd_cluster_info, with hashes only if that is safe. A later task reports any error."""
-    found, wanted = _query_members(step, with_hashes=False), step.run.options["check_hashes"]
-    if wanted is False or "concerns" not in found or found["quorum"]["voters"] < 2:
-        return found
+def _query_with_hashes_if_safe(step: Step) -> Result:
+    """Returns the result of etcd_cluster_info, with hashes only if that is safe. A later task reports any error."""
+    status = _query_members(step, with_hashes=False)
+    check_hashes = step.run.options["check_hashes"]
+    if check_hashes is False or "concerns" not in status or status["quorum"]["voters"] < 2:
+        return status
     # Before 3.4, etcd does not report the size in use.
-    size = max(member["db_size_in_use"] or member["db_size"] or 0 for member in found["members"])
-    reason = reason_not_to_hash(t.cast(StatusData, found), size, is_required=bool(wanted))
+    size = max(member["db_size_in_use"] or member["db_size"] or 0 for member in status["members"])
+    reason = reason_not_to_hash(t.cast(StatusData, status), size, is_required=bool(check_hashes))
     if reason is None:
         return _query_members(step, with_hashes=True)
     return {
-        **found,
-        "concerns": [*found["concerns"], {"code": reason.code, "message": reason.text(PLAYBOOK)}],
-        "findings": [*found["findings"], reason.data(PLAYBOOK)],
+        **status,
+        "concerns": [*status["concerns"], {"code": reason.code, "message": reason.text(PLAYBOOK)}],
+        "findings": [*status["findings"], reason.data(PLAYBOOK)],
     }
 
 

@@ -31,19 +31,20 @@ from .snapshot_files import copy_call, limits
 
 @writes(EACH_HOST)
 def copy_binary(step: Step) -> Result:
-    """A rehearsal needs the binary of a static pod."""
-    run, desired = step.run, step.run.desired
-    is_needed = (
-        desired["backup"]["rehearse_with"] and run.maybe_observed
-        if not run.operation.restores
-        else not desired["read_only"]
-    )
+    """Copies the etcd binary out of a static pod's image, if a rehearsal will need it."""
+    run = step.run
+    desired = run.desired
+    if run.operation.restores:
+        is_needed = not desired["read_only"]
+    else:
+        is_needed = bool(desired["backup"]["rehearse_with"] and run.maybe_observed)
     step.when(desired["image"] and is_needed, "etcd runs in a container, and a rehearsal follows")
     args = {"image": desired["image"], "data_dir": run.options["data_dir"], "dest": desired["binary"]}
     return step.call(Call("member_image_binary", args))
 
 
 def _stage_call(run: Run) -> Call:
+    """Returns the call that restores the host's copy of the snapshot beside the live data, with a rehearsal."""
     args = {
         "state": "staged",
         "snapshot": run.desired["snapshot_copy"],
@@ -64,19 +65,23 @@ def _stage_call(run: Run) -> Call:
 
 
 def _activation_call(run: Run, staged: Restored) -> Call:
-    """The unit deletes the marker when the member is ready. Until then, a restore may finish an interrupted one."""
+    """Returns the call that replaces the member's data with the staged data, and marks the member as unfinished."""
     identity = {"member_id": f"0x{staged['member']['id']}", "cluster_id": f"0x{staged['cluster_id']}"}
+    # The unit deletes the marker when the member is ready. Until then, a restore may finish an interrupted one.
     return members.service(run, "restored", **identity, **data_paths(run), marker=run.desired["unfinished_marker"])
 
 
 def require_space(step: Step, needed: int) -> None:
+    """Refuses the run unless the disk of the data directory has `needed` bytes free."""
     directory = step.run.options["data_dir"]
     step.require(host_prerequisites.disk_space(step.run, directory, needed, step.free_bytes(directory)))
 
 
 @writes(EACH_HOST)
 def stage(step: Step) -> Result:
-    run, path = step.run, step.run.desired["snapshot_copy"]
+    """Copies the snapshot to the host, restores it beside the live data, and checks that it can be activated."""
+    run = step.run
+    path = run.desired["snapshot_copy"]
     copy = step.call(Call("ansible.legacy.stat", {"path": path, "get_checksum": False}))["stat"]
     require_space(step, host_prerequisites.restore_bytes(run, copy.get("size")))
     with step.secret():
@@ -89,8 +94,12 @@ def stage(step: Step) -> Result:
 
 @writes(EACH_HOST)
 def record_revision(step: Step) -> Result:
-    """Precedes the stop. If the restore is abandoned, the next one only starts at a higher revision."""
-    run, text = step.run, f"{step.run.staged_data['revision']}\n"
+    """Records the restore and its revision on the host, and the revision on the controller, before members stop.
+
+    If the restore is abandoned, the only effect is that the next one starts at a higher revision.
+    """
+    run = step.run
+    text = f"{run.staged_data['revision']}\n"
     records_dir = earlier_restores.records_dir(run)
     files = [
         {"path": revision.host_file(run), "content": text},
@@ -111,7 +120,10 @@ def record_revision(step: Step) -> Result:
 
 @writes(CLIENT)
 def request_reload(step: Step) -> Result:
-    """A client has cached the replaced data. The request stays on its host, so it survives a kill of this run."""
+    """Marks one client for a reload, because it has cached the data that is replaced.
+
+    The request stays on the client's host, so it survives a kill of this run.
+    """
     client = step.run.client
     args = {"dest": client["dest"], "reload_command": client["reload_command"], "manifest": client["manifest"] or None}
     return step.call(Call("client_files", {**args, "request_reload": True}))
@@ -119,59 +131,69 @@ def request_reload(step: Step) -> Result:
 
 @reads(QUERY_HOST)
 def verify_access(step: Step) -> Result:
-    """Returns how the authentication differs from the inventory."""
+    """Verifies the access to the restored cluster. Returns how its authentication differs from the inventory."""
     run = step.run
     step.when(run.maybe_plan and not run.check_mode, "the data is restored")
     step.verify(restoration.access_failure(run))
     is_enabled = run.plan["restore"] and run.activated["authentication"]
-    return drift.access(step) if run.root_password and not is_enabled else {}
+    if run.root_password and not is_enabled:
+        return drift.access(step)
+    return {}
 
 
-def _api_servers(step: Step, state: str) -> None:
-    """An API server would keep serving the replaced data from its cache."""
+def _set_api_servers(step: Step, state: str) -> None:
+    """Stops or starts the Kubernetes API servers that discovery has found beside another tool's member."""
     options = step.run.options
-    manifests = options["instance"]["api_servers"] if step.run.desired["is_foreign"] else []
     args = {"state": state, "wait_timeout": options["wait_timeout"]}
-    step.calls(*(Call("member_service", {**args, "manifest": one}) for one in manifests))
+    for manifest in options["instance"]["api_servers"]:
+        step.call(Call("member_service", {**args, "manifest": manifest}))
 
 
 @writes(EACH_HOST)
 def stop_api_servers(step: Step) -> Result:
+    """Stops this host's Kubernetes API servers, which would keep serving the replaced data from their caches."""
     step.when(step.run.desired["is_foreign"], "another tool manages the cluster")
-    _api_servers(step, "stopped")
+    _set_api_servers(step, "stopped")
     return {}
 
 
 @writes(EACH_HOST)
 def stop(step: Step) -> Result:
-    """Without quorum, a graceful stop waits 7 s for requests that cannot finish. The WAL has all acknowledged ones."""
+    """Kills the member, unless it already has the restored data."""
     step.when(not step.run.staged_data["was_in_place"], "the member still has its old data")
+    # Without quorum, a graceful stop waits 7 s for requests that cannot finish. The WAL has all acknowledged ones.
     step.calls(*members.stop_calls(step.run, kill=True))
     return {}
 
 
 @writes(EACH_HOST)
 def activate(step: Step) -> Result:
+    """Puts the restored data in place. In the result, `kept` says where the old data is."""
     staged = step.run.staged_data
     return {**staged, "kept": step.call(_activation_call(step.run, staged))["kept"]}
 
 
 @writes(EACH_HOST)
 def verify(step: Step) -> Result:
+    """Fails unless the data directory has the cluster ID, the members and the revision of the restore."""
     run = step.run
     # The unit deletes the copy when it starts etcd, but an interrupted run may have started this member already.
     if run.staged_data["was_in_place"]:
         step.remove(run.desired["snapshot_copy"])
-    found = step.call(Call("etcd_data_dir_info", data_paths(run)))["directory"]
-    step.verify(host_prerequisites.restored_data(run, found, run.activated))
+    directory = step.call(Call("etcd_data_dir_info", data_paths(run)))["directory"]
+    step.verify(host_prerequisites.restored_data(run, directory, run.activated))
     return {}
 
 
 @writes(EACH_HOST)
 def finish_foreign(step: Step) -> Result:
-    """Also finishes an interrupted run that has left nothing to plan. The role's own unit removes these files."""
+    """Starts the API servers of another tool's cluster again, and deletes the restore's temporary files.
+
+    Also finishes an interrupted run that has left nothing to plan.
+    """
     desired = step.run.desired
     step.when(desired["is_foreign"] and not desired["read_only"], "another tool manages the cluster")
-    _api_servers(step, "started")
+    _set_api_servers(step, "started")
+    # On the role's own members, the unit removes these files.
     step.remove(desired["snapshot_copy"], desired["unfinished_file"])
     return {}

@@ -22,44 +22,49 @@ from . import increments, protections, snapshot_files, wal
 
 @reads(QUERY_HOST)
 def list_deletions(step: Step) -> Result:
+    """Shows and returns the deletions that the WAL records after the backup."""
     run = step.run
-    found = _search(step, replay.choose(run, increments.collected(step)))
-    if isinstance(found, wal.Unusable):
+    later_writes = _search_later_writes(step, replay.choose(run, increments.collected(step)))
+    if isinstance(later_writes, wal.Unusable):
         step.show(key_restore.WITHOUT_LIST)
-        raise End(found.result)
+        raise End(later_writes.result)
     if run.options["restore_until"]:
         step.warn("etcd_cluster_restore_until restores nothing without etcd_cluster_restore_keys.")
-    step.show(deletions.deletions_text(run, found))
-    return {"deletions": found["deletions"], "hidden": found["hidden"]}
+    step.show(deletions.deletions_text(run, later_writes))
+    return {"deletions": later_writes["deletions"], "hidden": later_writes["hidden"]}
 
 
 @reads(QUERY_HOST)
 def plan(step: Step) -> Result:
+    """Compares the selected keys of the backup with the cluster, and shows which would be written.
+
+    With etcd_cluster_restore_until, the keys come from a replay up to that point.
+    """
     run = step.run
     bundle = increments.collected(step)
     choice = replay.choose(run, bundle)
     source = run.snapshot_contents["on_host"]
     last_index = None
-    found = None
+    later_writes = None
     # A replay compares the histories itself.
     if run.check_mode or not run.options["restore_until"]:
-        found = _search(step, choice)
-        _show_later_writes(step, found)
+        later_writes = _search_later_writes(step, choice)
+        _show_later_writes(step, later_writes)
     if run.options["restore_until"]:
         if isinstance(choice, Refusal):
             step.refuse(choice)
         if bundle:
             step.show(replay.archive_text(run, choice))
-        source = wal.replay(step, choice)[1]
+        _used_wal, source = wal.replay(step, choice)
         last_index = choice.last_index
-    has_other_history = isinstance(found, wal.Unusable) and found.has_other_history
+    has_other_history = isinstance(later_writes, wal.Unusable) and later_writes.has_other_history
     if bundle and not has_other_history:
         has_other_history = wal.has_other_history(step)
-    planned, owned = _compare(step, source, has_other_history)
-    if found is None and any(map(collector.needs_collectors, owned)):
-        found = _search(step, choice)
+    planned, owned = _plan_writes(step, source, has_other_history)
+    if later_writes is None and any(map(collector.needs_collectors, owned)):
+        later_writes = _search_later_writes(step, choice)
     text = key_restore.plan_text(run, last_index, planned["outcomes"])
-    _require_new_collector(step, owned, found, text)
+    _check_garbage_collector(step, owned, later_writes, text)
     if has_writes(planned["outcomes"]):
         step.add_plan(text)
     else:
@@ -68,23 +73,30 @@ def plan(step: Step) -> Result:
     return {**planned, **protections.review(step, takes_backup), "takes_backup": takes_backup, "text": text}
 
 
-def _search(step: Step, choice: Choice | Refusal) -> SearchData | wal.Unusable:
-    searched = wal.unusable(choice) if isinstance(choice, Refusal) else wal.search(step, choice)
-    return searched if isinstance(searched, wal.Unusable) else searched[1]
+def _search_later_writes(step: Step, choice: Choice | Refusal) -> SearchData | wal.Unusable:
+    """Returns the writes and deletions that a WAL records after the backup, or why no WAL is usable."""
+    if isinstance(choice, Refusal):
+        return wal.unusable(choice)
+    searched = wal.search(step, choice)
+    if isinstance(searched, wal.Unusable):
+        return searched
+    _used_wal, later_writes = searched
+    return later_writes
 
 
-def _show_later_writes(step: Step, found: SearchData | wal.Unusable) -> None:
-    """Shows them before the plan, because they help to correct a selection that is refused."""
-    if isinstance(found, wal.Unusable):
-        step.show(replay.unavailable_text(found.cause))
+def _show_later_writes(step: Step, later_writes: SearchData | wal.Unusable) -> None:
+    """Shows the writes since the backup. They precede the plan, because they help to correct a refused selection."""
+    if isinstance(later_writes, wal.Unusable):
+        step.show(replay.unavailable_text(later_writes.cause))
     else:
-        step.show(deletions.search_text(step.run, found))
+        step.show(deletions.search_text(step.run, later_writes))
 
 
-def _require_new_collector(
-    step: Step, owned: list[OwnedData], found: SearchData | wal.Unusable | None, plan_text: str
+def _check_garbage_collector(
+    step: Step, owned: list[OwnedData], later_writes: SearchData | wal.Unusable | None, plan_text: str
 ) -> None:
-    collectors = found["collectors"] if isinstance(found, dict) else []
+    """Refuses or warns if the Kubernetes garbage collector could delete the restored objects that have owners."""
+    collectors = later_writes["collectors"] if isinstance(later_writes, dict) else []
     verdict = collector.review(owned, collectors, step.run.options["accept"])
     if isinstance(verdict, Refusal):
         step.show(plan_text)
@@ -93,8 +105,11 @@ def _require_new_collector(
         step.warn(warning)
 
 
-def _compare(step: Step, source: HostFile | None, has_other_history: bool) -> tuple[Result, list[OwnedData]]:
-    """Selects the keys where the source is, and plans the writes on a host that can connect to the cluster."""
+def _plan_writes(step: Step, source: HostFile | None, has_other_history: bool) -> tuple[Result, list[OwnedData]]:
+    """Selects the keys where the source is, and plans the writes on a host that can connect to the cluster.
+
+    Returns the plan, and the selected Kubernetes objects that have owners. `source` is None on the controller.
+    """
     run = step.run
     host = key_restore.writing_host(run, source)
     args = {
@@ -117,7 +132,7 @@ def _compare(step: Step, source: HostFile | None, has_other_history: bool) -> tu
 
 
 def _select_on_controller(step: Step, source: HostFile | None) -> Result:
-    """Returns the arguments that pass the selected keys to the module."""
+    """Extracts the selected keys to a file on the controller. Returns the options that pass it to member_keys."""
     patterns = step.run.options["restore_keys"]
     try:
         selected = snapshot_files.new_file()
@@ -135,6 +150,7 @@ def _select_on_controller(step: Step, source: HostFile | None) -> Result:
 
 @writes(KEYS_HOST)
 def write(step: Step) -> Result:
+    """Writes the planned keys to the cluster. Fails if a key is too large, or does not stay."""
     run = step.run
     planned = run.key_plan
     step.when(step.may_write and has_writes(planned["outcomes"]), "keys are to be written", keep={"outcomes": {}})

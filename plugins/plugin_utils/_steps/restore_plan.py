@@ -21,30 +21,38 @@ def _time_text(seconds: float) -> str:
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(seconds))
 
 
-def contents(step: Step, snapshot: Result, found: Contents, file: str, on_host: HostFile | None = None) -> ContentsData:
-    """Compares the root password in this process, so that no task's result has its hash."""
-    root_hash = None if found["root_hash"] is None else bytes.fromhex(found["root_hash"])
+def contents(
+    step: Step, snapshot: Result, database: Contents, file: str, on_host: HostFile | None = None
+) -> ContentsData:
+    """Returns what the plan of a restore needs to know about a snapshot.
+
+    `file` is the snapshot's path on the controller, and `on_host` its location on a host.
+    """
+    root_hash = None if database["root_hash"] is None else bytes.fromhex(database["root_hash"])
     return {
-        "time": snapshot["taken_at"] or f"{found['modified']} (file)",
-        "modified": found["modified"],
+        "time": snapshot["taken_at"] or f"{database['modified']} (file)",
+        "modified": database["modified"],
         "file": file,
         "on_host": on_host,
         "notes": "",
-        "raft_index": found["raft_index"],
-        "database_size": found["database_size"],
-        "key_count": found["key_count"],
+        "raft_index": database["raft_index"],
+        "database_size": database["database_size"],
+        "key_count": database["key_count"],
+        # The password is compared in this process, so that no task's result has its hash.
         "root_login": find_match(root_hash, step.run.root_password, step.run.previous_root_password),
     }
 
 
 def comparison(step: Step, replaced: Found) -> str:
+    """Returns the table that compares the snapshot with the newest of the data that it replaces."""
     host = restoration.newest_host(replaced)
     if not host:
         return restoration.comparison_text(step.run, None)
     data = replaced[host]
+    modified = _time_text(data["modified"]) if data["modified"] else None
     column = restoration.Column(
         "Replaced data",
-        _time_text(data["modified"]) if data["modified"] else None,
+        modified,
         data["cluster_id"],
         data["revision"],
         _key_count(step, host, data["cluster_id"]),
@@ -54,10 +62,13 @@ def comparison(step: Step, replaced: Found) -> str:
 
 
 def _key_count(step: Step, host: str, cluster_id: str | None) -> int | None:
+    """Returns the number of keys in a host's data, or None if it is unreadable or another cluster responds."""
     run = step.run.of(host)
     if run.observed["host"]["running"]:
         call = step.etcd("etcd_cluster_info", expires_within_days=0, count_keys=True)
     else:
         call = Call("member_data", {**data_paths(run), "count_keys": True}, host=host)
     result = step.probe(call._replace(required=False))
-    return result.get("key_count") if result.get("cluster_id", cluster_id) == cluster_id else None
+    if result.get("cluster_id", cluster_id) != cluster_id:
+        return None
+    return result.get("key_count")

@@ -34,73 +34,79 @@ def listed(step: Step, host: str, **args: object) -> Listing:
 
 
 def locate(step: Step, run: Run) -> tuple[str, FoundFile] | None:
-    """The host with the file, or None for the controller. `run` is that of a reachable host."""
+    """Returns the host that has the snapshot to restore and the file there, or None if the controller has it.
+
+    If no machine has it, refuses with a list of the existing backups. `run` is that of a reachable host.
+    """
     path = run.options.get("restore_from", "")
     hosts = restore_source.searched_hosts(run)
     is_local = os.path.lexists(path)
     if is_local and not is_replayed(path):
         return None
-    found = restore_source.holders({one.host: listed(step, one.host, path=path) for one in hosts if path})
+    holders = restore_source.holders({member.host: listed(step, member.host, path=path) for member in hosts if path})
     # The controller may be the host that has saved the result of a replay.
-    if is_local and all(file["is_replayed"] for _host, file in found):
+    if is_local and all(file["is_replayed"] for _host, file in holders):
         return None
-    if not found:
+    if not holders:
         search = {"path": path or None, "count_keys": True}
         on_hosts = {
-            one.host: listed(step, one.host, directory=one.options["backup_host_dir"], **search) for one in hosts
+            member.host: listed(step, member.host, directory=member.options["backup_host_dir"], **search)
+            for member in hosts
         }
-        step.refuse(restore_source.no_snapshot(run, listing(run.options["backup_dir"], "", True), on_hosts))
-    for warning in restore_source.choice_warnings(path, found):
+        on_controller = listing(run.options["backup_dir"], "", counts_keys=True)
+        step.refuse(restore_source.no_snapshot(run, on_controller, on_hosts))
+    for warning in restore_source.choice_warnings(path, holders):
         step.warn(warning)
-    return found[0]
+    return holders[0]
 
 
 @reads(CONTROLLER)
 def verify(step: Step) -> Result:
+    """Finds the snapshot to restore, decrypts it if needed, and verifies it. Returns its description and origin."""
     located = locate(step, step.run)
     path = os.path.abspath(step.run.options["restore_from"])
-    is_archived = located[1].get("has_increments") if located else has_increments(path)
-    origin: Result = {
-        "host": located[0] if located else "",
-        "is_encrypted": False,
-        "replay": None,
-        "has_increments": is_archived,
-    }
+    if located:
+        host, host_file = located
+        is_archived = host_file.get("has_increments")
+    else:
+        host = ""
+        is_archived = has_increments(path)
+    origin: Result = {"host": host, "is_encrypted": False, "replay": None, "has_increments": is_archived}
     if is_archived and not (step.run.options["restore_until"] or step.run.operation.copies_keys):
         step.warn(restore_source.UNUSED_INCREMENTS)
     file = path
     try:
         if located:
-            on_host: HostFile = {"host": located[0], "path": path, "is_temporary": False}
-            found = described_on_host(step, on_host, path)
-            if found:
-                return {**found, **origin}
-            file = _fetch_with_record(step, on_host, located[1])
+            on_host: HostFile = {"host": host, "path": path, "is_temporary": False}
+            description = described_on_host(step, on_host, path)
+            if description:
+                return {**description, **origin}
+            file = _fetch_with_record(step, on_host, host_file)
         if is_encrypted(file):
             origin["is_encrypted"] = True
             with progress(lambda: f"Decrypting {path}"), shown_as(file, path):
                 file = decrypted(file, _plaintext.new_directory(), step.identity())
-        return {**_described(step, file, path), **origin}
+        return {**_describe_on_controller(step, file, path), **origin}
     except OSError as error:
         raise path_error(path, error) from error
 
 
-def _fetch_with_record(step: Step, on_host: HostFile, found: FoundFile) -> str:
-    """Returns a copy with the record and the time of the original. Raises OSError."""
+def _fetch_with_record(step: Step, on_host: HostFile, original: FoundFile) -> str:
+    """Fetches a backup with its metadata record and modification time, and returns the copy's path. Raises OSError."""
     file = snapshot_files.fetched(step, on_host)
-    os.utime(file, (found["modified"], found["modified"]))
-    if found["record"]:
-        Path(file + SUFFIX).write_text(found["record"], "utf-8")
+    os.utime(file, (original["modified"], original["modified"]))
+    if original["record"]:
+        Path(file + SUFFIX).write_text(original["record"], "utf-8")
     return file
 
 
-def _described(step: Step, file: str, path: str) -> Result:
-    """Verifies a file on the controller. Results and messages call it `path`."""
-    with progress(lambda: f"Verifying {path}"), shown_as(file, path), open_snapshot(file, **limits(step.run)) as found:
-        for warning in record_warnings(found):
+def _describe_on_controller(step: Step, file: str, path: str) -> Result:
+    """Verifies a snapshot file on the controller, and returns its description. Results and messages call it `path`."""
+    with progress(lambda: f"Verifying {path}"), shown_as(file, path), open_snapshot(file, **limits(step.run)) as plain:
+        for warning in record_warnings(plain):
             step.warn(warning.replace(file, path))
-        snapshot = snapshot_data(found._replace(path=path))
-        return {"snapshot": snapshot, **restore_plan.contents(step, snapshot, read_contents(file, found.path), file)}
+        snapshot = snapshot_data(plain._replace(path=path))
+        return {"snapshot": snapshot, **restore_plan.contents(step, snapshot, read_contents(file, plain.path), file)}
 
 
 def described_on_host(step: Step, file: HostFile, path: str, required: bool = True) -> Result:

@@ -20,7 +20,7 @@ from .jobs import verify_login
 
 
 def plan_reset(step: Step) -> bool:
-    """Whether the run resets the password. It does only if etcd rejects the given ones."""
+    """Plans a reset of the root password if requested and etcd rejects the given passwords. Returns whether it did."""
     run = step.run
     if not root_password.is_reset_requested(run):
         return False
@@ -35,20 +35,26 @@ def plan_reset(step: Step) -> bool:
 
 @writes(CA_HOST)
 def issue(step: Step) -> Result:
+    """Issues a short-lived client certificate for the user root, which logs in without the password."""
     run = step.run
-    client = next(one for one in certificates.certificate_requests(run, for_clients=False) if one["unit"] == "client")
+    requests = certificates.certificate_requests(run, for_clients=False)
+    client = next(request for request in requests if request["unit"] == "client")
     return ca.sign(step, [{**client, "common_name": ROOT}], days=0, minutes=root_password.CERTIFICATE_MINUTES)
 
 
 @writes(QUERY_HOST)
 def reset(step: Step) -> Result:
+    """Sets the inventory's root password in etcd, after logging in with the short-lived certificate for root."""
     ca_cert = step.run.of(step.host).desired["credentials"]["ca_cert"]
     return step.call(Call("root_password_reset", {**root_password.reset_request(step.run), "ca_cert": ca_cert}))
 
 
 @writes(EACH_HOST)
 def store(step: Step, is_reset: bool = False) -> Result:
-    """The timers are installed last, but must also work if the run fails before that."""
+    """Writes a new root password to the configuration of this host's timers.
+
+    The timers are installed last, but must also work if the run fails before that.
+    """
     run = step.run
     is_new = is_reset or has_changed_password(run) or run.operation.restores
     edits = jobs.password_edits(run) if is_new and run.maybe_observed else []

@@ -23,13 +23,16 @@ from .._step import Call, Step
 
 
 def limits(run: Run) -> Result:
+    """Returns the options for reading a snapshot: its maximum size, and whether to skip the hash check."""
     return {"max_size": run.options["restore_max_size"], "skip_hash_check": run.options["restore_skip_hash_check"]}
 
 
 def path_on(run: Run, host: str) -> str:
-    """Returns the path of the snapshot if this host has it."""
+    """Returns the path of the snapshot to restore on `host`, or "" if that host does not have it."""
     on_host = run.snapshot_contents["on_host"]
-    return on_host["path"] if on_host and on_host["host"] == host else ""
+    if on_host and on_host["host"] == host:
+        return on_host["path"]
+    return ""
 
 
 def new_file() -> str:
@@ -38,7 +41,7 @@ def new_file() -> str:
 
 
 def fetched(step: Step, on_host: HostFile) -> str:
-    """Returns the path of a copy on the controller. Raises OSError."""
+    """Copies a host's file to a temporary file on the controller, and returns that path. Raises OSError."""
     file = new_file()
     Path(file).touch(0o600)
     args = {"state": "fetched", "path": on_host["path"], "is_temporary": on_host["is_temporary"], "dest": file}
@@ -47,7 +50,7 @@ def fetched(step: Step, on_host: HostFile) -> str:
 
 
 def kept(step: Step, host: str, result: Result) -> HostFile:
-    """Takes over the file that a module has left with `keep_staged`."""
+    """Returns the file that a module has left with `keep_staged`, and notes it for deletion when the run ends."""
     try:
         _plaintext.note_host_file(host, result["staged"])
     except OSError as error:
@@ -103,7 +106,10 @@ def copy_call(run: Run, may_have_copy: bool = True) -> Call:
 
 @reads(CONTROLLER)
 def clean_up(step: Step) -> Result:
-    """Also runs after a failure, whose cause it must not replace."""
+    """Deletes the run's temporary snapshots on the controller and the hosts.
+
+    Only warns of errors, because it also runs after a failure, whose cause it must not replace.
+    """
     files = _plaintext.host_files()
     _plaintext.remove()
     for host, path in files:
@@ -112,6 +118,7 @@ def clean_up(step: Step) -> Result:
 
 
 def _discard(step: Step, host: str, path: str) -> None:
+    """Deletes a temporary file on a host. If that fails, asks the user to delete it."""
     try:
         result = step.call(Call("member_backups", {"state": "discarded", "path": path}, required=False, host=host))
     except AnsibleError as error:

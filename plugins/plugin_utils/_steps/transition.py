@@ -21,6 +21,7 @@ from .members import gate
 
 @writes(CONTROLLER)
 def save_variables(step: Step, only_show: bool = False) -> Result:
+    """Saves the variables that reproduce the adopted cluster in the inventory, or with `only_show` shows them."""
     run = step.run
     directory = run.inventory_paths["variables"] if len(run.inventory_dirs) == 1 else ""
     args = {"directory": directory, **adoption.saved_variables(run)}
@@ -29,17 +30,20 @@ def save_variables(step: Step, only_show: bool = False) -> Result:
 
 @reads(CONTROLLER)
 def require_adoptable(step: Step) -> Result:
+    """Refuses the run unless the whole group can be adopted. Returns whether CAs must be imported."""
     step.require(adoption.adoptable_group(step.run))
     return {"imports_cas": bool(adoption.ca_imports(step.run)) and not step.run.check_mode}
 
 
 @reads(QUERY_HOST)
 def query_urls(step: Step) -> Result:
-    """Also keeps the URLs of the inventory, because each stage of the migration overrides them."""
-    run, endpoints = step.run, connection(step.run, step.host)["endpoints"]
+    """Returns the cluster's status before a TLS migration, whether the members serve http or https."""
+    run = step.run
+    endpoints = connection(run, step.host)["endpoints"]
     plain = [re.sub("^https:", "http:", url) for url in endpoints]
     status = step.call(step.etcd("etcd_cluster_info", endpoints=[*endpoints, *plain]))
     step.require(started_members(run, status["members"]))
+    # The result also keeps the URLs of the inventory, because each stage of the migration overrides them.
     final = {
         host: {name: value for name, value in options.items() if name == "address" or name.endswith("_urls")}
         for host, options in run.options_of.items()
@@ -49,23 +53,31 @@ def query_urls(step: Step) -> Result:
 
 @reads(QUERY_HOST)
 def plan_replacement(step: Step) -> Result:
+    """Shows which unusable certificates the run must replace before it can query the cluster for a plan."""
     return step.show(rotation.replacement_text(step.run))
 
 
 @writes(QUERY_HOST)
 def plan_rotation(step: Step) -> Result:
-    run, planned = step.run, step.run.certificate_plan
+    """Waits until all members are healthy. Returns the due stages of the rotation, and whether a backup comes first."""
+    run = step.run
+    planned = run.certificate_plan
     if not (run.check_mode and planned["unusable"]) and not run.plan["healthy"]:
         step.call(gate(step, "running"))
-    text = rotation.rotation_text(run) if run.check_mode else ""
-    step.changed = bool(text)
-    shown = step.show(text or "Nothing would be changed.") if run.check_mode else {}
+    step.changed = False
+    shown = {}
+    if run.check_mode:
+        text = rotation.rotation_text(run)
+        step.changed = bool(text)
+        shown = step.show(text or "Nothing would be changed.")
     backs_up = backs_up_before_rotation(run) and not planned["cut_off"]
     return {**shown, **rotation.rotation_stages(run)._asdict(), "back_up": backs_up}
 
 
 @writes(EACH_HOST)
 def confirm_stage(step: Step, guards_clients: bool = True) -> Result:
-    """Precedes each change of the CA directory."""
-    step.require(reachable_clients(step.run) if guards_clients and step.host == next(iter(step.run.reachable)) else ())
+    """Renews the lease before each change of the CA directory, and refuses if a client would be locked out."""
+    # The first host checks for all.
+    if guards_clients and step.host == next(iter(step.run.reachable)):
+        step.require(reachable_clients(step.run))
     return {}

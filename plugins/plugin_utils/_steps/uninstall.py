@@ -23,6 +23,7 @@ _PACKAGED_BINARY = "/usr/bin/etcd"
 
 @reads(QUERY_HOST)
 def query(step: Step) -> Result:
+    """Refuses an uninstallation that is not confirmed. Returns the cluster's status if a member is running."""
     run = step.run
     step.require(uninstall.check_request(run))
     step.when(any(host["running"] for host in run.hosts), "a member is running")
@@ -31,6 +32,7 @@ def query(step: Step) -> Result:
 
 @reads(EACH_HOST)
 def read_data(step: Step) -> Result:
+    """Reads the member list from this host's data directory, if the cluster has no quorum to report it."""
     run = step.run
     step.when(not run.status.get("has_quorum") and uninstall.has_unsaved_data(run), "only the data has the member list")
     return step.call(Call("etcd_data_dir_info", change.data_paths(run)))
@@ -38,20 +40,25 @@ def read_data(step: Step) -> Result:
 
 @reads(QUERY_HOST)
 def check(step: Step) -> Result:
+    """Checks that the group has all members. Shows and returns what happens to the data and the protections."""
     step.require(uninstall.check_cluster(step.run))
     planned = discard.assess(step, disposal.affected_hosts(step.run), step.run.status.get("has_quorum", False))
     reviewed = protections.review(step, planned["takes_backup"], leaving=step.run.reachable)
     return {**planned, **reviewed, **step.show(disposal.plan_text(planned))}
 
 
-def _marker(path: str, text: str) -> Call:
+def _marker_call(path: str, text: str) -> Call:
+    """Returns the call that writes a marker file with this text in the role's state directory."""
     file = {"path": path, "content": f"{ROLE_HEADER}. quorum.etcd.deploy deletes it.\n{text}\n"}
     return Call("etcd_host_files", {"directories": [{"path": STATE_DIR}], "files": [file]})
 
 
 @writes(EACH_HOST)
 def begin(step: Step) -> Result:
-    """Once the members have stopped, the next run could not back them up."""
+    """Records on the host that the uninstallation has begun.
+
+    A repeated run needs this record, because it cannot back up members that have already stopped.
+    """
     run = step.run
     step.when(uninstall.is_installed(run), "the role has installed a member on this host")
     if needs_resuming(run):
@@ -60,20 +67,22 @@ def begin(step: Step) -> Result:
     # The timers may be the only evidence that the data which stays was backed up with encryption.
     if not run.options["wipe_stale_data"] and not run.options["requests_plaintext"]:
         step.calls(*protections.marker_calls(run, protections.due_state(run)))
-    return step.call(_marker(run.desired["uninstalled_file"], "quorum.etcd.uninstall has run on this host."))
+    return step.call(_marker_call(run.desired["uninstalled_file"], "quorum.etcd.uninstall has run on this host."))
 
 
 @writes(EACH_HOST)
 def stop(step: Step) -> Result:
+    """Removes the role's timers, and stops and disables the member."""
     run = step.run
     step.when(run.options["is_deployed"], "this host has the role's unit")
-    own = (job for job in run.desired["jobs"].values() if jobs.timer_of(run, job) or not job["conflicts"])
-    step.calls(*(removal_call(run, job) for job in own), members.service(run, "disabled"))
+    own_jobs = (job for job in run.desired["jobs"].values() if jobs.timer_of(run, job) or not job["conflicts"])
+    step.calls(*(removal_call(run, job) for job in own_jobs), members.service(run, "disabled"))
     return {}
 
 
 @writes(EACH_HOST)
 def set_aside(step: Step) -> Result:
+    """Keeps this host's data under another name if no backup has it."""
     step.when(disposal.kept_paths(disposal.planned(step.run), step.host), "no backup has this host's data")
     discard.keep(step)
     return {}
@@ -81,11 +90,12 @@ def set_aside(step: Step) -> Result:
 
 @writes(EACH_HOST)
 def delete(step: Step) -> Result:
+    """Deletes the member's binaries and files, and its data if requested. Returns what is gone and what remains."""
     run = step.run
     step.when(uninstall.is_concerned(run), "the role has installed a member on this host")
     data: Result = {"deleted": [], "remaining": []}
     if run.options["wipe_stale_data"]:
-        marker = _marker(run.desired["wiped_file"], "quorum.etcd.uninstall has deleted the data.")
+        marker = _marker_call(run.desired["wiped_file"], "quorum.etcd.uninstall has deleted the data.")
         data = step.calls(marker, Call("host_cleanup", uninstall.data_removal(run)))[-1]
     packages, kept = _remove_binaries(step)
     removal = uninstall.file_removal(run)
@@ -98,12 +108,14 @@ def delete(step: Step) -> Result:
 
 
 def _remove_binaries(step: Step) -> tuple[list[str], list[str]]:
-    """Returns the removed packages, and the binaries that may remain."""
-    run, options, binary = step.run, step.run.options, step.run.desired["binary"]
+    """Removes the binaries that the role has installed. Returns the removed packages, and binaries that may remain."""
+    run = step.run
+    options = run.options
+    binary = run.desired["binary"]
     if not uninstall.owns_binaries(run):
         return [], [options["unit_binary"] or binary]
     family = family_of(options["system"])
-    # Also after a switch from packages to archives. It fails if there is no hold.
+    # The hold is also released after a switch from packages to archives. The command fails if there is no hold.
     unhold = with_packages(family.tool.unhold or family.release, options["packages"]) if options["packages"] else []
     if unhold and options["hold_packages"] and not uninstall.is_shared(run, _PACKAGED_BINARY):
         step.command(*unhold, changes=False, required=False)
@@ -112,15 +124,22 @@ def _remove_binaries(step: Step) -> tuple[list[str], list[str]]:
     if options["install_from"] == "archive" and not is_packaged:
         step.call(Call("host_cleanup", {"paths": uninstall.binaries(run)}))
         return [], [_PACKAGED_BINARY]
-    packages = _remove_packages(step) if is_packaged or not run.observed["version"] else []
-    return packages, [] if packages and run.check_mode else [binary]
+    if not is_packaged and run.observed["version"]:
+        return [], [binary]
+    packages = _remove_packages(step)
+    if packages and run.check_mode:
+        return packages, []
+    return packages, [binary]
 
 
 def _remove_packages(step: Step) -> list[str]:
-    run, packages, tool = step.run, step.run.options["packages"], family_of(step.run.options["system"]).tool
-    test = step.query(*with_packages(tool.test_removal, packages), required=False)
-    if test["rc"]:
-        step.warn(f"The packages are not removed from {run.host}: {test.get('stderr') or test['msg']}")
+    """Removes etcd's packages and returns their names. If a dry run fails, warns and returns an empty list."""
+    run = step.run
+    packages = run.options["packages"]
+    tool = family_of(run.options["system"]).tool
+    dry_run = step.query(*with_packages(tool.test_removal, packages), required=False)
+    if dry_run["rc"]:
+        step.warn(f"The packages are not removed from {run.host}: {dry_run.get('stderr') or dry_run['msg']}")
         return []
     if run.check_mode:
         step.show(f"Would remove {', '.join(packages)} from {run.host}.")

@@ -35,26 +35,33 @@ class Unusable(t.NamedTuple):
 
 
 def unusable(refusal: Refusal, has_other_history: bool = False) -> Unusable:
-    return Unusable(_refused(refusal), refusal.message, has_other_history)
+    return Unusable(_failed_result(refusal), refusal.message, has_other_history)
 
 
 def search(step: Step, choice: Choice) -> tuple[Candidate, SearchData] | Unusable:
-    used = _first_usable(step, choice, _search)
-    return used if isinstance(used, Unusable) else (used[0], used[1]["found"])
+    """Returns the first usable WAL with the writes that it records after the backup, or why no WAL is usable."""
+    used = _first_usable(step, choice, _search_candidate)
+    if isinstance(used, Unusable):
+        return used
+    candidate, result = used
+    return candidate, result["found"]
 
 
 def has_other_history(step: Step) -> bool:
-    """Compares the backup with the members' data, which a replay of increments alone does not read."""
+    """Returns whether the members' data has diverged from the backup. A replay of only increments cannot tell."""
     choice = choose_logs(step.run, END)
     if isinstance(choice, Refusal):
         return False
-    used = _first_usable(step, choice, functools.partial(_search, state="compared"))
+    used = _first_usable(step, choice, functools.partial(_search_candidate, state="compared"))
     return isinstance(used, Unusable) and used.has_other_history
 
 
 def replay(step: Step, choice: Choice) -> tuple[Candidate, HostFile]:
-    """Leaves the result on the host of the WAL. Ends the step if no WAL is usable."""
-    used = _first_usable(step, for_replay(choice), _replay)
+    """Replays the first usable WAL on a copy of the backup. Ends the step if no WAL is usable.
+
+    Returns that WAL and the new snapshot, which stays on the WAL's host.
+    """
+    used = _first_usable(step, for_replay(choice), _replay_candidate)
     if isinstance(used, Unusable):
         raise End(used.result)
     candidate, result = used
@@ -64,7 +71,10 @@ def replay(step: Step, choice: Choice) -> tuple[Candidate, HostFile]:
 def _first_usable(
     step: Step, choice: Choice, attempt: t.Callable[[Step, Candidate, Result], Result]
 ) -> tuple[Candidate, Result] | Unusable:
-    """`attempt` gets the module's arguments, with the backup as `path` on the host or as `src` on the controller."""
+    """Calls `attempt` for each candidate WAL until one succeeds. Returns that WAL and the result, or why all failed.
+
+    `attempt` gets the arguments of member_replay, with the backup as `path` on the host or as `src` on the controller.
+    """
     run = step.run
     failures = []
     on_controller = ""
@@ -86,10 +96,11 @@ def _first_usable(
             if not result.get("failed"):
                 return candidate, result
             failures.append((candidate.host, result))
-    return _explain(step, choice, failures)
+    return _explain_failures(step, choice, failures)
 
 
-def _search(step: Step, candidate: Candidate, args: Result, state: str = "searched") -> Result:
+def _search_candidate(step: Step, candidate: Candidate, args: Result, state: str = "searched") -> Result:
+    """Searches one WAL for the writes after the backup. Returns a failure if the WAL has diverged or has a gap."""
     options = step.run.options
     backup = args.get("src")
     if backup:
@@ -105,40 +116,42 @@ def _search(step: Step, candidate: Candidate, args: Result, state: str = "search
     if backup and not difference:
         difference = sample_difference(backup, HistorySample(**result["history"]))
     if difference:
-        return _refused(point_in_time.other_history(candidate.log["directory"], difference))
+        return _failed_result(point_in_time.other_history(candidate.log["directory"], difference))
     if result["gap"]:
         start = step.run.snapshot_contents["raft_index"]
-        return _refused(point_in_time.incomplete(start, args["last_index"], result["gap"]))
+        return _failed_result(point_in_time.incomplete(start, args["last_index"], result["gap"]))
     return result
 
 
-def _replay(step: Step, candidate: Candidate, args: Result) -> Result:
+def _replay_candidate(step: Step, candidate: Candidate, args: Result) -> Result:
+    """Replays one WAL with the etcd binary or image of its host. Returns the result, which may be a failure."""
     run = step.run.of(candidate.host)
     if run.observed["version"]:
         args["program"] = run.desired["binary"]
     elif run.desired["image"]:
         args["image"] = run.desired["image"]
     else:
-        return _refused(missing_binary(run))
+        return _failed_result(missing_binary(run))
     sha256 = run.snapshot["snapshot"]["sha256"]
     args.update(state="applied", sha256=sha256, only_keys=run.operation.copies_keys, keep_staged=True)
     return step.call(Call("member_replay", args, required=False, host=candidate.host))
 
 
-def _refused(refusal: Refusal) -> Result:
+def _failed_result(refusal: Refusal) -> Result:
     return {"failed": True, **refusal_result(refusal)}
 
 
-def _explain(step: Step, choice: Choice, failures: list[tuple[str, Result]]) -> Unusable:
-    """An error, unlike a refusal, shows nothing about the WAL."""
-    refusals = [
-        (host, Refusal(*map(result["refusal"].get, ("code", "message", "next_step"))))
-        for host, result in failures
-        if "refusal" in result
-    ]
+def _explain_failures(step: Step, choice: Choice, failures: list[tuple[str, Result]]) -> Unusable:
+    """Returns why no WAL was usable, given the host and the failed result of each attempt."""
+    refusals = []
+    for host, result in failures:
+        if "refusal" in result:
+            fields = result["refusal"]
+            refusals.append((host, Refusal(fields.get("code"), fields.get("message"), fields.get("next_step"))))
     has_other_history = any(refusal.code == WAL_MISMATCH for _host, refusal in refusals)
     for host, result in failures:
         if "refusal" not in result:
+            # An error, unlike a refusal, shows nothing about the WAL.
             return Unusable(result, f"on {host}, {result.get('msg', '')}".rstrip("."), has_other_history)
     start = step.run.snapshot_contents["raft_index"]
     return unusable(point_in_time.none_usable(refusals, choice, start), has_other_history)
