@@ -38,12 +38,14 @@ _GC_THRESHOLD = 500_000
 
 
 class Action(ActionBase):  # type: ignore[misc]
-    """Subclasses implement `execute`."""
+    """An action plugin that can run modules on other hosts and hides secrets. Subclasses implement `execute`."""
 
     def execute(self, task_vars: dict[str, t.Any]) -> Result:
+        """Does the work of the action, and returns the task's result."""
         raise NotImplementedError
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> Result:
+        """Prepares the task and its connection, calls `execute`, and returns the result as the user should see it."""
         unsupported = check_ansible_core(ANSIBLE_VERSION)
         if unsupported:
             return {"failed": True, **refusal_result(unsupported)}
@@ -57,34 +59,46 @@ class Action(ActionBase):  # type: ignore[misc]
             if failed_hosts:
                 return {"failed": True, "msg": f"Stopped because of the failure on {', '.join(failed_hosts)}."}
         if self.context != advice.MODULE:
-            given = self._task.environment or []
-            self._task.environment = [
-                *(given if isinstance(given, list) else [given]),
-                # An unbuffered Python would read a pipelined module one byte at a time.
-                {advice.CONTEXT_VARIABLE: self.context, "PYTHONUNBUFFERED": ""},
-            ]
-        own = Target(self, self._connection, self._play_context, self._templar, variables)
-        self._targets = {(variables.get("inventory_hostname"), False): own}
+            self._add_role_environment()
+        own_target = Target(self, self._connection, self._play_context, self._templar, variables)
+        self._targets = {(variables.get("inventory_hostname"), False): own_target}
         with contextlib.ExitStack() as self._connections:
             result: Result = {**super().run(tmp, task_vars), **self._execute(variables)}
+        return self._present_result(result, variables)
+
+    def _add_role_environment(self) -> None:
+        """Tells the task's modules, through their environment, to word advice for the role."""
+        environment = self._task.environment or []
+        if not isinstance(environment, list):
+            environment = [environment]
+        # An unbuffered Python would read a pipelined module one byte at a time.
+        self._task.environment = [*environment, {advice.CONTEXT_VARIABLE: self.context, "PYTHONUNBUFFERED": ""}]
+
+    def _present_result(self, result: Result, variables: dict[str, t.Any]) -> Result:
+        """Returns the result with its advice worded for the context, a failure shortened, and secrets hidden."""
         is_in_role = self.context != advice.MODULE
+        is_called_by_action = CALLER_CONTEXT in variables
         if result.get("failed") and is_in_role:
             result = with_earlier_consents(result, self.options(variables), self.context)
-        result = advice.worded(result, self.context, keeps_remedies=is_in_role and CALLER_CONTEXT in variables)
-        if result.get("failed") and "module_stderr" not in result and self._is_brief(variables):
+        result = advice.worded(result, self.context, keeps_remedies=is_in_role and is_called_by_action)
+        if result.get("failed") and "module_stderr" not in result and self._shortens_failure(variables):
             return fail_with_text(failure_text(result), brief_result(result))
-        if CALLER_CONTEXT in variables:
+        if is_called_by_action:
             return result
-        return without_credentials(result) if EXCLUDED_HOST in variables else hidden_if_sensitive(result)
+        if EXCLUDED_HOST in variables:
+            return without_credentials(result)
+        return hidden_if_sensitive(result)
 
     def options(self, task_vars: dict[str, t.Any]) -> t.Mapping[str, t.Any]:
-        """The role's options, as far as they are known."""
+        """Returns the role's registered options, or {} if they are not known yet."""
         return task_vars.get(OPTIONS) or {}
 
     def target(self, host: str, is_ca_host: bool = False) -> Target:
+        """Returns the target that runs modules on `host`. Its connection is reused until the task ends."""
         if (host, is_ca_host) not in self._targets:
-            self._targets[host, is_ca_host] = other = other_host(self, host, is_ca_host)
-            self._connections.callback(other.connection.close)
+            target = other_host(self, host, is_ca_host)
+            self._targets[host, is_ca_host] = target
+            self._connections.callback(target.connection.close)
         return self._targets[host, is_ca_host]
 
     @cached_property
@@ -92,31 +106,37 @@ class Action(ActionBase):  # type: ignore[misc]
         return controller(self)
 
     def _execute(self, variables: dict[str, t.Any]) -> Result:
+        """Calls `execute`, for a host outside --limit with that host's variables. Refuses if a task was skipped."""
         try:
             if EXCLUDED_HOST not in variables:
                 return self.execute(variables)
-            of_host = self.target(variables[EXCLUDED_HOST]).variables
-            return as_excluded_host(self.execute, variables, of_host, self._templar)
+            host_variables = self.target(variables[EXCLUDED_HOST]).variables
+            return as_excluded_host(self.execute, variables, host_variables, self._templar)
         except MissingState as missing:
             return {"failed": True, **refusal_result(task_skipped(str(missing)))}
 
     def _advice_context(self, task_vars: dict[str, t.Any]) -> str:
-        """A task that runs once has the variables of the play's first host, which may be unreachable or new."""
+        """Returns for whom advice is worded: a module's user, or the role's on its own or another tool's cluster."""
         if task_vars.get("ansible_role_name") != ROLE:
             return advice.MODULE
         run = Run(task_vars, self._templar.template)
+        # A task that runs once has the variables of the play's first host, which may be unreachable or new.
         hosts = run.batch if self._task.run_once else [run.host]
-        return advice.FOREIGN if any(is_foreign(run.of(host).maybe_options) for host in hosts) else advice.PLAYBOOK
+        if any(is_foreign(run.of(host).maybe_options) for host in hosts):
+            return advice.FOREIGN
+        return advice.PLAYBOOK
 
-    def _is_brief(self, task_vars: dict[str, t.Any]) -> bool:
-        """The default callback would print the whole result as one line. Other callbacks, and -v, get all of it."""
+    def _shortens_failure(self, task_vars: dict[str, t.Any]) -> bool:
+        """Returns whether to print a failure as a short text, instead of the whole result."""
+        # The default callback would print the whole result as one line. Other callbacks, and -v, get all of it.
         is_default = constants.DEFAULT_STDOUT_CALLBACK in ("default", "ansible.builtin.default")
         is_read = CALLER_CONTEXT in task_vars or self._task.ignore_errors or self._task.no_log
         return is_default and IN_PLAYBOOK in task_vars and not is_read and not Display().verbosity
 
 
 def show(text: str) -> Result:
-    """Text would corrupt the output of a JSON callback, which gets it in the result."""
+    """Prints a text for the user, and returns it as the field `text` of a result."""
     if text:
+        # Text on standard output would corrupt the output of a JSON callback, which gets it in the result.
         Display().display(text.rstrip("\n"), stderr="json" in constants.DEFAULT_STDOUT_CALLBACK)
     return {"text": text}

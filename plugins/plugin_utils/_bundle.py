@@ -18,30 +18,40 @@ _IMPORT = re.compile(r"from (\.+)([\w.]*) import ([\w, ]+|\([^)]*\))")
 
 
 def sources(modules: t.Iterable[str], package: str) -> dict[str, str]:
-    """The files of these modules and of all that they import, by their paths in `package`."""
-    known = {path.relative_to(_ROOT).as_posix()[:-3].replace("/", "."): path for path in _ROOT.rglob("*.py")}
-    found: dict[str, str] = {}
-    missing = list(modules)
-    while missing:
-        name = missing.pop()
-        if name in known and name not in found:
-            found[name] = known[name].read_text("utf-8")
-            missing += imports(name, found[name])
-    files = {f"{package}/{name.replace('.', '/')}.py": text for name, text in found.items()}
-    return {**{f"{one}/__init__.py": "" for path in files for one in PurePosixPath(path).parents if one.name}, **files}
+    """Returns the source of these modules and of all that they import, by their paths in `package`."""
+    paths = {path.relative_to(_ROOT).as_posix()[:-3].replace("/", "."): path for path in _ROOT.rglob("*.py")}
+    texts: dict[str, str] = {}
+    to_visit = list(modules)
+    while to_visit:
+        name = to_visit.pop()
+        if name in paths and name not in texts:
+            texts[name] = paths[name].read_text("utf-8")
+            to_visit += imports(name, texts[name])
+    files = {f"{package}/{name.replace('.', '/')}.py": text for name, text in texts.items()}
+    init_files = {}
+    for file in files:
+        for directory in PurePosixPath(file).parents:
+            if directory.name:
+                init_files[f"{directory}/__init__.py"] = ""
+    return {**init_files, **files}
 
 
 def imports(name: str, text: str) -> t.Iterator[str]:
-    """Candidate module names, covering both `from .model import Member` and `from . import model`."""
+    """Yields the names of the modules that the module `name` may import relatively, given its source."""
     for dots, module, names in _IMPORT.findall(_TYPE_IMPORTS.sub("", text)):
-        package = [*name.split(".")[: -len(dots)], *filter(None, [module])]
+        package = name.split(".")[: -len(dots)]
+        if module:
+            package.append(module)
+        # The text does not tell `from .model import Member` from `from . import model`, so both are covered.
         yield ".".join(package)
-        yield from (".".join([*package, one]) for one in re.findall(r"\w+", names))
+        for imported in re.findall(r"\w+", names):
+            yield ".".join([*package, imported])
 
 
 def archive(files: t.Mapping[str, str]) -> bytes:
-    """Only an uncompressed archive is reproducible, because zlib output differs between implementations."""
+    """Returns a reproducible ZIP archive of the files, which are given as texts by path."""
     buffer = io.BytesIO()
+    # Only an uncompressed archive is reproducible, because zlib output differs between implementations.
     with zipfile.ZipFile(buffer, "w") as packed:
         for path in sorted(files):
             packed.writestr(zipfile.ZipInfo(path), files[path])

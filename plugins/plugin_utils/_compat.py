@@ -30,11 +30,15 @@ _SINCE_2_19 = hasattr(template, "trust_as_template")
 
 
 def as_data(value: t.Any) -> t.Any:
-    """Since 2.19, only marked text is a template. Earlier versions have no public way to mark the opposite."""
-    return value if _SINCE_2_19 else importlib.import_module("ansible.utils.unsafe_proxy").wrap_var(value)
+    """Returns the value in a form that Ansible never evaluates as a template."""
+    if _SINCE_2_19:
+        # Only marked text is a template. Earlier versions have no public way to mark the opposite.
+        return value
+    return importlib.import_module("ansible.utils.unsafe_proxy").wrap_var(value)
 
 
 def extra_variables(loader: t.Any) -> list[str]:
+    """Returns the names of the run's extra variables."""
     return list(load_extra_vars(loader))
 
 
@@ -44,24 +48,23 @@ def file_content(loader: t.Any, path: str) -> bytes:
     return bytes(loader._get_file_contents(path)[0])
 
 
-def command_line(name: str) -> t.Sequence[str]:
-    """The values of a repeatable argument of ansible-playbook."""
-    return tuple(cli_context.CLIARGS.get(name, ()))
-
-
 def parsed_command_line() -> t.Mapping[str, t.Any]:
+    """Returns the arguments of ansible-playbook by name."""
     return dict(cli_context.CLIARGS)
 
 
 def inventory_variables(task: t.Any, loader: t.Any, name: str, paths: t.Iterable[str]) -> list[t.Mapping[str, t.Any]]:
-    """Unlike hostvars, these have nothing from the playbook's directory, its tasks or the command line."""
+    """Returns each set of variables that the inventory sources `paths` define for the host `name` and its groups.
+
+    Unlike hostvars, these have nothing from the playbook's directory, its tasks or the command line.
+    """
     manager = task.get_variable_manager()
     if manager is None:
         return []
     host = manager._inventory.get_host(name)
     entities = [*host.get_groups(), host]
-    in_files = (get_vars_from_inventory_sources(loader, paths, [one], "task") for one in entities)
-    return [*(one.vars for one in entities), *in_files]
+    in_files = (get_vars_from_inventory_sources(loader, paths, [entity], "task") for entity in entities)
+    return [*(entity.vars for entity in entities), *in_files]
 
 
 def play_of(task: t.Any) -> t.Any:
@@ -104,7 +107,7 @@ def new_connection(name: str, play_context: t.Any) -> t.Any:
 
 
 class Loop:
-    """Lets a task's condition replace `break_when`, which needs 2.18.
+    """The state of the current task's loop, with which a condition can replace `break_when`, which needs 2.18.
 
     The items of a loop run in one process, which ends with the task. A registered variable would not do, because older
     versions do not register the result of an unreachable host.
@@ -145,6 +148,7 @@ def _play_iterator() -> t.Any:
 
 
 def _count_failed_blocks(state: t.Any) -> int:
+    """Returns how many of the nested blocks in a host's iterator state have failed."""
     if state is None:
         return 0
     children = (state.tasks_child_state, state.rescue_child_state, state.always_child_state)
@@ -152,16 +156,21 @@ def _count_failed_blocks(state: t.Any) -> int:
 
 
 def exception_text(result: Data) -> str:
-    """The exception that has ended a module. Empty if the module has failed with a message of its own."""
+    """Returns the text of the exception that has ended a module, or "" if it has failed with a message of its own."""
     if not _SINCE_2_19:
-        is_raised = str(result.get("msg")).startswith("MODULE FAILURE")
-        return str(result.get("exception") or "").strip().rpartition("\n")[2] if is_raised else ""
-    event = None if result.get("msg") else getattr(result.get("exception"), "event", None)
+        if not str(result.get("msg")).startswith("MODULE FAILURE"):
+            return ""
+        traceback = str(result.get("exception") or "").strip()
+        return traceback.rpartition("\n")[2]
+    if result.get("msg"):
+        return ""
+    event = getattr(result.get("exception"), "event", None)
     messages = []
     while event:
         messages.append(event.msg.rstrip("."))
-        event = event.chain.event if event.chain and event.chain.follow else None
-    return ": ".join(dict.fromkeys(one for one in messages if one != "Module failed"))
+        has_cause = event.chain and event.chain.follow
+        event = event.chain.event if has_cause else None
+    return ": ".join(dict.fromkeys(message for message in messages if message != "Module failed"))
 
 
 def fail_with_text(text: str, result: Data) -> Data:
@@ -173,15 +182,15 @@ def fail_with_text(text: str, result: Data) -> Data:
 
 
 class _Failure(AnsibleActionFail):  # type: ignore[misc]
-    """Keeps the message of its result, which Ansible would replace with the whole text."""
+    """A task failure that keeps the message of its result, which Ansible would replace with the whole text."""
 
     @property
     def result_contribution(self) -> Data:
-        """Until 2.20."""
+        """The task's result, as ansible-core reads it until 2.20."""
         return t.cast(Data, self._result)
 
     def as_task_result(self, utr: t.Any) -> t.Any:
-        """Since 2.21."""
+        """Returns the task's result, as ansible-core reads it since 2.21."""
         return utr.from_action_result_dict(self._result)
 
 
@@ -206,23 +215,25 @@ def is_extra_variable(task: t.Any, name: str) -> bool:
 
 
 def host_variables(task: t.Any, templar: t.Any, host: str) -> Data:
-    """The variables that the task would have if the play ran it on this host."""
+    """Returns the variables that the task would have if the play ran it on this host."""
     task = task.copy(exclude_tasks=True)
     task.delegate_to = as_data(host)
     manager = task.get_variable_manager()
     if hasattr(manager, "get_delegated_vars_and_hostname"):
-        found, _name = manager.get_delegated_vars_and_hostname(templar, task, {})
-        by_host = found["ansible_delegated_vars"]
+        delegated, _name = manager.get_delegated_vars_and_hostname(templar, task, {})
+        by_host = delegated["ansible_delegated_vars"]
     else:
         # 2.14 would evaluate the loop again.
-        task.loop = task.loop_with = None
+        task.loop = None
+        task.loop_with = None
         by_host, _items = manager._get_delegated_vars(play_of(task), task, {})
     return {**by_host[host], "inventory_hostname": host}
 
 
 def host_connection(task: t.Any, templar: t.Any) -> tuple[t.Any, t.Any]:
-    """The connection and the play context that Ansible creates for the host whose variables the templar has."""
-    variables, engine = templar.available_variables, templar._engine if _SINCE_2_19 else templar
+    """Returns the connection and play context that Ansible creates for the host whose variables the templar has."""
+    variables = templar.available_variables
+    engine = templar._engine if _SINCE_2_19 else templar
     # Ansible has applied the variables of the task's own host to its context and to its keyword `connection`.
     original = t.cast(t.Any, multiprocessing.current_process())._play_context
     task.connection = templar.template(variables.get("ansible_connection") or task._parent.connection)
@@ -236,10 +247,12 @@ class _Connector(TaskExecutor):  # type: ignore[misc]
     """The part of the executor that configures the connection, shell and become plugins."""
 
     _task: t.Any = None
-    _new_stdin, _shared_loader_obj = None, plugin_loader
+    _new_stdin = None
+    _shared_loader_obj = plugin_loader
 
     def __init__(self, task: t.Any, context: t.Any) -> None:
-        self._task, self._play_context = task, context
+        self._task = task
+        self._play_context = context
 
     def connect(self, variables: Data, templar: t.Any) -> t.Any:
         self._connection = self._get_connection(variables, templar, self._task.connection)

@@ -36,7 +36,7 @@ def describe_controller(
 
 
 def _find_file(path: str, search: Search) -> str:
-    """Searches where the copy module does, then in the working directory."""
+    """Returns a file's absolute path, or "". Searches where the copy module does, then in the working directory."""
     if not path:
         return ""
     with contextlib.suppress(AnsibleError):

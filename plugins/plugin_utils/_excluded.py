@@ -21,15 +21,20 @@ _SHARED = (EXCLUDED_HOST, f"{PREFIX}excluded_options", f"{PREFIX}ca", "ansible_s
 def as_excluded_host(
     execute: t.Callable[[Variables], Variables], variables: Variables, of_host: Variables, templar: t.Any
 ) -> Variables:
-    """Replaces the task's variables with those of the excluded host."""
-    host, original = variables[EXCLUDED_HOST], templar.available_variables
-    templar.available_variables = own = {
+    """Calls `execute` with `of_host`, the variables of a host outside --limit, instead of the task's `variables`.
+
+    Returns its result, or a refusal if the host is unreachable.
+    """
+    host = variables[EXCLUDED_HOST]
+    original = templar.available_variables
+    host_variables = {
         **of_host,
         **{name: variables[name] for name in _SHARED if name in variables},
         **Run(variables, templar.template).excluded.get(host, {}),
     }
+    templar.available_variables = host_variables
     try:
-        return execute(own)
+        return execute(host_variables)
     except AnsibleConnectionFailure as error:
         refusal = Refusal(
             HOST_UNREACHABLE,

@@ -28,9 +28,10 @@ def check_given_options(options: Options, loader: t.Any, templar: t.Any, task_va
 def check_given(
     certificates: t.Iterable[t.Mapping[str, t.Any]], loader: t.Any, templar: t.Any, variables: t.Mapping[str, t.Any]
 ) -> None:
-    """Raises Refused."""
+    """Verifies certificates and keys that the user provides on the controller. Raises Refused if any is unusable."""
     lookup = lookup_loader.get("quorum.etcd.pem", loader=loader, templar=templar)
     defaults = {name: option.get("default") for name, option in CERTIFICATE.items()}
     check_files(
-        [{**defaults, **one} for one in certificates], lambda path, kind: lookup.read(path, kind, variables).encode()
+        [{**defaults, **certificate} for certificate in certificates],
+        lambda path, kind: lookup.read(path, kind, variables).encode(),
     )

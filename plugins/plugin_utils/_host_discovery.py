@@ -20,14 +20,14 @@ _DEFAULT_ROUTES = {"gather_subset": ["!all", "!min", "network"], "filter": ["ans
 
 
 class HostDiscovery:
-    """`facts` collects the Ansible facts that the modules return."""
+    """A reader of one host's etcd instances and addresses. `facts` collects the facts that its modules return."""
 
     def __init__(self, target: Target) -> None:
         self._target = target
         self.facts: Data = {}
 
     def instances(self, query: Data, operation: Operation, is_required: bool) -> Discovery:
-        """Runs the discovery. The result is empty if the host is unreachable and not required."""
+        """Returns the result of member_discovery_info, which is empty if the host is unreachable and not required."""
         try:
             return t.cast(Discovery, self._run("quorum.etcd.member_discovery_info", query))
         except AnsibleConnectionFailure:
@@ -43,25 +43,26 @@ class HostDiscovery:
             self._target.connection.set_become_plugin(None)
             return {"address": None}
 
-    def network(self, variables: RoleVariables, found: Discovery, needs_address: bool) -> HostNetwork:
+    def network(self, variables: RoleVariables, discovery: Discovery, needs_address: bool) -> HostNetwork:
         """Returns the host's addresses. Gathers facts only if neither the inventory nor the routes give one."""
-        interfaces = found.get("interfaces")
+        interfaces = discovery.get("interfaces")
         # Only the role defines the default address.
         if DEFAULT_ADDRESS not in self._target.variables:
             return HostNetwork(interfaces, "", "")
-        login = variables.evaluate(DEFAULT_ADDRESS, {"ansible_facts": {}})
-        network = HostNetwork(interfaces, login, variables.evaluate(DEFAULT_ADDRESS, {"ansible_host": ""}))
-        if not (found and needs_address) or network.default_address(must_be_local=True):
+        login_address = variables.evaluate(DEFAULT_ADDRESS, {"ansible_facts": {}})
+        network = HostNetwork(interfaces, login_address, variables.evaluate(DEFAULT_ADDRESS, {"ansible_host": ""}))
+        if not (discovery and needs_address) or network.default_address(must_be_local=True):
             return network
 
         self._run("ansible.legacy.setup", _DEFAULT_ROUTES)
         facts = {name.replace("ansible_", "", 1): value for name, value in self.facts.items()}
-        gathered = variables.evaluate(DEFAULT_ADDRESS, {"ansible_host": "", "ansible_facts": facts})
-        return HostNetwork(interfaces, login, gathered)
+        gathered_address = variables.evaluate(DEFAULT_ADDRESS, {"ansible_host": "", "ansible_facts": facts})
+        return HostNetwork(interfaces, login_address, gathered_address)
 
     def _run(self, module: str, arguments: Data) -> Data:
-        given = {name: value for name, value in arguments.items() if value is not None}
-        result = self._target.run(module, given, check_mode=True)
+        """Runs a module in check mode, and collects its facts. Raises AnsibleActionFail if it fails."""
+        set_arguments = {name: value for name, value in arguments.items() if value is not None}
+        result = self._target.run(module, set_arguments, check_mode=True)
         if result.get("failed"):
             raise AnsibleActionFail(f"{result.get('msg', '')} {result.get('module_stderr', '')}".strip())
         self.facts.update(result.get("ansible_facts", {}))

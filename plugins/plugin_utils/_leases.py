@@ -25,6 +25,8 @@ from ._compat import play_of
 
 
 class Held(t.NamedTuple):
+    """A lease that this run holds on one host, and what the run must clean up there when it releases the lease."""
+
     service: str
     directory: str
     ttl: float
@@ -44,7 +46,7 @@ class Held(t.NamedTuple):
 
 
 def this_run(task: t.Any) -> Holder:
-    """The run of a task, as the holder of a lease."""
+    """Returns the playbook run that the task belongs to, as the holder of a lease."""
     playbook = ", ".join(map(str, context.CLIARGS.get("args") or ())) or "a playbook"
     # The parent of a worker is the process that runs the playbook, from the first play to the last.
     return current_run(os.getppid(), playbook, str(play_of(task).get_name()), str(constants.DEFAULT_LOCAL_TMP))
@@ -59,30 +61,36 @@ def _file(host: str) -> Path:
 
 
 def hosts() -> list[str]:
+    """Returns the hosts on which this run holds a lease."""
     return sorted(unquote(path.stem) for path in _directory().glob("*.json"))
 
 
 def find(host: str) -> Held | None:
-    return Held(*json.loads(_file(host).read_text())) if _file(host).exists() else None
+    """Returns the lease that this run holds on the host, if any."""
+    if not _file(host).exists():
+        return None
+    return Held(*json.loads(_file(host).read_text()))
 
 
 def store(host: str, held: Held) -> None:
+    """Records on the controller that this run holds the lease on the host."""
     _directory().mkdir(exist_ok=True)
     replace_file(str(_file(host)), json.dumps(held), 0o600, f".{os.getpid()}.new")
 
 
 def update(host: str, **fields: t.Any) -> None:
-    """Does nothing in a run without a lease."""
+    """Changes fields in the record of the host's lease. Does nothing if the run holds no lease there."""
     held = find(host)
     if held:
         store(host, held._replace(**fields))
 
 
 def forget(host: str) -> None:
+    """Deletes the controller's record of the host's lease, without releasing the lease."""
     _file(host).unlink(missing_ok=True)
 
 
 def uptime() -> float | None:
-    """Controller uptime, including suspend; None if unavailable."""
+    """Returns the seconds since the controller has booted, including suspend, or None without such a clock."""
     clock = getattr(time, "CLOCK_BOOTTIME", None)
     return None if clock is None else time.clock_gettime(clock)

@@ -15,12 +15,17 @@ from ..module_utils._operations.host.job_status import controller_backups
 
 
 def all_backups(hosts: t.Iterable[Result], backup_dir: str) -> list[HostBackups]:
+    """Returns the state of the backups on each inspected host, and in `backup_dir` on the controller."""
     newest = next((backup for backup in listing(backup_dir)["backups"] if not backup["replay"]), None)
-    return [*(one for host in hosts for one in backups_on(host)), *controller_backups(backup_dir, newest)]
+    backups: list[HostBackups] = []
+    for host in hosts:
+        backups += backups_on(host)
+    return [*backups, *controller_backups(backup_dir, newest)]
 
 
 def from_results(
     cluster: Result, hosts: t.Sequence[Result], backup_dir: str, messages: t.Iterable[str], **fields: t.Any
 ) -> Observation:
+    """Returns the observation for results of etcd_cluster_info and etcd_host_info. Each message becomes a finding."""
     others = [Finding("other", message) for message in messages]
     return Observation(cluster, hosts, backups=all_backups(hosts, backup_dir), others=others, **fields)

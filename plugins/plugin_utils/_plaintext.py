@@ -33,6 +33,7 @@ _HOST_FILE = "host-file.json"
 
 
 def _own() -> Path:
+    """Returns the directory for this run's temporary files. Its name identifies the process and the machine."""
     # The parent of a worker is the process that runs the playbook.
     process = os.getppid()
     owner = (str(process), Processes().start_time(process), socket.gethostname())
@@ -40,7 +41,7 @@ def _own() -> Path:
 
 
 def new_directory() -> str:
-    """It lasts until `remove`. Raises OSError."""
+    """Creates a private directory that lasts until `remove` is called, and returns its path. Raises OSError."""
     remove_leftovers()
     _own().mkdir(0o700, exist_ok=True)
     return tempfile.mkdtemp(dir=_own())
@@ -48,6 +49,7 @@ def new_directory() -> str:
 
 @contextlib.contextmanager
 def temporary_directory() -> t.Iterator[str]:
+    """Yields a new private directory, and deletes it after the block."""
     directory = new_directory()
     try:
         yield directory
@@ -56,20 +58,22 @@ def temporary_directory() -> t.Iterator[str]:
 
 
 def note_host_file(host: str, path: str) -> None:
-    """Notes a temporary file on a host. After a failure, no registered result would name it. Raises OSError."""
+    """Notes a temporary file on a host, which no registered result would name after a failure. Raises OSError."""
     Path(new_directory(), _HOST_FILE).write_text(json.dumps([host, path]), "utf-8")
 
 
 def host_files() -> list[list[str]]:
-    """Returns the host and the path of each noted file."""
+    """Returns the host and the path of each temporary file that `note_host_file` has recorded."""
     return sorted(json.loads(note.read_text("utf-8")) for note in _own().glob(f"*/{_HOST_FILE}"))
 
 
 def remove() -> None:
+    """Deletes all temporary snapshots and notes of this run from the controller."""
     _delete(str(_own()))
 
 
 def _delete(directory: str) -> None:
+    """Deletes a directory tree, and flushes the deletion to disk. Ignores errors."""
     if os.path.isdir(directory):
         shutil.rmtree(directory, ignore_errors=True)
         with contextlib.suppress(OSError):
@@ -77,17 +81,19 @@ def _delete(directory: str) -> None:
 
 
 def remove_leftovers() -> None:
-    """Another machine may share the home directory. Its runs count as dead after a day."""
+    """Deletes the temporary snapshots of runs that were killed."""
     for path in Path(constants.DEFAULT_LOCAL_TMP).parent.glob(f"*/{_PREFIX}_*"):
         with contextlib.suppress(OSError, ValueError):
             process, start, machine = path.name.split("_", 3)[1:]
-            is_local, is_old = machine == socket.gethostname(), time.time() - path.stat().st_mtime > SECONDS_PER_DAY
-            if Processes().is_dead(int(process), start) if is_local else is_old:
+            is_old = time.time() - path.stat().st_mtime > SECONDS_PER_DAY
+            # Another machine may share the home directory. Its runs count as dead after a day.
+            is_dead = Processes().is_dead(int(process), start) if machine == socket.gethostname() else is_old
+            if is_dead:
                 shutil.rmtree(path)
 
 
 def identity(path: str, action: t.Any) -> Identity:
-    """Returns the identity file at `path`, which may be in Ansible Vault."""
+    """Returns the age identity that decrypts backups. Its file at `path` may be encrypted with Ansible Vault."""
 
     def read(name: str) -> str:
         if not os.path.isfile(name):

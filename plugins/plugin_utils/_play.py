@@ -18,9 +18,12 @@ from ._compat import play_of
 
 
 def is_in_lockstep(task: t.Any) -> bool:
-    """Returns false for the strategy `free` and its subclasses, such as host_pinned and mitogen_free."""
+    """Returns whether the play's hosts wait for each other after each task.
+
+    They do not with the strategy `free` and its subclasses, such as host_pinned and mitogen_free.
+    """
     classes = strategy_loader.get(str(play_of(task).strategy), class_only=True).__mro__
-    return not any(one.__module__.endswith((".free", "_free")) for one in classes)
+    return not any(base.__module__.endswith((".free", "_free")) for base in classes)
 
 
 def strategy_problems(task: t.Any) -> t.Iterator[Refusal]:
@@ -45,8 +48,8 @@ def check_task(task: t.Any, task_vars: t.Mapping[str, t.Any], group: str, needs_
     members = groups.get(group, ())
     # A playbook runs on localhost if its group has no hosts.
     if IN_PLAYBOOK in task_vars and host == "localhost" and host not in members:
-        named = (task_vars["hostvars"][name].get("etcd_cluster_group") for name in groups["all"])
-        return missing_group(group, groups, named)
+        configured_groups = (task_vars["hostvars"][name].get("etcd_cluster_group") for name in groups["all"])
+        return missing_group(group, groups, configured_groups)
     # The role itself inspects the hosts outside --limit in a task that runs once.
     if task_vars.get("ansible_role_name") != ROLE or EXCLUDED_HOST in task_vars:
         return None

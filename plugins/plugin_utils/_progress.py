@@ -19,7 +19,7 @@ _NESTED: list[t.Callable[[], str]] = []
 
 @functools.lru_cache
 def task_start() -> float:
-    """The time of the first call. Ansible forks a process for each task and host."""
+    """Returns when the task began, which is the first call: Ansible forks a process for each task and host."""
     return time.monotonic()
 
 
@@ -28,13 +28,17 @@ def _elapsed() -> float:
 
 
 def report(text: str) -> None:
-    """Writes to standard error, which no callback uses for machine-readable output."""
+    """Prints a line of progress with the task's elapsed time."""
+    # No callback uses standard error for machine-readable output.
     Display().display(f"{text} ({_elapsed():.0f} s)", stderr=True)
 
 
 @contextlib.contextmanager
 def progress(describe: t.Callable[[], str]) -> t.Iterator[None]:
-    """Prints the innermost description at intervals of the task's time. A shorter task prints nothing."""
+    """Prints `describe()` while the block runs, each time that the task has lasted another INTERVAL_SECONDS.
+
+    Of nested blocks, only the innermost prints.
+    """
     done = threading.Event()
 
     def repeat() -> None:

@@ -17,8 +17,17 @@ from . import _leases
 from ._compat import Loop
 
 
-def _has_failed() -> bool:
-    return any(held and held.has_failed for held in map(_leases.find, _leases.hosts()))
+def _leased_hosts_after_failure(_run: Run) -> list[str]:
+    """Returns the hosts on which the run holds a lease if a step has failed on any of them, or else none."""
+    if any(held and held.has_failed for held in map(_leases.find, _leases.hosts())):
+        return _leases.hosts()
+    return []
+
+
+def _previous_lease_holders() -> dict[str, str]:
+    """Returns, by host, the ID of the run that held the lease before this run."""
+    leases = {host: _leases.find(host) for host in _leases.hosts()}
+    return {host: held.previous_run for host, held in leases.items() if held}
 
 
 VALUES: t.Mapping[str, t.Callable[[Run], t.Any]] = {
@@ -32,14 +41,12 @@ VALUES: t.Mapping[str, t.Callable[[Run], t.Any]] = {
     "keeps_certificates": adoption.keeps_certificates,
     "lacks_ca_keys": signing.lacks_keys,
     "lease_host": group.lease_host,
-    "leased_after_failure": lambda _run: _leases.hosts() if _has_failed() else [],
+    "leased_after_failure": _leased_hosts_after_failure,
     "leased_hosts": lambda _run: _leases.hosts(),
     "migration_options": requests.migration_options,
     "moves": sequence.moves,
     "outside_limit": reachability.outside_limit,
-    "plan_is_current": lambda run: conditions.is_first_plan_current(
-        run, {host: held.previous_run for host in _leases.hosts() for held in [_leases.find(host)] if held}
-    ),
+    "plan_is_current": lambda run: conditions.is_first_plan_current(run, _previous_lease_holders()),
     "previous_item_failed": lambda _run: Loop.previous_item_failed,
     "query_host": group.query_host,
     "remaining_moves": sequence.planned_moves,

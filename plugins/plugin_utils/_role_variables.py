@@ -19,7 +19,7 @@ from ..module_utils._core.options.converters import is_literal_empty_list
 from ..module_utils._core.options.variables import PREFIX, RECIPIENTS
 from ..module_utils._core.records.options import CommandLine
 from ..module_utils._core.role.run.state import OPTIONS
-from ._compat import as_data, command_line, extra_variables, inventory_variables, parsed_command_line, play_of
+from ._compat import as_data, extra_variables, inventory_variables, parsed_command_line, play_of
 
 DEFAULT_ADDRESS = "etcd_cluster__default_address"
 _DEFAULTS = Path(__file__).parents[2] / "roles" / "etcd_cluster" / "defaults" / "main.yml"
@@ -29,13 +29,20 @@ _PREVIOUS_PASSWORD = "etcd_cluster_previous_root_password"
 
 
 class RoleVariables:
-    """`raw` has all variables of the task. `discovered` replaces some of them, by their full names."""
+    """The role's variables for one host, which are evaluated on demand.
+
+    `raw` has all variables of the task. `discovered` replaces some of them, by their full names.
+    """
 
     def __init__(self, raw: t.Mapping[str, t.Any], templar: t.Any, loader: t.Any) -> None:
-        self._raw, self._templar, self._loader = raw, templar, loader
+        self._raw = raw
+        self._templar = templar
+        self._loader = loader
         self.discovered: dict[str, t.Any] = {}
 
     def parse(self, default_address: str) -> parser.Parsed:
+        """Evaluates and converts all variables. `default_address` is for a member whose address is not set."""
+
         def read(name: str, values: t.Mapping[str, t.Any]) -> t.Any:
             if name in self.discovered:
                 return self.discovered[name]
@@ -44,15 +51,22 @@ class RoleVariables:
         return parser.parse(self._raw, read)
 
     def secrets(self, values: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-        """Outside the role, the previous password need not be defined."""
-        unset = () if _PREVIOUS_PASSWORD in self._raw else (_PREVIOUS_PASSWORD,)
-        return {name: "" if name in unset else self.evaluate(name, values) for name in parser.SECRETS}
+        """Returns the values of the secret variables. Their templates see the parsed variables in `values`."""
+        secrets = {}
+        for name in parser.SECRETS:
+            if name == _PREVIOUS_PASSWORD and name not in self._raw:
+                # Outside the role, the previous password need not be defined.
+                secrets[name] = ""
+            else:
+                secrets[name] = self.evaluate(name, values)
+        return secrets
 
     def evaluate(self, name: str, values: t.Mapping[str, t.Any]) -> t.Any:
-        """A variable as plain data. `values` replace the variables of the same names and are not templated again."""
+        """Returns a variable as plain data. `values` replace other variables, and are not templated again."""
         if name not in self._raw:
             raise AnsibleActionFail(f"{name} is undefined. This action works only in the role etcd_cluster.")
-        value, original = self._raw[name], self._templar.available_variables
+        value = self._raw[name]
+        original = self._templar.available_variables
         try:
             if not isinstance(value, (int, str)) or "{" in str(value):
                 # Not a copy of the templar: before ansible-core 2.19, its lookups would read the original variables.
@@ -69,17 +83,18 @@ class RoleVariables:
         return self.evaluate(name, {**parsed.values, OPTIONS: options})
 
     def explicit(self, task: t.Any) -> list[str]:
-        """The variables that the user has set, without their prefix.
+        """Returns the names of the variables that the user has set, without their prefix.
 
-        Ansible merges them with the defaults. One that equals its default is recognized only by its source.
+        Ansible merges them with the defaults. A variable that equals its default is recognized only by its source.
         """
         defaults = self._defaults()
-        named = {*self._raw["hostvars"][self._raw["inventory_hostname"]], *task.get_vars(), *play_of(task).get_vars()}
-        found = (name for name in parser.TYPES if name in named or self._raw.get(name) != defaults.get(name))
-        return [name[len(PREFIX) :] for name in found]
+        defined = {*self._raw["hostvars"][self._raw["inventory_hostname"]], *task.get_vars(), *play_of(task).get_vars()}
+        names = (name for name in parser.TYPES if name in defined or self._raw.get(name) != defaults.get(name))
+        return [name[len(PREFIX) :] for name in names]
 
     def requests_plaintext(self) -> bool:
-        """Whether the recipients are a literal []. A template may be a failed lookup, and the default is one too."""
+        """Returns whether the user asks for unencrypted backups, by setting the recipients to a literal []."""
+        # A template does not count: it may be a failed lookup, and the default is a template too.
         return is_literal_empty_list(self._raw.get(RECIPIENTS))
 
     def _defaults(self) -> t.Mapping[str, t.Any]:
@@ -88,19 +103,28 @@ class RoleVariables:
     def sources_of(
         self, task: t.Any, variables: t.Mapping[str, t.Any], adopted: t.Mapping[str, t.Any]
     ) -> sources.Sources:
-        """`variables` are the task's, without the role's own overrides. `adopted` is the result of `unsaved`."""
-        paths, defaults = variables.get("ansible_inventory_sources", ()), self._defaults()
+        """Returns where the role's variables come from: the inventory, a playbook or the command line.
+
+        `variables` are the task's, without the role's own overrides. `adopted` is the result of `unsaved`.
+        """
+        paths = variables.get("ansible_inventory_sources", ())
+        defaults = self._defaults()
         if self.requests_plaintext():
-            # It has the value of the default, so later runs need not load it.
+            # An empty list is also the value of the default, so later runs need not load it.
             defaults = {**defaults, RECIPIENTS: self._raw[RECIPIENTS]}
         inventory = inventory_variables(task, self._loader, variables["inventory_hostname"], paths)
         files = _extra_files(self._loader)
-        in_files = {name for _file, names in files for name in names}
-        found = sources.Definitions(variables, defaults, inventory, extra_variables(self._loader), in_files)
-        values = {PREFIX + name: one["value"] for name, one in adopted.items()}
+        in_files: set[str] = set()
+        for _file, names in files:
+            in_files.update(names)
+        in_inventory: Counter[str] = Counter()
+        for source in inventory:
+            in_inventory.update(name for name in source if name in sources.RECORDED)
+        definitions = sources.Definitions(variables, defaults, inventory, extra_variables(self._loader), in_files)
+        values = {PREFIX + name: variable["value"] for name, variable in adopted.items()}
         return sources.Sources(
-            origins=sources.origins_of(found, _is_same),
-            in_inventory=dict(Counter(name for one in inventory for name in one if name in sources.RECORDED)),
+            origins=sources.origins_of(definitions, _is_same),
+            in_inventory=dict(in_inventory),
             playbooks=_own_playbooks(task),
             inventories=[Path(path).name + ("/" if os.path.isdir(path) else "") for path in paths],
             extra_files=files,
@@ -108,8 +132,11 @@ class RoleVariables:
         )
 
     def command_line(self, values: t.Mapping[str, t.Any]) -> CommandLine:
-        """Returns what a printed command must repeat. An inline variable may override one from a file."""
-        in_files = {name: value for _path, found in _file_contents(self._loader) for name, value in found.items()}
+        """Returns the arguments of this run's command line that a suggested command must repeat."""
+        in_files: dict[str, t.Any] = {}
+        for _path, variables in _load_extra_files(self._loader):
+            in_files.update(variables)
+        # An inline variable may override one from a file.
         inline = [
             name
             for name in extra_variables(self._loader)
@@ -120,44 +147,50 @@ class RoleVariables:
     def unsaved(
         self, short_names: t.Iterable[str], parsed: parser.Parsed, overrides: t.Iterable[str]
     ) -> dict[str, t.Any]:
-        """Those of the variables that the inventory lacks, each with its value and whether that is the default."""
+        """Returns those of the named variables that the inventory lacks, each with `value` and `is_default`."""
         extra = {*extra_variables(self._loader), *(PREFIX + name for name in overrides)}
         values = {**parsed.values, DEFAULT_ADDRESS: ""}
-        found = {}
+        unsaved = {}
         for short_name in short_names:
             name = PREFIX + short_name
             if name in values and (name in self.discovered or name in extra):
                 is_default = name not in extra and parser.TYPES[name](self.evaluate(name, values)) == values[name]
-                found[short_name] = {"value": values[name], "is_default": is_default}
-        return found
+                unsaved[short_name] = {"value": values[name], "is_default": is_default}
+        return unsaved
 
 
-def _file_contents(loader: t.Any) -> list[tuple[str, t.Mapping[str, t.Any]]]:
-    """Returns the files of extra variables. The loader has cached them, so a pipe is not read twice."""
-    paths = [one[1:] for one in command_line("extra_vars") if one.startswith("@")]
+def _load_extra_files(loader: t.Any) -> list[tuple[str, t.Mapping[str, t.Any]]]:
+    """Returns the path and the variables of each file that is given with `-e @FILE`."""
+    arguments = parsed_command_line().get("extra_vars", ())
+    paths = [argument[1:] for argument in arguments if argument.startswith("@")]
+    # The loader has cached the files, so a pipe is not read twice.
     return [(path, loader.load_from_file(path) or {}) for path in paths]
 
 
 def _extra_files(loader: t.Any) -> list[tuple[str, list[str]]]:
-    contents = _file_contents(loader)
-    return [(Path(path).name, [name for name in sources.RECORDED if name in found]) for path, found in contents]
+    """Returns the name of each file of extra variables, with the variables in it whose source a deployment records."""
+    contents = _load_extra_files(loader)
+    return [(Path(path).name, [name for name in sources.RECORDED if name in defined]) for path, defined in contents]
 
 
 def _own_playbooks(task: t.Any) -> list[str]:
-    """The file of the play, and those on the command line, which may import it with variables."""
-    paths = map(Path, (play_of(task).get_path().rpartition(":")[0], *command_line("args")))
-    own = (one for one in paths if not one.name.startswith("quorum.etcd.") and one.resolve().parent != _PLAYBOOKS)
-    return list(dict.fromkeys(one.name for one in own if one.name))
+    """Returns the file names of the user's playbooks in this run, without those of the collection."""
+    play_file = play_of(task).get_path().rpartition(":")[0]
+    # The playbooks on the command line may import the play's file with variables.
+    paths = map(Path, (play_file, *parsed_command_line().get("args", ())))
+    own = (path for path in paths if not path.name.startswith("quorum.etcd.") and path.resolve().parent != _PLAYBOOKS)
+    return list(dict.fromkeys(path.name for path in own if path.name))
 
 
-def _is_same(one: t.Any, other: t.Any) -> bool:
-    """A value that is overridden may be encrypted with a vault password that this run lacks."""
+def _is_same(first: t.Any, second: t.Any) -> bool:
+    """Returns whether two values of a variable are equal. A value that cannot be decrypted counts as different."""
     try:
-        return bool(one is other or one == other)
+        return bool(first is second or first == second)
     except AnsibleError:
+        # A value that is overridden may be encrypted with a vault password that this run lacks.
         return False
 
 
 def _serializable(value: t.Any) -> t.Any:
-    """Dates and vault-encrypted values become text."""
+    """Converts a value that JSON cannot encode: a mapping to a dict, and dates and vault-encrypted values to text."""
     return dict(value) if isinstance(value, t.Mapping) else str(value)

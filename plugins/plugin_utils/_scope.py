@@ -18,7 +18,9 @@ Function = t.TypeVar("Function", bound=t.Callable[..., t.Any])
 
 
 class Place(t.NamedTuple):
-    # None is the controller.
+    """The machine on which a step runs its modules."""
+
+    # Returns the inventory hostname, or None for the controller.
     host: t.Callable[[Run], str | None]
     # With a condition, the task runs on every host to renew its lease, and then does nothing on the others.
     condition: str = ""
@@ -47,6 +49,8 @@ LEASED_HOST = Place(lambda run: run.leased_host)
 
 @dataclass(frozen=True)
 class Scope:
+    """A decorator that registers a function as a step, with where it runs and whether it may write."""
+
     place: Place
     writes: bool
     renews_lease: bool
@@ -61,10 +65,10 @@ STEPS: dict[str, tuple[t.Callable[..., t.Any], Scope]] = {}
 
 
 def reads(place: Place) -> Scope:
-    """The step's modules always run in check mode."""
+    """Returns the decorator for a step whose modules always run in check mode."""
     return Scope(place, writes=False, renews_lease=False)
 
 
 def writes(place: Place, renews_lease: bool = True) -> Scope:
-    """The step may change its host or the cluster, unless the run is read-only or has lost its lease."""
+    """Returns the decorator for a step that may write, unless the run is read-only or has lost its lease."""
     return Scope(place, writes=True, renews_lease=renews_lease)

@@ -23,7 +23,7 @@ _URLS = ("mirror", "archive", "archive_checksum")
 
 
 def conceal_commands(connection: t.Any) -> None:
-    """From now on, the connection prints neither its commands nor their output. Its warnings and errors remain."""
+    """Stops the connection from printing its commands and their output. Its warnings and errors remain."""
     # The items of a loop share a connection.
     if "exec_command" in vars(connection):
         return
@@ -39,8 +39,9 @@ def conceal_commands(connection: t.Any) -> None:
 
 
 def redacted_failure(result: Data) -> Data:
-    """Ansible returns all output of a module whose result it cannot parse, for example because it was cut off."""
+    """Returns a module's result without JSON in its raw output, and without URL credentials in a failure's message."""
     redacted = dict(result)
+    # Ansible returns all output of a module whose result it cannot parse, for example because it was cut off.
     if result.get("module_stdout"):
         redacted["module_stdout"] = _JSON_OBJECT.sub("(the module's result is hidden)", result["module_stdout"])
     if result.get("failed") and isinstance(result.get("msg"), str):
@@ -49,7 +50,7 @@ def redacted_failure(result: Data) -> Data:
 
 
 def hidden_if_sensitive(result: Data) -> Data:
-    """Callbacks get neither the role's options, which have the user's commands, nor a URL with credentials.
+    """Hides a result from callbacks if it has a URL with credentials, or the options with the user's commands.
 
     The registered result is complete, and a failure is always shown.
     """
@@ -57,16 +58,17 @@ def hidden_if_sensitive(result: Data) -> Data:
     if result.get("failed") or not (is_options or _URL_CREDENTIALS.search(str(result))):
         return result
     hidden = {**result, "_ansible_no_log": True}
-    # Before 2.19, ansible-core would hide them too.
+    # Before 2.19, ansible-core would hide the warnings too.
     for warning in hidden.pop("warnings", ()):
         Display().warning(warning)
     return hidden
 
 
 def without_credentials(result: Data) -> Data:
-    """For a host outside --limit, which gets no timers and no binaries.
+    """Returns the result for a host outside --limit, without the off-site commands and the credentials in URLs.
 
-    Its result is an item of a loop. To hide it would also hide the failure of another item.
+    Such a host gets no timers and no binaries. Its result is an item of a loop, so hiding all of it would also hide the
+    failure of another item.
     """
     commands: Data = {name: [] for name in _COMMANDS if name in result}
     urls = {name: _URL_CREDENTIALS.sub("", result[name]) for name in _URLS if result.get(name)}

@@ -23,7 +23,10 @@ DEFAULT_NAME = "etcd"
 
 
 class Inventory(t.NamedTuple):
-    """`file` lists the group. `hosts` returns the name, address and port of each host, as far as they are set."""
+    """The inventory of this run, with the group and the name of its cluster.
+
+    `file` lists the group. `hosts` returns the name, address and port of each host, as far as they are set.
+    """
 
     file: Path
     sources: t.Sequence[Path]
@@ -33,11 +36,12 @@ class Inventory(t.NamedTuple):
 
 
 def matches(directory: Path, pattern: str) -> list[Path]:
-    """Hidden and unreadable entries are skipped."""
+    """Returns the paths in a directory that match a glob pattern, without hidden and unreadable entries."""
     return sorted(map(Path, glob.glob(os.path.join(glob.escape(str(directory)), pattern))))
 
 
 def text_of(path: Path) -> str:
+    """Returns the text of a file up to a size limit, or "" if it is not a readable file."""
     if not (os.path.isfile(path) and os.access(path, os.R_OK)):
         return ""
     with path.open(encoding="utf-8", errors="ignore") as file:
@@ -45,29 +49,42 @@ def text_of(path: Path) -> str:
 
 
 def sibling_inventories(inventory: Inventory, base: Path) -> list[str]:
-    """`base` has the default directories, and is a real path."""
-    own = {one.resolve() for one in (inventory.file, *inventory.sources)}
-    directory = inventory.file.parent.resolve()
+    """Returns the other inventory files in or directly below `base` whose cluster has the same name.
+
+    `base` is the real path of the directory that has the default CA and backup directories.
+    """
+    own_paths = {path.resolve() for path in (inventory.file, *inventory.sources)}
     # The inventories of several directories may link to one script.
-    beside = [one for one in matches(base, "*") if Path(os.path.realpath(one)) not in own]
-    below = [file for one in beside for file in matches(one, "*")] if base != directory else []
+    beside = [path for path in matches(base, "*") if Path(os.path.realpath(path)) not in own_paths]
+    below = []
+    if base != inventory.file.parent.resolve():
+        for directory in beside:
+            below += matches(directory, "*")
     return [
-        *(str(one) for one in beside if _has_cluster(one, inventory) and not _has_our_host(one, inventory)),
-        *(str(one) for one in below if one not in own and _has_cluster(one, inventory)),
+        *(
+            str(path)
+            for path in beside
+            if _has_cluster_of_same_name(path, inventory) and not _has_our_host(path, inventory)
+        ),
+        *(str(path) for path in below if path not in own_paths and _has_cluster_of_same_name(path, inventory)),
     ]
 
 
-def _has_cluster(file: Path, inventory: Inventory) -> bool:
-    text, group = text_of(file) if file.suffix in _SUFFIXES else "", f"(etcd|{re.escape(inventory.group)})"
+def _has_cluster_of_same_name(file: Path, inventory: Inventory) -> bool:
+    """Returns whether the file looks like an inventory with an etcd cluster of the same name as in `inventory`."""
+    text = text_of(file) if file.suffix in _SUFFIXES else ""
+    group = f"(etcd|{re.escape(inventory.group)})"
     lists_group = re.search(rf'(?m)^\[{group}[\]:.]|\b{group}"?:(\s|\{{|#.*$)*"?(hosts|children|vars)"?:', text)
     if not (lists_group or file.name == inventory.file.name):
         return False
-    variables = [one for pattern in ("group_vars/*", "group_vars/*/*") for one in matches(file.parent, pattern)]
-    names = {composed(name.strip()) for one in (text, *map(text_of, variables)) for name in _NAME.findall(one)}
+    variable_files = [*matches(file.parent, "group_vars/*"), *matches(file.parent, "group_vars/*/*")]
+    names: set[str] = set()
+    for content in (text, *map(text_of, variable_files)):
+        names.update(composed(name.strip()) for name in _NAME.findall(content))
     return (names or {DEFAULT_NAME}) == {composed(inventory.name)}
 
 
 def _has_our_host(file: Path, inventory: Inventory) -> bool:
-    """Such a file is another version of this inventory."""
+    """Returns whether the file mentions a host of `inventory`, which makes it another version of that inventory."""
     words = {word.rstrip(":") for word in re.findall(r"[\w.:-]+", text_of(file))}
     return any(host <= words for host in inventory.hosts())

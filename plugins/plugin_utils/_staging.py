@@ -41,15 +41,17 @@ def fetch(action: Action, variables: Result, staging: str, path: str, size: int)
 
 
 class StagingAction(Action):
-    """The module finds the controller's file `src` at `staging`. What it leaves there is fetched to `dest`.
+    """An action that copies a snapshot to the host before its module runs, or from the host afterward.
 
-    With `keep_staged`, it stays on the host instead, and the caller must discard it. Only temporary files are written,
-    so all this also happens in check mode.
+    The module finds the controller's file `src` at `staging`. What it leaves there is fetched to `dest`. With
+    `keep_staged`, that file stays on the host instead, and the caller must discard it. Only temporary files are
+    written, so all this also happens in check mode.
     """
 
     _supports_check_mode = True
 
     def execute(self, task_vars: dict[str, t.Any]) -> Result:
+        """Runs the module with a temporary directory on the host, which is deleted unless `keep_staged` is set."""
         arguments = self._task.args
         if not any(map(arguments.get, ("src", "dest", "keep_staged"))):
             return t.cast(Result, self._execute_module(task_vars=task_vars))
@@ -71,15 +73,17 @@ class StagingAction(Action):
         return result
 
     def _transfer(self, arguments: Result, task_vars: dict[str, t.Any]) -> Result:
-        source, staging = arguments.get("src"), arguments["staging"]
+        """Uploads any `src` if the host has room, runs the module, and fetches its output to any `dest`."""
+        source = arguments.get("src")
+        staging = arguments["staging"]
         if source:
             size = os.path.getsize(source)
             if size > _UNCHECKED_BYTES:
-                ready: Result = self._execute_module(
+                space_check: Result = self._execute_module(
                     module_args={**arguments, "staging_size": size}, task_vars=task_vars
                 )
-                if ready.get("failed"):
-                    return ready
+                if space_check.get("failed"):
+                    return space_check
             upload(self, task_vars, source, staging)
             self._fixup_perms2((self._connection._shell.tmpdir, staging))
         result: Result = self._execute_module(module_args=arguments, task_vars=task_vars)

@@ -34,13 +34,14 @@ class Call(t.NamedTuple):
     args: t.Mapping[str, t.Any]
     # Forces check mode. Nothing turns it off.
     check_mode: bool = False
+    # Whether a failure of the module ends the step.
     required: bool = True
     # Another host than that of the step. The module can only read there.
     host: str = ""
 
 
 class End(Exception):
-    """Ends the task with a result."""
+    """The exception that ends a step early, with the task's result."""
 
     def __init__(self, result: Result) -> None:
         super().__init__()
@@ -48,13 +49,18 @@ class End(Exception):
 
 
 class Step:
-    """Runs modules within the step's scope, and collects their changes, diffs and warnings."""
+    """One task's execution of a step. Runs modules within its scope, and collects their changes, diffs and warnings."""
 
     def __init__(self, action: Action, variables: dict[str, t.Any], scope: Scope) -> None:
-        self._action, self.variables, self.task, self._place = action, variables, action._task, scope.place
-        self.run = run = Run(variables, action._templar.template)
+        self._action = action
+        self.variables = variables
+        self.task = action._task
+        self._place = scope.place
+        run = Run(variables, action._templar.template)
+        self.run = run
         host = run.host if scope.place.condition else scope.place.host(run)
-        self.host, self.on_controller = host or run.host, host is None
+        self.host = host or run.host
+        self.on_controller = host is None
         is_read_only = self.task.check_mode or (run.maybe_options and run.desired["read_only"])
         self.may_write = scope.writes and not is_read_only
         self.changed = False
@@ -63,36 +69,42 @@ class Step:
         self._notes: Result = {}
 
     def result(self, returned: t.Mapping[str, t.Any]) -> Result:
-        # It may be an earlier result. Only Ansible itself may report a task as skipped.
+        """Returns the task's result: what the step has returned, with the changes, diffs and warnings of its calls."""
+        # `returned` may be the result of an earlier task. Only Ansible itself may report a task as skipped.
         replaced = (*self._collected, "ansible_facts", "ran_on", "skipped", "skip_reason")
-        own = {**{name: value for name, value in returned.items() if name not in replaced}, **self._notes}
-        collected: Result = {name: found for name, found in self._collected.items() if found}
+        result = {name: value for name, value in returned.items() if name not in replaced}
+        result.update(self._notes)
+        result.update({name: values for name, values in self._collected.items() if values})
         if len(self._collected["diff"]) == 1:
-            collected["diff"] = self._collected["diff"][0]
-        return {**own, **collected, **({"ansible_facts": self._facts} if self._facts else {}), "changed": self.changed}
+            result["diff"] = self._collected["diff"][0]
+        if self._facts:
+            result["ansible_facts"] = self._facts
+        result["changed"] = self.changed
+        return result
 
     def when(self, is_true: t.Any, condition: str, keep: t.Mapping[str, t.Any] | None = None) -> None:
-        """Ends the step unless the condition holds. -v shows it either way. `keep` is then its result."""
+        """Ends the step with the result `keep` unless `is_true`. Either way, -v shows the text `condition`."""
         if not is_true:
             self._notes = {"skip_reason": f"Not the case: {condition}"}
             raise End(dict(keep or {}))
         self._collected["because"].append(condition)
 
     def require(self, refusals: t.Iterable[Refusal]) -> None:
-        """Fails with all refusals, under the code of the first."""
-        found = list(refusals)
-        if found:
-            self.refuse(combined(found))
+        """Fails the step if there are any refusals. Reports all of them, under the code of the first."""
+        all_refusals = list(refusals)
+        if all_refusals:
+            self.refuse(combined(all_refusals))
 
     def refuse(self, refusal: Refusal) -> t.NoReturn:
         raise End({"failed": True, **refusal_result(refusal)})
 
     def verify(self, failure: Failure | None) -> None:
+        """Fails the step if there is a failure."""
         if failure:
             self.fail(failure)
 
     def discard_changes(self) -> None:
-        """For a plan that is refused."""
+        """Forgets the changes and diffs collected so far, because the plan that they show is refused."""
         self.changed = False
         self._collected["diff"].clear()
 
@@ -106,7 +118,7 @@ class Step:
     show = staticmethod(show)
 
     def add_plan(self, text: str) -> None:
-        """Reports a change that no module has planned."""
+        """Marks the task as changed and shows `text` as its diff, for a change that no module has planned."""
         self.changed = True
         self._collected["diff"].append({"prepared": text})
 
@@ -116,28 +128,31 @@ class Step:
         return any("prepared" in diff for diff in self._collected["diff"])
 
     def extend_plan(self, text: str) -> None:
-        """Appends to the plan that a module has returned as its diff. An empty plan has none."""
-        for diff in [one for one in self._collected["diff"] if "prepared" in one][:1]:
-            diff["prepared"] += text
+        """Appends to the plan that a module has returned as its diff. Does nothing if that plan was empty."""
+        for diff in self._collected["diff"]:
+            if "prepared" in diff:
+                diff["prepared"] += text
+                return
 
     def etcd(self, module: str, **args: t.Any) -> Call:
-        """A call of a module that connects to the cluster."""
+        """Returns a call of a module, with the options that connect it to the cluster. Does not run the call."""
         return Call(module, {**connection(self.run, self.host), **args})
 
     def call(self, call: Call) -> Result:
+        """Runs a module, in check mode unless it may write, and returns its result. Fails if a required call does."""
         only_reads = call.check_mode or bool(call.host) or not self.may_write
         return self._collect(self._execute(call, only_reads), call.required)
 
     def probe(self, call: Call) -> Result:
-        """Asks what a module would do. Its changes, diffs and warnings are not those of the task."""
+        """Runs a module in check mode, without adding its changes, diffs and warnings to the task's."""
         # Newer versions of Ansible collect a module's warnings before the action sees its result.
         with self.environment(**{PROBE_VARIABLE: "1"}):
             result = self._execute(call, check_mode=True)
         return self._collect({**result, "changed": False, "warnings": []}, call.required)
 
     def calls(self, *calls: Call) -> list[Result]:
-        """Fails with the first required call that fails."""
-        return [self.call(one) for one in calls]
+        """Runs the calls in order, and returns their results. Fails with the first required call that fails."""
+        return [self.call(call) for call in calls]
 
     def query(self, *argv: str, required: bool = True, **args: t.Any) -> Result:
         """Runs a command that changes nothing, also in check mode. Its output is untranslated."""
@@ -149,27 +164,30 @@ class Step:
     def command(self, *argv: str, changes: bool = True, **args: t.Any) -> Result:
         """Runs a command if the step may write. With `changes=False`, the caller reports any change."""
         self.changed |= changes
-        return self.query(*argv, **args) if self.may_write else {"rc": 0, "stdout": "", "stderr": ""}
+        if not self.may_write:
+            return {"rc": 0, "stdout": "", "stderr": ""}
+        return self.query(*argv, **args)
 
     def remove(self, *paths: str) -> list[str]:
-        """Returns those that existed."""
+        """Deletes files or directories on the step's host, and returns the paths that existed."""
         return list(self.call(Call("host_cleanup", {"paths": list(paths)}))["deleted"])
 
     def free_bytes(self, path: str) -> int:
         return int(self.query("df", "--block-size=1", "--output=avail", path)["stdout_lines"][-1])
 
     def lookup(self, name: str, term: str, **options: t.Any) -> str:
+        """Runs the lookup plugin `name` for one term, and returns the result as text."""
         plugin = lookup_loader.get(name, loader=self._action._loader, templar=self._action._templar)
         variables = {**self.variables, "ansible_search_path": self.task.get_search_path()}
         return str(plugin.run([term], variables=variables, **options)[0])
 
     def identity(self) -> Identity:
-        """The key that decrypts backups."""
+        """Returns the age identity that decrypts backups."""
         return _plaintext.identity(self.run.options["backup_identity"], self._action)
 
     @contextlib.contextmanager
     def on(self, host: str) -> t.Iterator[None]:
-        """Moves the step to another host."""
+        """Runs the calls within the block on another host."""
         before = self.host, dict(self._notes)
         self.host = host
         try:
@@ -179,6 +197,7 @@ class Step:
 
     @contextlib.contextmanager
     def environment(self, **variables: str) -> t.Iterator[None]:
+        """Sets environment variables for the modules that run within the block."""
         before = self.task.environment
         self.task.environment = [*(before or ()), as_data(variables)]
         try:
@@ -188,7 +207,7 @@ class Step:
 
     @contextlib.contextmanager
     def rendering(self, run: Run) -> t.Iterator[None]:
-        """The role's templates see the results of `Run.updated`, instead of the registered ones."""
+        """Lets the role's templates see the results from `Run.updated` within the block, not the registered ones."""
         templar = self._action._templar
         before = templar.available_variables
         templar.available_variables = {**before, **as_data(run.updates)}
@@ -201,20 +220,25 @@ class Step:
     def secret(self) -> t.Iterator[None]:
         """Keeps what the modules read and write out of diffs and verbose output."""
         before = self.task.no_log, self.task.diff
-        self.task.no_log, self.task.diff = True, False
+        self.task.no_log = True
+        self.task.diff = False
         try:
             yield
         finally:
             self.task.no_log, self.task.diff = before
 
     def _arguments(self, call: Call) -> Result:
-        """The module_defaults of the user's play apply, such as a lock timeout for apt."""
+        """Returns the call's arguments that are not None, over the play's module_defaults (such as apt's timeouts)."""
         name = _full_name(call.module).replace("ansible.legacy.", "ansible.builtin.")
-        defaults = (self._action._templar.template(one[name]) for one in self.task.module_defaults or () if name in one)
-        given = {key: value for key, value in call.args.items() if value is not None}
-        return {**{key: value for one in defaults for key, value in one.items()}, **given}
+        arguments: Result = {}
+        for defaults in self.task.module_defaults or ():
+            if name in defaults:
+                arguments.update(self._action._templar.template(defaults[name]).items())
+        arguments.update({key: value for key, value in call.args.items() if value is not None})
+        return arguments
 
     def _execute(self, call: Call, check_mode: bool) -> Result:
+        """Runs the call on its host while showing progress, and returns the raw result."""
         if call.host:
             target = self._action.target(call.host)
         elif self.on_controller:
@@ -232,19 +256,26 @@ class Step:
         return result
 
     def _sharing_lost_votes(self, call: Call) -> t.ContextManager[None]:
-        """A module that queries the cluster cannot read the members' databases itself."""
+        """Returns a context that tells a module which members have lost their vote, if it queries the cluster.
+
+        Such a module cannot read the members' databases itself.
+        """
         member_ids = lost_vote_ids(self.run) if "endpoints" in call.args else []
         if not member_ids:
             return contextlib.nullcontext()
         return self.environment(**{LOST_VOTES_VARIABLE: " ".join(member_ids)})
 
     def _collect(self, result: Result, required: bool = True) -> Result:
+        """Moves a result's warnings and diff to the step, and returns the rest. Fails if a required module has."""
         result.pop("invocation", None)
         self._collected["warnings"] += result.pop("warnings", ())
         diff = result.pop("diff", None)
         if result.get("changed"):
             self.changed = True
-            self._collected["diff"] += diff if isinstance(diff, list) else [diff] if diff else []
+            if isinstance(diff, list):
+                self._collected["diff"] += diff
+            elif diff:
+                self._collected["diff"].append(diff)
         # Ansible itself treats an exit code as a failure.
         if required and (result.get("failed") or result.get("rc")):
             raise End({**result, "failed": True})
@@ -252,7 +283,7 @@ class Step:
 
 
 def tolerated(result: Result) -> Result:
-    """A result that a later task reads, without its failure."""
+    """Returns the result without the fields that would fail the task, so that a later task can evaluate it."""
     return {name: value for name, value in result.items() if name not in ("failed", "exception")}
 
 

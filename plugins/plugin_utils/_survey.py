@@ -31,37 +31,44 @@ from ..module_utils._formats.pki.x509 import InvalidCertificate, read_certificat
 from ..module_utils._operations.backup.catalog import taken_backups
 from ._sibling_inventories import DEFAULT_NAME, Inventory, matches, sibling_inventories, text_of
 
-_CAS, _BACKUPS = "etcd-ca", "etcd-backups"
+_CAS = "etcd-ca"
+_BACKUPS = "etcd-backups"
 _CONNECTION = ("inventory_hostname", "ansible_host", "ansible_port")
 
 
 def survey(options: Options, variables: t.Mapping[str, t.Any], paths: t.Mapping[str, str]) -> Data:
-    """The option `survey`. `variables` are those of the task, and `paths` the result of the filter inventory_paths."""
+    """Returns the directories that may have the cluster's CAs and backups, or {} if only the defaults can.
+
+    `variables` are those of the task, and `paths` is the result of the filter inventory_paths.
+    """
     hosts = [variables["hostvars"][host] for host in variables["groups"][options["group"]]]
-    files = (Path(str(one.get("inventory_file"))) for one in hosts)
-    inventory = Inventory(
-        file=min(filter(Path.is_absolute, files), default=Path(paths["variables"], "hosts")),
-        sources=[Path(one) for one in map(str, variables["ansible_inventory_sources"]) if os.path.exists(one)],
-        group=options["group"],
-        name=directory_name(options),
-        hosts=lambda: [{str(one[name]) for name in _CONNECTION if name in one} for one in hosts],
-    )
+    inventory = _describe_inventory(options, hosts, variables["ansible_inventory_sources"], paths)
     # Hosts with different units are members of one cluster that share a machine.
-    is_second = options["service"] != "etcd" and len({str(one.get("etcd_cluster_service")) for one in hosts}) == 1
-    neighbors = [describe(one) for one in options["neighbors"] if is_second and one["enabled"]]
+    is_second_cluster = (
+        options["service"] != "etcd" and len({str(host.get("etcd_cluster_service")) for host in hosts}) == 1
+    )
+    neighbors = [describe(neighbor) for neighbor in options["neighbors"] if is_second_cluster and neighbor["enabled"]]
     base = _real_base(inventory, paths)
+    # The other clusters that have the same default directories.
     rivals = sibling_inventories(inventory, base)
-    rivals += neighbors if inventory.name == DEFAULT_NAME or options["desired"]["is_foreign"] else []
+    if inventory.name == DEFAULT_NAME or options["desired"]["is_foreign"]:
+        rivals += neighbors
     suffix = f"-{options['service']}" if neighbors else ""
 
     def candidates(kind: str, default: str, read: t.Callable[[Path], Place]) -> Candidates:
+        """Returns the existing directories for CAs or for backups, and the path that a new cluster would get."""
         default = _as_stored(default, inventory.name)
         own = Path(_as_stored(f"{base / kind / inventory.name}@{_label(inventory, base)}{suffix}", inventory.name))
         usual = _as_stored(str(base / kind / inventory.name), inventory.name)
         is_moved = base != Path(paths["files"]).resolve()
         # The directory at the target of a link may be another cluster's.
-        new = own if rivals or (is_moved and os.path.exists(usual)) else usual if is_moved else default
-        places = list(map(read, _existing(inventory, kind, [own, Path(default)])))
+        if rivals or (is_moved and os.path.exists(usual)):
+            new = str(own)
+        elif is_moved:
+            new = usual
+        else:
+            new = default
+        places = list(map(read, _existing_directories(inventory, kind, [own, Path(default)])))
         return {"default": default, "own": str(own), "new": str(new), "places": places}
 
     ca = candidates(_CAS, paths["ca"], _ca_place)
@@ -70,94 +77,140 @@ def survey(options: Options, variables: t.Mapping[str, t.Any], paths: t.Mapping[
     has_only_defaults = _has_only(ca, paths["ca"]) and _has_only(backups, backup_dir)
     if inventory.name != options["name"]:
         # Before 0.5.0, such a run used the default name. Its backups stay together.
-        earlier = _existing(inventory._replace(name=options["name"]), _BACKUPS, [])
+        earlier = _existing_directories(inventory._replace(name=options["name"]), _BACKUPS, [])
         backups["places"] += map(_backup_place, earlier)
-    elif has_only_defaults and not is_second and not depends_on_other_hosts(options):
+    elif has_only_defaults and not is_second_cluster and not depends_on_other_hosts(options):
         return {}
     names = default_directories(options)
-    return dict(Survey(variables=names, ca=ca, backups=backups, rivals=rivals, trusted=_trusted(options)))
+    return dict(Survey(variables=names, ca=ca, backups=backups, rivals=rivals, trusted=_trusted_ca_keys(options)))
+
+
+def _describe_inventory(
+    options: Options, hosts: t.Sequence[t.Mapping[str, t.Any]], sources: t.Iterable[str], paths: t.Mapping[str, str]
+) -> Inventory:
+    """Returns the inventory of this run. `hosts` has the variables of each host in the cluster's group."""
+    files = (Path(str(host.get("inventory_file"))) for host in hosts)
+    return Inventory(
+        file=min(filter(Path.is_absolute, files), default=Path(paths["variables"], "hosts")),
+        sources=[Path(source) for source in map(str, sources) if os.path.exists(source)],
+        group=options["group"],
+        name=directory_name(options),
+        hosts=lambda: [{str(host[name]) for name in _CONNECTION if name in host} for host in hosts],
+    )
 
 
 def default_directories(options: Options) -> list[str]:
-    """The variables that have their default on the controller."""
+    """Returns which of the options `ca_dir` and `backup_dir` are left at their default on the controller."""
     has_local_cas = options["desired"]["private_ca"] and not options["desired"]["ca_is_remote"]
     names = ("ca_dir", "backup_dir") if has_local_cas else ("backup_dir",)
     is_parsed = {"group", "name", "service"} <= set(options)
     return [name for name in names if is_parsed and options.get(name) and name not in options["explicit"]]
 
 
-def _has_only(found: Candidates, path: str) -> bool:
-    return {found["new"], *(one["path"] for one in found["places"])} == {path}
+def _has_only(candidates: Candidates, path: str) -> bool:
+    """Returns whether `path` is the only candidate, both among the existing directories and for a new one."""
+    return {candidates["new"], *(place["path"] for place in candidates["places"])} == {path}
 
 
 def _as_stored(path: str, name: str) -> str:
-    """The directory of that name keeps the Unicode normalization form in which it was created."""
+    """Returns `path` with the cluster `name` in the Unicode normalization form of an existing directory, if any."""
     parent, _slash, last = path.rpartition("/")
-    return next(filter(os.path.isdir, (f"{parent}/{last.replace(name, one, 1)}" for one in spellings(name))), path)
+    for spelling in spellings(name):
+        variant = f"{parent}/{last.replace(name, spelling, 1)}"
+        if os.path.isdir(variant):
+            return variant
+    return path
 
 
 def _real_base(inventory: Inventory, paths: t.Mapping[str, str]) -> Path:
-    """An inventory directory that is given as a link keeps new files beside its target, where other runs find them."""
+    """Returns the real path of the directory in which new CA and backup directories are created."""
     beside_target = Path(paths["variables"]).resolve().parent
     is_directory = Path(paths["variables"]) in inventory.sources
-    return beside_target if is_directory and os.access(beside_target, os.W_OK) else Path(paths["files"]).resolve()
+    if is_directory and os.access(beside_target, os.W_OK):
+        # An inventory directory that is given as a link keeps new files beside its target, where other runs find them.
+        return beside_target
+    return Path(paths["files"]).resolve()
 
 
 def _label(inventory: Inventory, base: Path) -> str:
+    """Returns the name that tells this inventory from the others in `base`: that of its file or its directory."""
     directory = inventory.file.parent.resolve()
     if directory == base:
         return inventory.file.resolve().stem
-    return "-".join(directory.relative_to(base).parts) if base in directory.parents else directory.name
+    if base in directory.parents:
+        return "-".join(directory.relative_to(base).parts)
+    return directory.name
 
 
-def _existing(inventory: Inventory, kind: str, preferred: t.Sequence[Path]) -> list[Path]:
-    """The directories of any spelling of the inventory. Outside `preferred`, those of a stranger do not count."""
+def _existing_directories(inventory: Inventory, kind: str, preferred: t.Sequence[Path]) -> list[Path]:
+    """Returns the existing directories `kind`/NAME that a run could have used, by any path to this inventory.
+
+    Apart from the `preferred` paths, which come first, a directory that any user could have created does not count.
+    """
     starts = (inventory.file, inventory.file.resolve(), inventory.file.parent.resolve() / kind, Path.cwd() / kind)
-    bases = dict.fromkeys(parent for one in (*starts, *inventory.sources) for parent in one.parents)
-    patterns = [glob.escape(name) + suffix for name in spellings(inventory.name) for suffix in ("", "@*")]
-    others = [one for base in bases for pattern in patterns for one in matches(base / kind, pattern)]
-    found: dict[Path, Path] = {}
+    bases: list[Path] = []
+    for start in (*starts, *inventory.sources):
+        bases += start.parents
+    others = []
+    for base in dict.fromkeys(bases):
+        for name in spellings(inventory.name):
+            others += matches(base / kind, glob.escape(name))
+            others += matches(base / kind, glob.escape(name) + "@*")
+    by_real_path: dict[Path, Path] = {}
     for path in filter(os.path.isdir, (*preferred, *others)):
         if path in preferred or _is_trustworthy(path):
-            found.setdefault(path.resolve(), path)
-    return list(found.values())
+            by_real_path.setdefault(path.resolve(), path)
+    return list(by_real_path.values())
 
 
 def _is_trustworthy(path: Path) -> bool:
-    """Any user can create a directory in a parent such as /tmp."""
+    """Returns False if another user owns the path's parent, within a world-writable directory such as /tmp."""
     return path.parent.lstat().st_uid == os.geteuid() or not path.parents[1].stat().st_mode & stat.S_IWOTH
 
 
-def _keys(bundles: t.Iterable[str]) -> list[str]:
-    """A CA keeps its key when it is extended. The tasks that need a damaged file report it."""
+def _public_key_digests(bundles: t.Iterable[str]) -> list[str]:
+    """Returns the digests of the public keys in PEM bundles. They identify a CA even after it is extended."""
     keys: set[str] = set()
     for text in filter(None, bundles):
+        # The tasks that need a damaged file report it.
         with contextlib.suppress(InvalidCertificate):
-            keys.update(hashlib.sha256(one.public_key.encode()).hexdigest() for one in read_certificates(text.encode()))
+            keys.update(hashlib.sha256(ca.public_key.encode()).hexdigest() for ca in read_certificates(text.encode()))
     return sorted(keys)
 
 
-def _trusted(options: Options) -> list[str]:
-    """Another tool may use one CA for several clusters, so a first adoption joins no other's directory."""
-    is_first = operation_of(options).takes_over and "config_dir" not in options["explicit"]
-    member = options["own"] if is_first else options["own"] or options["instance"]
-    return _keys(one["text"] for one in member.get("trusted", {}).values())
+def _trusted_ca_keys(options: Options) -> list[str]:
+    """Returns the key digests of the CAs that the host's member trusts."""
+    is_first_adoption = operation_of(options).takes_over and "config_dir" not in options["explicit"]
+    member = options["own"]
+    # Another tool may use one CA for several clusters, so a first adoption joins no other's directory.
+    if not member and not is_first_adoption:
+        member = options["instance"]
+    return _public_key_digests(bundle["text"] for bundle in member.get("trusted", {}).values())
 
 
 def _ca_place(path: Path) -> Place:
-    return {"path": str(path), "contents": [_keys(text_of(path / f"{name}.crt") for name in CA_PATHS)], "newest": ""}
+    """Describes a CA directory by the key digests of its CAs."""
+    return {
+        "path": str(path),
+        "contents": [_public_key_digests(text_of(path / f"{name}.crt") for name in CA_PATHS)],
+        "newest": "",
+    }
 
 
 def _backup_place(path: Path) -> Place:
+    """Describes a backup directory by the member lists of its backups, and the time of the newest backup."""
     try:
         records = [backup.record for backup in taken_backups(str(path))]
     except OSError:
         # Another user's directory is no evidence of this cluster.
         records = []
-    members = {
-        tuple(sorted(label for member in one.members for label in member_labels(member.name, member.peer_urls)))
-        for one in records
-        if one.members
-    }
-    newest = max((one.taken_at or "" for one in records), default="")
-    return {"path": str(path), "contents": sorted(map(list, members)), "newest": newest}
+    memberships = set()
+    for record in records:
+        if not record.members:
+            continue
+        labels = []
+        for member in record.members:
+            labels += member_labels(member.name, member.peer_urls)
+        memberships.add(tuple(sorted(labels)))
+    newest = max((record.taken_at or "" for record in records), default="")
+    return {"path": str(path), "contents": sorted(map(list, memberships)), "newest": newest}

@@ -35,6 +35,8 @@ _MEMORY_DIR = "/dev/shm"  # noqa: S108  # Ansible creates a private directory in
 
 
 class Target(t.NamedTuple):
+    """A machine on which the action plugin `caller` runs modules, with its connection and variables."""
+
     caller: t.Any
     connection: t.Any
     play_context: t.Any
@@ -61,7 +63,8 @@ class Target(t.NamedTuple):
         return redacted_failure(result)
 
     def _check_python(self) -> Refusal | None:
-        """Asks for the host's Python version with Ansible's own module, which also runs on older ones."""
+        """Refuses a host whose Python is too old. Returns None if the version is supported or unknown."""
+        # Ansible's own module also runs on older versions of Python.
         result = self._run("ansible.legacy.setup", _PYTHON_FACTS, check_mode=True, module_only=True, environment={})
         python = result.get("ansible_facts", {}).get("ansible_python")
         if not python:
@@ -70,8 +73,12 @@ class Target(t.NamedTuple):
         return check_host_python(self.variables["inventory_hostname"], python["executable"], version)
 
     def _run(self, name: str, args: Data, check_mode: bool, module_only: bool, environment: Data) -> Data:
-        task, actions = self.caller._task.copy(exclude_tasks=True), plugin_loader.action_loader
-        task.action, task.args, task.check_mode = name, as_data(args), check_mode
+        """Runs the module once, in a copy of the caller's task. `module_only` bypasses the module's action plugin."""
+        task = self.caller._task.copy(exclude_tasks=True)
+        actions = plugin_loader.action_loader
+        task.action = name
+        task.args = as_data(args)
+        task.check_mode = check_mode
         if environment:
             task.environment = [*(task.environment or ()), environment]
         if self.connection is not self.caller._connection:
@@ -79,9 +86,10 @@ class Target(t.NamedTuple):
         # Pipelining halves the time of a task. Any setting of the user wins.
         with contextlib.suppress(KeyError, AnsibleError):
             if has_default_value(self.connection, "pipelining", self.variables):
-                self.connection.set_option("pipelining", True)
+                self.connection.set_option("pipelining", value=True)
+        has_own_action = not module_only and actions.has_plugin(name)
         action = actions.get(
-            name if not module_only and actions.has_plugin(name) else "ansible.legacy.normal",
+            name if has_own_action else "ansible.legacy.normal",
             task=task,
             connection=self.connection,
             play_context=self.play_context,
@@ -96,15 +104,19 @@ class Target(t.NamedTuple):
 
 
 def _could_not_unpack(result: Data) -> bool:
-    """Whether Ansible's wrapper lacked room for the module, which then has not begun."""
+    """Returns whether Ansible's wrapper lacked disk space to unpack the module, which then has not begun."""
     output = f"{result.get('module_stdout', '')}{result.get('module_stderr', '')}"
     return bool(_NO_ROOM.search(output)) and "_ansiballz_main" in output and "invoke_module" not in output
 
 
 def other_host(caller: t.Any, host: str, is_ca_host: bool) -> Target:
-    """The CA host is used with `become`, and with the inventory's interpreter for it, which has `cryptography`."""
+    """Returns a target with the connection and the variables that a play on `host` would have.
+
+    The CA host is used with `become`, and with the inventory's interpreter for it, which has `cryptography`.
+    """
     task = caller._task.copy(exclude_tasks=True)
-    task.delegate_to, task.become = None, is_ca_host or task.become
+    task.delegate_to = None
+    task.become = is_ca_host or task.become
     variables = host_variables(task, caller._templar, host)
     if is_ca_host:
         variables[_PYTHON] = variables["hostvars"][host].get(_PYTHON, "auto")
@@ -113,7 +125,7 @@ def other_host(caller: t.Any, host: str, is_ca_host: bool) -> Target:
 
 
 def controller(caller: t.Any) -> Target:
-    """No variable of the user applies."""
+    """Returns a target for the controller, to which no variable of the user applies."""
     context = PlayContext()
     connection = new_connection(CONTROLLER_CONNECTION, context)
     variables = {"inventory_hostname": "localhost", _PYTHON: as_data(sys.executable)}

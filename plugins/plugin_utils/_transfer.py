@@ -46,6 +46,8 @@ _OWN_CHOICE = re.compile(r"(?i:compression|control(master|path|persist)|requestt
 
 
 class Transfer(t.NamedTuple):
+    """The size in bytes and the direction of a file transfer between the controller and a host."""
+
     size: int
     is_upload: bool
     # SSH cannot shrink such a file, so the speed of the link does not matter.
@@ -84,7 +86,7 @@ def _compresses_by_default(connection: t.Any, variables: Data) -> bool:
 
 @contextlib.contextmanager
 def _uncompressed(connection: t.Any) -> t.Iterator[None]:
-    """Gives the connection a master of its own. It only omits `-C`, so `Compression` in ssh_config still applies."""
+    """Gives the connection its own SSH master without `-C` in the block. `Compression` in ssh_config still applies."""
     arguments = [word for word in connection.get_option("ssh_args").split() if word != "-C"]
     # The length of a socket's path is limited. This name is as long as those of Ansible.
     socket = f"%(directory)s/{secrets.token_hex(5)}"
@@ -98,11 +100,12 @@ def _uncompressed(connection: t.Any) -> t.Iterator[None]:
 
 
 def _is_faster(connection: t.Any, transfer: Transfer) -> bool:
-    """Logs in, and returns whether to use this connection. A host may refuse a second one."""
+    """Logs in over the uncompressed connection, and returns whether the transfer should use it."""
     try:
         _probe(connection, 1, transfer.is_upload)
         return transfer.is_compressed or _is_fast_link(connection, transfer)
     except AnsibleError:
+        # A host may refuse a second connection.
         return False
 
 
@@ -110,7 +113,9 @@ def _is_fast_link(connection: t.Any, transfer: Transfer) -> bool:
     """Returns whether the link is faster than zlib, in the direction of the transfer. Raises AnsibleError."""
     is_upload = transfer.is_upload
     overhead = min(_probe(connection, 1, is_upload) for _attempt in range(_IDLE_PROBES))
-    attempts = _UPLOAD_PROBES + transfer.size // _BYTES_PER_EXTRA_PROBE if is_upload else _FETCH_PROBES
+    attempts = _FETCH_PROBES
+    if is_upload:
+        attempts = _UPLOAD_PROBES + transfer.size // _BYTES_PER_EXTRA_PROBE
     for _attempt in range(attempts):
         seconds = _probe(connection, _PROBE_BYTES, is_upload) - overhead
         if seconds > _MAX_DELAYED_SECONDS:
