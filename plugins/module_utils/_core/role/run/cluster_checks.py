@@ -35,6 +35,7 @@ _COMPLETE_GROUP = (
 
 
 def tls_options(run: Run) -> t.Iterator[Refusal]:
+    """Refuses a certificate rotation or a TLS migration that the TLS variables do not allow."""
     rotates = run.operation.rotates_certificates
     if rotates and not run.options["tls"]:
         yield Refusal(
@@ -60,6 +61,7 @@ def tls_options(run: Run) -> t.Iterator[Refusal]:
 
 
 def monitoring_targets(run: Run, in_lockstep: bool = True) -> t.Iterator[Refusal]:
+    """Refuses to write the monitoring files without a directory for them, or for only a part of the group."""
     if not run.options["monitoring_dir"]:
         yield Refusal(
             codes.INVALID_VARIABLE,
@@ -79,29 +81,34 @@ def monitoring_targets(run: Run, in_lockstep: bool = True) -> t.Iterator[Refusal
 
 
 def reachable_hosts(run: Run) -> t.Iterator[Refusal]:
-    elsewhere = None if run.hosts else no_group_host(run)
-    if elsewhere:
-        yield elsewhere
-    elif not run.hosts:
-        message = f"no host in the group {run.options['group']} is reachable"
-        repair = Command("Check the network and Ansible's login, and run this again.", BRING_BACK, tuple(run.group))
-        yield Refusal(
-            codes.HOST_UNREACHABLE, message, in_order(repair, terms.IF_HOSTS_ARE_MISSING, terms.IF_ALL_HOSTS_ARE_LOST)
-        )
-    else:
+    """Refuses a run that has no reachable host from which it can query the cluster."""
+    if run.hosts:
         yield from client_certificate(query_host(run), run.options_of[query_host(run)])
+        return
+    refusal = no_group_host(run)
+    if refusal:
+        yield refusal
+        return
+    message = f"no host in the group {run.options['group']} is reachable"
+    repair = Command("Check the network and Ansible's login, and run this again.", BRING_BACK, tuple(run.group))
+    yield Refusal(
+        codes.HOST_UNREACHABLE, message, in_order(repair, terms.IF_HOSTS_ARE_MISSING, terms.IF_ALL_HOSTS_ARE_LOST)
+    )
 
 
 def preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> list[Refusal]:
-    """The first host reports the problems of the cluster. Those of the hosts may only be their consequences."""
+    """Returns the refusals that this host reports before the plan: those of the cluster, or else its own."""
     problems = list(cluster_preflight(run))
     if problems:
+        # The first host reports the problems of the cluster. Those of the hosts may only be their consequences.
         return problems if run.host == first_host(run) else []
     return list(host_preflight(run, settings_problems))
 
 
 def cluster_preflight(run: Run) -> t.Iterator[Refusal]:
-    desired, certificates = run.desired, run.certificate_plan
+    """Yields the reasons to refuse a run before its plan that concern the whole group, such as lost CAs."""
+    desired = run.desired
+    certificates = run.certificate_plan
     yield from check_units(run)
     for refusal in mixed_group(run):
         yield refusal
@@ -109,7 +116,7 @@ def cluster_preflight(run: Run) -> t.Iterator[Refusal]:
     yield from check_same_host(run)
     yield from limit.check_hosts(run)
     if desired["manages_certificates"] and desired["private_ca"]:
-        yield from _private_cas(run)
+        yield from _check_ca_keys(run)
     elif not desired["manages_certificates"] and certificates["ca_causes"]:
         problem = " ".join(certificates["ca_causes"])
         yield from from_problems(codes.UNUSABLE_CERTIFICATE, [problem], ROTATE_FIRST)
@@ -124,6 +131,7 @@ def cluster_preflight(run: Run) -> t.Iterator[Refusal]:
 
 
 def mixed_group(run: Run) -> t.Iterator[Refusal]:
+    """Refuses a group in which another tool manages etcd on some hosts, but not on all."""
     foreign = [host for host in run.reachable if run.options_of[host]["desired"]["is_foreign"]]
     others = [host for host in run.reachable if host not in foreign]
     if foreign and others:
@@ -136,10 +144,11 @@ def mixed_group(run: Run) -> t.Iterator[Refusal]:
         )
 
 
-def _private_cas(run: Run) -> t.Iterator[Refusal]:
-    found = keyless(run)
-    if found:
-        yield from check_signing(run, found)
+def _check_ca_keys(run: Run) -> t.Iterator[Refusal]:
+    """Refuses a run that must sign certificates, but can neither use nor create the keys of the private CAs."""
+    without_keys = keyless(run)
+    if without_keys:
+        yield from check_signing(run, without_keys)
     elif lacks_keys(run) and run.ca["exists"]:
         # No host has certificates yet.
         step = "If the keys are lost, set etcd_cluster_ca_dir to a new directory. The role creates new CAs there."
@@ -150,13 +159,15 @@ def _private_cas(run: Run) -> t.Iterator[Refusal]:
 
 
 def started_members(run: Run, members: t.Sequence[MemberData]) -> t.Iterator[Refusal]:
+    """Refuses a TLS migration for each host that has no started member in the member list."""
     started = [member["name"] for member in members if member["client_urls"]]
-    for name in (name for name in run.host_of if name not in started):
-        yield Refusal(codes.INVENTORY_DIFFERS, f"{name} is not a started member", _DEPLOY_PLAINTEXT)
+    for name in run.host_of:
+        if name not in started:
+            yield Refusal(codes.INVENTORY_DIFFERS, f"{name} is not a started member", _DEPLOY_PLAINTEXT)
 
 
 def silent_members(run: Run) -> Failure | None:
-    """The second plan follows the start of the members."""
+    """Returns a failure if members still do not respond in the second plan, which follows their start."""
     if not run.second_pass or run.plan["complete"]:
         return None
     step = f"Check their logs (journalctl --unit {run.options['service']}), and run the playbook again."
@@ -164,11 +175,12 @@ def silent_members(run: Run) -> Failure | None:
 
 
 def plan_scope(run: Run) -> t.Iterator[Refusal]:
-    """The plan must contain only what the entry point is meant to do."""
-    plan, operation = run.plan, run.operation
+    """Refuses a plan that does more than the entry point is meant to do, or that the hosts or clients cannot follow."""
+    plan = run.plan
+    operation = run.operation
     actions = {move["action"] for move in plan["plan"]}
     if plan["bootstrap"] and codes.UNCLAIMED_DATA not in run.options["accept"]:
-        yield from _unclaimed_data(run)
+        yield from _check_unclaimed_data(run)
     yield from check_disks(run)
     yield from check_neighbors(run)
     yield from unattended_clients(run)
@@ -176,69 +188,73 @@ def plan_scope(run: Run) -> t.Iterator[Refusal]:
     if silent_members(run):
         return
     # A stopped member is a symptom, which gets a diagnosis.
-    differs = codes.MEMBER_UNHEALTHY if plan["start"] else codes.INVENTORY_DIFFERS
-    exceeds = operation.allowed_moves and actions - operation.allowed_moves
+    code = codes.MEMBER_UNHEALTHY if plan["start"] else codes.INVENTORY_DIFFERS
+    forbidden_actions = operation.allowed_moves and actions - operation.allowed_moves
     if operation.replaces_member:
-        yield from _replacement(run)
+        yield from _check_replacement(run)
     elif operation.reboots:
-        yield from _reboot(run, actions)
+        yield from _check_reboot(run, actions)
     elif operation.takes_over or (operation.selects_members and run.desired["is_foreign"]):
-        yield from _only_existing_members(run)
-    elif exceeds and operation.changes_scheme:
-        yield Refusal(differs, "the cluster differs from the inventory in more than TLS", _DEPLOY_PLAINTEXT)
-    elif exceeds:
+        yield from _check_membership_unchanged(run)
+    elif forbidden_actions and operation.changes_scheme:
+        yield Refusal(code, "the cluster differs from the inventory in more than TLS", _DEPLOY_PLAINTEXT)
+    elif forbidden_actions:
         step = "Run quorum.etcd.deploy, which also restarts members whose settings have changed."
-        yield Refusal(differs, "the cluster differs from the inventory", step)
+        yield Refusal(code, "the cluster differs from the inventory", step)
     elif run.desired["renew"] == "ca" and plan["unlisted"]:
         yield Refusal(
             codes.INVENTORY_DIFFERS,
             f"{', '.join(map(label, plan['unlisted']))} has no host in the group and would not get the new CAs",
-            advise("Add its host, or remove the member ({}).", _removals(plan["unlisted"])),
+            advise("Add its host, or remove the member ({}).", _removal_commands(plan["unlisted"])),
         )
 
 
-def _removals(members: t.Iterable[MemberIdentity]) -> Text:
-    return joined("; ", (terms.playbook("remove", member=one["name"] or f"0x{one['id']}") for one in members))
+def _removal_commands(members: t.Iterable[MemberIdentity]) -> Text:
+    return joined("; ", (terms.playbook("remove", member=member["name"] or f"0x{member['id']}") for member in members))
 
 
-def _reboot(run: Run, actions: set[str]) -> t.Iterator[Refusal]:
+def _check_reboot(run: Run, actions: set[str]) -> t.Iterator[Refusal]:
+    """Refuses a reboot if the plan has other actions than restarts, or if two members share a machine."""
     if actions - {"restart"}:
         yield Refusal(
             codes.MEMBER_UNHEALTHY,
             f"every host of the group {run.options['group']} must have a running voting member",
             "Check them with quorum.etcd.status, and start or repair the members first.",
         )
-    names: dict[str, str] = {}
+    name_by_address: dict[str, str] = {}
     for name, host in run.host_of.items():
-        other = names.setdefault(run.options_of[host]["address"], name)
-        if other != name:
-            message = f"{other} and {name} have the same address, so a reboot would stop both"
+        first_name = name_by_address.setdefault(run.options_of[host]["address"], name)
+        if first_name != name:
+            message = f"{first_name} and {name} have the same address, so a reboot would stop both"
             yield Refusal(codes.WOULD_AFFECT_OTHER_ETCD, message, "Use quorum.etcd.restart.", binding=True)
 
 
-def _unclaimed_data(run: Run) -> t.Iterator[Refusal]:
-    found = [f"{path} on {host}" for host, options in run.options_of.items() for path in options["other_data"]]
-    if found:
+def _check_unclaimed_data(run: Run) -> t.Iterator[Refusal]:
+    """Refuses to create a cluster on hosts that have etcd data in other directories."""
+    locations = []
+    for host, options in run.options_of.items():
+        locations += [f"{path} on {host}" for path in options["other_data"]]
+    if locations:
         yield Refusal(
             codes.UNCLAIMED_DATA,
-            f"a new, empty cluster would be created beside the data of another one: {', '.join(found)}",
+            f"a new, empty cluster would be created beside the data of another one: {', '.join(locations)}",
             "To keep using that data, start its etcd and run quorum.etcd.adopt, or set etcd_cluster_data_dir to it. "
             "To leave it unused, use " + terms.accept(codes.UNCLAIMED_DATA) + ".",
         )
 
 
-def _only_existing_members(run: Run) -> t.Iterator[Refusal]:
-    """Members with data may be restarted, or started if they are stopped."""
+def _check_membership_unchanged(run: Run) -> t.Iterator[Refusal]:
+    """Refuses a plan that changes the member list. Members with data may be restarted, or started if stopped."""
     plan = run.plan
     # etcd ignores a changed peer URL in its configuration, which only a single member survives.
-    updates = run.operation.takes_over and (len(plan["members"]) == 1 or "peer_urls" in run.options["explicit"])
-    allowed = ("restart", "update_peer_urls") if updates else ("restart",)
+    may_update = run.operation.takes_over and (len(plan["members"]) == 1 or "peer_urls" in run.options["explicit"])
+    allowed = ("restart", "update_peer_urls") if may_update else ("restart",)
     names = {label(move["member"]) for move in plan["sequence"] if move["action"] not in allowed} | {*plan["bootstrap"]}
     if names:
-        yield _mismatch(sorted(names))
+        yield _membership_mismatch(sorted(names))
 
 
-def _mismatch(names: t.Iterable[str]) -> Refusal:
+def _membership_mismatch(names: t.Iterable[str]) -> Refusal:
     return Refusal(
         codes.INVENTORY_DIFFERS,
         f"the member list does not match the hosts of the group: {', '.join(names)}",
@@ -247,14 +263,16 @@ def _mismatch(names: t.Iterable[str]) -> Refusal:
     )
 
 
-def _replacement(run: Run) -> t.Iterator[Refusal]:
-    plan, name = run.plan, run.options["member"]
+def _check_replacement(run: Run) -> t.Iterator[Refusal]:
+    """Refuses a plan of `replace` that would change other members, or that cannot bring in the replacement."""
+    plan = run.plan
+    name = run.options["member"]
     # A member with a host joins again: its data is lost, which the user has accepted, or it is a misplaced learner.
     removed = [move["member"] for move in plan["plan"] if move["action"] == "remove"]
-    others = [member for member in removed if member["name"] not in (name, *run.host_of)]
+    also_removed = [member for member in removed if member["name"] not in (name, *run.host_of)]
     moved = [move["member"]["name"] for move in plan["plan"] if move["action"] == "update_peer_urls"]
     if rebuilds_foreign(run) and moved:
-        yield _mismatch(moved)
+        yield _membership_mismatch(moved)
     if rebuilds_foreign(run) and plan["bootstrap"]:
         yield Refusal(
             codes.DATA_LOST,
@@ -263,13 +281,13 @@ def _replacement(run: Run) -> t.Iterator[Refusal]:
                 "Mount the disk if it is not mounted.", advise("Otherwise, restore a snapshot ({}).", terms.RESTORE)
             ),
         )
-    if others:
+    if also_removed:
         yield Refusal(
             codes.INVENTORY_DIFFERS,
-            f"this would also remove {', '.join(map(label, others))}",
+            f"this would also remove {', '.join(map(label, also_removed))}",
             either(
                 "Add the hosts of all other members to the group.",
-                advise("Remove these members first ({}).", _removals(others)),
+                advise("Remove these members first ({}).", _removal_commands(also_removed)),
             ),
         )
     # An existing member that is only started again is not in the sequence.
@@ -286,7 +304,10 @@ def _replacement(run: Run) -> t.Iterator[Refusal]:
 
 
 def removed_member(run: Run, members: t.Sequence[MemberData]) -> t.Iterator[Refusal]:
-    """The host's member may be unnamed because it never started, or may run under another name."""
+    """Refuses to stop the host of the removed member if it belongs to one of the remaining `members`.
+
+    That member may be unnamed because it never started, or may run under another name.
+    """
     name = run.options["member"]
     host = find_named(run.hosts, name)
     for member in members:
@@ -303,7 +324,7 @@ def removed_member(run: Run, members: t.Sequence[MemberData]) -> t.Iterator[Refu
 
 
 def healthy_voters(run: Run, status: StatusData) -> Failure | None:
-    """Every host must have a healthy voting member. Members without a host may remain."""
+    """Returns a failure unless every host has a healthy voting member. Members without a host may remain."""
     unfinished = {move["action"] for move in status["plan"]} - {"remove", "move_leader"}
     unhealthy = any(not member["healthy"] for member in status["members"] if member["name"] in run.host_of)
     if status["has_quorum"] and not (unfinished or unhealthy):
@@ -313,5 +334,6 @@ def healthy_voters(run: Run, status: StatusData) -> Failure | None:
 
 
 def unfinished_plan(evidence: str) -> Failure:
+    """Returns the failure for a cluster that still differs from the plan that was applied."""
     message = f"The plan was applied, but the cluster does not match it: {evidence}".rstrip(":. \n")
     return Failure(VERIFICATION_FAILED, message, "Check the members with quorum.etcd.status, and run this again.")

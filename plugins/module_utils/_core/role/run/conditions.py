@@ -17,7 +17,7 @@ from .state import Run
 
 
 def can_plan_first(run: Run) -> bool:
-    """Whether `deploy` can plan before it takes the lease."""
+    """Returns whether `deploy` can plan before it takes the lease."""
     if is_reset_requested(run):
         return False
     certificates = run.certificate_plan
@@ -25,17 +25,24 @@ def can_plan_first(run: Run) -> bool:
 
 
 def is_first_plan_current(run: Run, previous_runs: t.Mapping[str, str]) -> bool:
-    """Discovery has read the last holder of each lease. If this run has followed it, nothing changed in between."""
-    last_runs = {host: one["last_run"] and one["last_run"]["run_id"] for host, one in run.options_of.items()}
+    """Returns whether the plan made before taking the lease still holds, because no other run came in between.
+
+    `previous_runs` has, by host, the ID of the run from which this run has taken over the lease.
+    """
+    # Discovery has read the last holder of each lease before the plan.
+    last_runs = {
+        host: options["last_run"] and options["last_run"]["run_id"] for host, options in run.options_of.items()
+    }
     return run.maybe_plan is not None and (run.check_mode or previous_runs == last_runs)
 
 
 def authenticates(run: Run) -> bool:
+    """Returns whether the run ensures that authentication is enabled, with the inventory's root password."""
     return bool(run.desired["manages_authentication"] and run.root_password)
 
 
 def has_unverified_login(run: Run) -> bool:
-    """Whether the timers could get a login that etcd rejects.
+    """Returns whether the timers could get a login that etcd rejects.
 
     The run's own queries may have used the previous password, or none: older versions respond to anybody. A restore
     verifies the password in the data that it stages, and a repeated one stages none.
@@ -46,27 +53,31 @@ def has_unverified_login(run: Run) -> bool:
 
 
 def checks_host_certificates(run: Run) -> bool:
-    """Something else maintains these files, so they may have changed since the member started."""
-    return bool(run.plan["plan"]) and any(one.desired["host_certificates"] for one in run.everywhere)
+    """Returns whether the plan has moves, and so must first verify certificates that the role does not maintain.
+
+    Those files may have changed since the member started.
+    """
+    return bool(run.plan["plan"]) and any(host.desired["host_certificates"] for host in run.everywhere)
 
 
 def conditions(run: Run) -> Conditions:
-    plan, work = run.plan, [installation(one) for one in run.everywhere]
+    """Returns the conditions that select which tasks run after the plan."""
+    plan = run.plan
+    installations = [installation(host) for host in run.everywhere]
+    # Whether a new member can join, or read a snapshot, depends on the version that is installed.
+    needs_version = lacks_binaries(run) and not run.check_mode and (plan["cluster_id"] or run.operation.uses_survivor)
     plans_clients = has_clients(run) and (run.operation.plans_clients or run.whole_rotation)
     has_schedule = any(map(jobs.has_jobs, run.everywhere))
     has_features = authenticates(run) or has_clients(run)
     return {
-        "has_work": bool(plan["changed"] or any(one.checked["differences"] for one in run.everywhere)),
+        "has_work": bool(plan["changed"] or any(host.checked["differences"] for host in run.everywhere)),
         "has_quorum": has_quorum(plan),
         "has_moves": bool(plan["plan"]) and not run.check_mode,
         "has_due_certificates": certificates_are_due(run),
         "plans_clients": plans_clients,
         "needs_review": plans_clients or checks_host_certificates(run),
-        "needs_certificates": any(one.protect_ca or one.create_ca or one.issue_certificates for one in work),
-        # Whether a new member can join, or read a snapshot, depends on the version that is installed.
-        "needs_version": lacks_binaries(run)
-        and not run.check_mode
-        and bool(plan["cluster_id"] or run.operation.uses_survivor),
+        "needs_certificates": any(due.protect_ca or due.create_ca or due.issue_certificates for due in installations),
+        "needs_version": bool(needs_version),
         "needs_staging": any(map(needs_staging, run.everywhere)),
         "needs_completion": bool(has_schedule or (has_features and not run.check_mode)),
     }

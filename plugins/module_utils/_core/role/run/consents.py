@@ -17,10 +17,11 @@ from .state import unique
 
 
 def with_earlier_consents(result: Data, options: t.Mapping[str, t.Any], context: str) -> Data:
-    """`result` is that of a failed task. A code that counts only in an extra variable does not become one."""
+    """Returns a failed task's result, with the codes that this run accepts added to each suggested rerun."""
     kind = kind_of(result)
     if not kind:
         return result
+    # A code that counts only in an extra variable is not repeated as one if it was set elsewhere.
     accepted = [
         code for code in options.get("accept", ()) if code != codes.ROOT_PASSWORD_LOST or options.get("accept_is_extra")
     ]
@@ -32,7 +33,8 @@ def with_earlier_consents(result: Data, options: t.Mapping[str, t.Any], context:
 
 
 def _with_consents(part: Part, accepted: t.Sequence[str]) -> Part:
-    """The consents of this run do not carry over to a command that names its playbook."""
+    """Adds the `accepted` codes to a part of a remedy, if that part asks to run again with further accepted codes."""
+    # The consents of this run do not carry over to a command that names its playbook.
     if not isinstance(part, Command) or part.action != RERUN:
         return part
     needed = dict(part.variables).get("accept")

@@ -35,11 +35,15 @@ PRESETS: dict[str, Data] = {
 LEAF_FILES = ("server.key", "server.crt", "peer.key", "peer.crt", "client.key", "client.crt")
 _KEEP_ALL_BACKUPS = 1_000_000
 _REBOOT_TIMEOUT = 600
+_WAITS_PER_MOVE = 3
+_LEASE_MARGIN_SECONDS = 60
 
 
 def desired_state(parsed: t.Mapping[str, t.Any], entry_point: str, check_mode: bool) -> Desired:
-    """An option that could not be parsed counts as empty. Only entry points that do not need it get this far."""
-    options, operation = t.cast(Options, defaultdict(str, parsed)), ops.OPERATIONS[entry_point]
+    """Returns the paths, settings, jobs and mode that follow from a host's parsed options for this entry point."""
+    # An option that could not be parsed counts as empty. Only entry points that do not need it get this far.
+    options = t.cast(Options, defaultdict(str, parsed))
+    operation = ops.OPERATIONS[entry_point]
     paths = _paths(options)
     is_foreign = operates(options["instance"], entry_point)
     mode = _mode(options, operation, check_mode, is_foreign)
@@ -52,8 +56,7 @@ def desired_state(parsed: t.Mapping[str, t.Any], entry_point: str, check_mode: b
         **_network(options),
         **installation_state(options, mode["version"], paths["binary"]),
         "settings": _settings(options, paths, tls["tls_settings"]),
-        # A move waits up to three times, and the lease must outlast it.
-        "lease_ttl": 3 * (options["wait_timeout"] or 0) + 60 + _reboot_seconds(options, operation),
+        "lease_ttl": _lease_ttl(options, operation),
         "jobs": {name: desired_job(options, name) for name in KINDS},
         "managed_jobs": managed_jobs(options, operation, is_foreign),
         "supervisor": {"kind": SYSTEMD, "name": options["service"]},
@@ -61,26 +64,33 @@ def desired_state(parsed: t.Mapping[str, t.Any], entry_point: str, check_mode: b
         "manifest": "",
         "image": "",
         "member_files": [paths["settings_file"], paths["unit_file"], f"{paths['pki']}/server.crt"],
-        "backup": _backup(options, operation, _rehearsal_binary(options, operation, paths["binary"])),
+        "backup": _backup_options(options, operation, _rehearsal_binary(options, operation, paths["binary"])),
     }
     if options["instance"] and operation.takes_over:
         desired["member_files"] += options["instance"]["files"]
     if is_foreign:
         desired = foreign_state(options, desired)
-        desired["backup"] = _backup(options, operation, desired["binary"])
+        desired["backup"] = _backup_options(options, operation, desired["binary"])
     return desired
 
 
-def _reboot_seconds(options: Options, operation: ops.Operation) -> int:
-    """ansible.builtin.reboot applies its timeout twice."""
-    seconds = str((options["reboot_options"] or {}).get("reboot_timeout", _REBOOT_TIMEOUT))
-    return 2 * int(seconds) if operation.reboots and seconds.isdecimal() else 0
+def _lease_ttl(options: Options, operation: ops.Operation) -> int:
+    """Returns the lifetime of the run's lease in seconds, which must outlast the longest move."""
+    seconds = _WAITS_PER_MOVE * (options["wait_timeout"] or 0) + _LEASE_MARGIN_SECONDS
+    reboot_timeout = str((options["reboot_options"] or {}).get("reboot_timeout", _REBOOT_TIMEOUT))
+    if operation.reboots and reboot_timeout.isdecimal():
+        # ansible.builtin.reboot applies its timeout twice.
+        seconds += 2 * int(reboot_timeout)
+    return seconds
 
 
 def _mode(options: Options, operation: ops.Operation, check_mode: bool, is_foreign: bool) -> Mode:
-    """The differences between the entry points, which share their task files."""
+    """Returns what this run manages and whether it may write. The entry points share their task files."""
     lacks_consent = operation.uses_survivor and not options["recover_from"]
     only_lists = operation.copies_keys and not options.get("restore_keys")
+    renew = "due"
+    if operation.rotates_certificates:
+        renew = "ca" if options["rotate_ca"] else "all"
     return {
         "entry_point": operation.name,
         "check_mode": check_mode,
@@ -89,13 +99,15 @@ def _mode(options: Options, operation: ops.Operation, check_mode: bool, is_forei
         "manages_host": operation.deploys and not is_foreign,
         "manages_authentication": operation.enables_authentication and not is_foreign,
         "manages_certificates": operation.installs_certificates and not is_foreign,
-        "renew": ("ca" if options["rotate_ca"] else "all") if operation.rotates_certificates else "due",
+        "renew": renew,
         "version": options[operation.version_option] if operation.version_option else "",
     }
 
 
 def _paths(options: Options) -> Paths:
-    config, unit = options["config_dir"], f"/etc/systemd/system/{options['service']}"
+    """Returns the paths of the files and directories that the role uses on a host."""
+    config = options["config_dir"]
+    unit = f"/etc/systemd/system/{options['service']}"
     # Beside the binaries, so that a rename installs them. The name is fixed, so that a run finds earlier leftovers.
     staging = f"{options['program_dir']}/.quorum-etcd"
     return {
@@ -122,9 +134,10 @@ def _paths(options: Options) -> Paths:
 
 
 def _storage(options: Options, paths: Paths, manages_tls: bool) -> Storage:
+    """Returns the member's directories with their owners and modes, and the paths that hold its data and keys."""
     disks = list(dict.fromkeys(filter(None, (options["data_dir"], options["wal_dir"]))))
     custom_wal_dir = paths["wal_dir"] if options["wal_dir"] else ""
-    data = list(filter(None, (f"{options['data_dir']}/member", custom_wal_dir)))
+    data_directories = list(filter(None, (f"{options['data_dir']}/member", custom_wal_dir)))
     shared: FileData = {"group": options["system_group"]}
     private: FileData = {**shared, "owner": options["system_user"], "mode": "0700"}
     directories: list[FileData] = [{"path": options["config_dir"], **shared}]
@@ -132,6 +145,10 @@ def _storage(options: Options, paths: Paths, manages_tls: bool) -> Storage:
     # Debian's postinst script makes /var/lib/etcd accessible to its owner only.
     if options["install_from"] == "package" and any(disk.startswith("/var/lib/etcd/") for disk in disks):
         directories.insert(0, {"path": "/var/lib/etcd", **private})
+    data_paths = []
+    for path in data_directories:
+        # A restore stages its data with the suffix.
+        data_paths += [f"{path}.new", path]
     keys = []
     if manages_tls:
         directories.append({"path": paths["pki"], **shared})
@@ -140,9 +157,8 @@ def _storage(options: Options, paths: Paths, manages_tls: bool) -> Storage:
         "disks": disks,
         "custom_wal_dir": custom_wal_dir,
         "directories": directories,
-        "private_paths": data + keys,
-        # A restore stages its data with the suffix.
-        "data_paths": [path + suffix for path in data for suffix in (".new", "")],
+        "private_paths": data_directories + keys,
+        "data_paths": data_paths,
         # A configured host that has neither data nor this file has lost its data.
         "unfinished_marker": {
             "path": paths["unfinished_file"],
@@ -152,12 +168,16 @@ def _storage(options: Options, paths: Paths, manages_tls: bool) -> Storage:
 
 
 def _tls(options: Options, pki: str) -> Tls:
+    """Returns the source of the certificates, their paths in the directory `pki`, and etcd's settings for them."""
     source = options["certificates"] if options["tls"] else ""
     if source == HOST:
-        return host_tls_state(options, _tls(t.cast(Options, defaultdict(str)), pki))
+        without_tls = _tls(t.cast(Options, defaultdict(str)), pki)
+        return host_tls_state(options, without_tls)
     bundles = [f"{pki}/{name}" for name in ("ca.crt", "peer-ca.crt") if options["tls"]]
     leaves = [f"{pki}/{name}" for name in LEAF_FILES if options["tls"]]
-    own = {"ca_cert": "ca.crt", "client_cert": "client.crt", "client_key": "client.key"} if options["tls"] else {}
+    client_files = {}
+    if options["tls"]:
+        client_files = {"ca_cert": "ca.crt", "client_cert": "client.crt", "client_key": "client.key"}
     return {
         "manages_tls": bool(options["tls"]),
         "host_certificates": False,
@@ -167,7 +187,9 @@ def _tls(options: Options, pki: str) -> Tls:
             for name, flag in flags(certificates=True).items()
             if options["tls"]
         },
-        "credentials": {name: host_credentials(options).get(name, f"{pki}/{file}") for name, file in own.items()},
+        "credentials": {
+            name: host_credentials(options).get(name, f"{pki}/{file}") for name, file in client_files.items()
+        },
         "lacks_client_certificate": False,
         "tls_files": {
             kind: {"certificate": f"{pki}/{kind}.crt", "key": f"{pki}/{kind}.key", "ca_cert": f"{pki}/{ca}.crt"}
@@ -185,6 +207,7 @@ def _tls(options: Options, pki: str) -> Tls:
 
 
 def _network(options: Options) -> Network:
+    """Returns the ports to open in the firewall, and the member's target for Prometheus."""
     urls = (*options["listen_peer_urls"], *options["listen_client_urls"], *options["metrics_urls"])
     external = [url for url in urls if not re.match(r"https?://(127[.]|\[::1\])", url)]
     address = options["address"]
@@ -200,6 +223,7 @@ def _network(options: Options) -> Network:
 
 
 def _settings(options: Options, paths: Paths, tls_settings: dict[str, str]) -> Data:
+    """Returns etcd's settings. Dedicated variables override etcd_cluster_settings, which overrides the preset."""
     # A member that has lost its data must never bootstrap a cluster of its own.
     settings: Data = {"initial-cluster-state": "existing"}
     if options["tls"]:
@@ -209,14 +233,15 @@ def _settings(options: Options, paths: Paths, tls_settings: dict[str, str]) -> D
 
 
 def _rehearsal_binary(options: Options, operation: ops.Operation, binary: str) -> str:
-    """The member's present binary, because a backup precedes the installation of another one."""
+    """Returns the etcd binary with which to rehearse a backup. `binary` is the one that the inventory describes."""
     if operation.only_backs_up and "program_dir" in options["explicit"]:
         return binary
+    # Prefer the member's present binary, because a backup precedes the installation of another one.
     return options["unit_binary"] or (options["instance"] or {}).get("binary") or binary
 
 
-def _backup(options: Options, operation: ops.Operation, binary: str) -> BackupOptions:
-    """The options of a backup to the controller."""
+def _backup_options(options: Options, operation: ops.Operation, binary: str) -> BackupOptions:
+    """Returns the options of a backup to the controller. `binary` is for its rehearsal."""
     # Retention could delete the snapshot that is about to be restored.
     keeps_all = operation.restores_file or operation.copies_keys
     existing = options["rehearse_from"] if operation.only_backs_up else ""
@@ -231,7 +256,7 @@ def _backup(options: Options, operation: ops.Operation, binary: str) -> BackupOp
 def discovery_query(
     parsed: t.Mapping[str, t.Any], needs_address: bool, entry_point: str, explicit: t.Container[str] = ()
 ) -> Data:
-    """The options of member_discovery_info. Those that depend on invalid input are omitted."""
+    """Returns the options of member_discovery_info. Those that depend on invalid input are omitted."""
     if not {"config_dir", "data_dir", "peer_urls", "client_urls", "tls"} <= set(parsed):
         return {}
     desired = desired_state(parsed, ops.PLAN.name, check_mode=True)
@@ -245,9 +270,9 @@ def discovery_query(
     operation = ops.OPERATIONS[entry_point]
     if operation.reconciles and not operation.is_preview:
         query["lease"] = parsed.get("service", "")
-    address = {
-        "settings_file": desired["settings_file"],
-        "urls": {flag: parsed.get(name, []) for name, flag in flags().items() if flag.endswith("-urls")},
-        **({"certificate": f"{desired['pki']}/server.crt"} if desired["private_ca"] else {}),
-    }
-    return {**query, **address} if needs_address else query
+    if needs_address:
+        query["settings_file"] = desired["settings_file"]
+        query["urls"] = {flag: parsed.get(name, []) for name, flag in flags().items() if flag.endswith("-urls")}
+        if desired["private_ca"]:
+            query["certificate"] = f"{desired['pki']}/server.crt"
+    return query

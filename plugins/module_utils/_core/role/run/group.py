@@ -16,17 +16,21 @@ _WAL_CHANGES = (((3, 5), (3, 6)), ((3, 6), (3, 7)))
 
 
 def first_host(run: Run) -> str:
-    return next((one.host for one in run.everywhere), run.host)
+    """Returns the first reachable host that the run may change, or this host if there is none."""
+    return next((member.host for member in run.everywhere), run.host)
 
 
 def lease_host(run: Run) -> str:
-    """Runs with different limits must compete for the same lease first, or each could wait for the other."""
-    return run.group[0] if run.excluded else first_host(run)
+    """Returns the host on which a run takes the lease first."""
+    if run.excluded:
+        # Runs with different limits must compete for the same lease first, or each could wait for the other.
+        return run.group[0]
+    return first_host(run)
 
 
 def other_host(run: Run) -> str:
-    """This host if it is the only one."""
-    return next((one.host for one in run.everywhere if one.host != run.host), run.host)
+    """Returns the first other reachable host within --limit, or this host if it is the only one."""
+    return next((member.host for member in run.everywhere if member.host != run.host), run.host)
 
 
 def desired_members(run: Run) -> list[Data]:
@@ -34,11 +38,12 @@ def desired_members(run: Run) -> list[Data]:
 
 
 def lacks_binaries(run: Run) -> bool:
-    return not run.desired["is_foreign"] and any(not one.observed["version"] for one in run.everywhere)
+    """Returns whether any host of the role's own cluster has no working etcd binary."""
+    return not run.desired["is_foreign"] and any(not host.observed["version"] for host in run.everywhere)
 
 
 def needs_raft_files(run: Run) -> bool:
-    """Whether a newer etcd is about to read the members' WAL entries. Inspecting them takes seconds."""
+    """Returns whether a newer etcd is about to read the members' WAL entries. Inspecting them takes seconds."""
     if run.operation.upgrades:
         return any(minor_of(run.desired["version"]) in pair for pair in _WAL_CHANGES)
     installed = {minor_of(host["release"] or "") for host in run.hosts}
@@ -47,42 +52,48 @@ def needs_raft_files(run: Run) -> bool:
 
 
 def unusable_files(run: Run) -> list[str]:
-    """The installed certificates that have expired or do not match their keys. A missing file is not in use."""
+    """Returns the paths of the host's certificates that have expired or do not match their keys."""
     files = run.observed["files"]
-    return [one["path"] for one in run.observed["certificates"] if not one["usable"] and files[one["path"]]]
+    unusable = [certificate["path"] for certificate in run.observed["certificates"] if not certificate["usable"]]
+    # A missing file is not in use.
+    return [path for path in unusable if files[path]]
 
 
 def can_connect(run: Run) -> bool:
-    """Whether the host has what a client of the cluster needs."""
+    """Returns whether the host has a member's data, and any certificates that a client of the cluster needs."""
     has_member = run.observed["host"]["data_dir"]["state"] == "data"
     return has_member and not (run.desired["lacks_client_certificate"] or unusable_files(run))
 
 
 def query_host(run: Run) -> str:
-    """The host from which to query the cluster: preferably a running member, which has valid certificates."""
-    plan = run.certificate_plan if run.maybe_checked else None
-    unusable = (*plan["unusable"], *plan.get("former", ())) if plan else ()
+    """Returns the host from which to query the cluster: preferably a running member, which has valid certificates."""
+    unusable: list[str] = []
+    if run.maybe_checked and run.certificate_plan:
+        unusable = [*run.certificate_plan["unusable"], *run.certificate_plan.get("former", ())]
     leaving = run.options["member"] if run.operation.removes_member else None
 
     def drawbacks(host: HostData) -> tuple[bool, ...]:
-        one = run.of_member(host["name"])
-        is_unusable = host["name"] in unusable or one.desired["lacks_client_certificate"] or unusable_files(one)
-        return one.desired["is_foreign"], host["name"] == leaving, bool(is_unusable), not host["running"]
+        """Returns the reasons not to query from a host, with the most serious first."""
+        member = run.of_member(host["name"])
+        is_unusable = host["name"] in unusable or member.desired["lacks_client_certificate"] or unusable_files(member)
+        return member.desired["is_foreign"], host["name"] == leaving, bool(is_unusable), not host["running"]
 
-    hosts = [one.observed["host"] for one in run.everywhere]
+    hosts = [member.observed["host"] for member in run.everywhere]
     members = sorted((host for host in hosts if host["data_dir"]["state"] == "data"), key=drawbacks)
     return next((run.host_of[host["name"]] for host in members + hosts), run.host)
 
 
 def connection(run: Run, host: str) -> Data:
-    """The connection options of a module that runs on `host`. They work before and after a password change."""
+    """Returns the connection options of a module that runs on `host`. They work before and after a password change."""
     is_changing = run.root_password and run.previous_root_password not in ("", run.root_password)
-    previous = {"previous_password": run.previous_root_password} if is_changing else {}
-    return {**stored_connection(run, host), **previous}
+    options = stored_connection(run, host)
+    if is_changing:
+        options["previous_password"] = run.previous_root_password
+    return options
 
 
 def lost_vote_ids(run: Run) -> list[str]:
-    """The members that have lost their vote according to the files of the running members."""
+    """Returns the IDs of the members that have lost their vote, according to the files of the running members."""
     # The task's own host is unreachable, so the run ends before any inspection.
     if not run.maybe_options:
         return []
@@ -90,12 +101,17 @@ def lost_vote_ids(run: Run) -> list[str]:
 
 
 def stored_connection(run: Run, host: str) -> Data:
-    """The connection options that may be written to `host`, whose certificates may have paths of their own."""
+    """Returns the connection options for `host` that may be written to its disk: all but the previous password."""
+    # The certificates of that host may have paths of their own.
     options = run.of(host).options
-    # While members come and go, one without a host in the group may be the only one that responds.
-    members = run.plan["members"] if run.maybe_move and run.maybe_plan else []
-    urls = [url for one in run.hosts for url in one["client_urls"]]
-    urls += [url for member in members if member["healthy"] for url in member["client_urls"]]
+    urls = []
+    for inspected_host in run.hosts:
+        urls += inspected_host["client_urls"]
+    if run.maybe_move and run.maybe_plan:
+        # While members come and go, one without a host in the group may be the only one that responds.
+        for member in run.plan["members"]:
+            if member["healthy"]:
+                urls += member["client_urls"]
     result: Data = {"endpoints": unique([*options["endpoints"], *urls]), "request_timeout": options["request_timeout"]}
     result.update({name: path for name, path in options["desired"]["credentials"].items() if path})
     if not options["validate_certs"]:
@@ -107,10 +123,12 @@ def stored_connection(run: Run, host: str) -> Data:
 
 
 def installed_credentials(run: Run) -> dict[str, str]:
-    """The TLS files with which root connects after this run. An adoption itself uses those of the previous tool."""
-    files, given = run.desired["tls_files"], run.desired["credentials"]
+    """Returns the TLS files with which root connects after this run. An adoption itself uses the previous tool's."""
+    files = run.desired["tls_files"]
+    current = run.desired["credentials"]
     if not run.desired["manages_tls"]:
-        return {name: given[name] for name in ("ca_cert", "client_cert", "client_key") if name in given}
+        return {name: current[name] for name in ("ca_cert", "client_cert", "client_key") if name in current}
     client = files["client"]
-    own = {"ca_cert": client["ca_cert"], "client_cert": client["certificate"], "client_key": client["key"]}
-    return {name: given[name] if f"host_{name}" in run.options["explicit"] else path for name, path in own.items()}
+    installed = {"ca_cert": client["ca_cert"], "client_cert": client["certificate"], "client_key": client["key"]}
+    set_by_user = {name: current[name] for name in installed if f"host_{name}" in run.options["explicit"]}
+    return {**installed, **set_by_user}

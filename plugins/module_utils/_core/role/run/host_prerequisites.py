@@ -41,6 +41,7 @@ _VERSION_REMEDIES = {
 
 
 def client_certificate(host: str, options: Options) -> t.Iterator[Refusal]:
+    """Refuses a host that has no valid client certificate, if etcd requires one."""
     if options["desired"]["lacks_client_certificate"]:
         instance = options["instance"]
         step = renewal_advice([instance]) if blocking_files(instance) else _NAME_CLIENT_CERTIFICATE
@@ -49,12 +50,15 @@ def client_certificate(host: str, options: Options) -> t.Iterator[Refusal]:
 
 
 def host_preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> t.Iterator[Refusal]:
-    """`settings_problems` checks etcd_cluster_settings against the installed version."""
+    """Yields the reasons why this host's unit, settings, address, binaries or certificates prevent the run.
+
+    `settings_problems` checks etcd_cluster_settings against the installed version.
+    """
     observed = run.observed
-    yield from _missing_unit(run)
+    yield from _check_unit_file(run)
     if run.desired["is_foreign"]:
         yield from client_certificate(run.host, run.options)
-        yield from _foreign_files(run)
+        yield from _check_foreign_files(run)
         return
     yield from check_trusted_cas(run)
     # A restore is not held up by a setting, and verifies those that it starts the members with.
@@ -81,9 +85,13 @@ def host_preflight(run: Run, settings_problems: t.Callable[[], list[str]]) -> t.
             )
 
 
-def _missing_unit(run: Run) -> t.Iterator[Refusal]:
-    """systemd keeps the process of a unit whose file is gone, for example because a mask has replaced it."""
-    service, is_foreign = run.observed["service"], run.desired["is_foreign"]
+def _check_unit_file(run: Run) -> t.Iterator[Refusal]:
+    """Refuses a running member whose unit has no file, unless the run writes that file.
+
+    systemd keeps the process of a unit whose file is gone, for example because a mask has replaced it.
+    """
+    service = run.observed["service"]
+    is_foreign = run.desired["is_foreign"]
     is_lost = run.desired["unit"] and run.observed["host"]["running"] and not (service["known"] or service["masked"])
     if is_lost and not run.desired["manages_certificates"]:
         message = f"the unit {run.desired['unit']} on {run.host} has no file, so etcd could not start again"
@@ -94,30 +102,38 @@ def _missing_unit(run: Run) -> t.Iterator[Refusal]:
 
 
 def overridden_settings(run: Run) -> t.Iterator[Refusal]:
-    options, desired = run.options, run.desired
+    """Refuses a host on which other files, such as systemd drop-ins, override the inventory's settings of etcd."""
+    options = run.options
+    desired = run.desired
     wanted = environment_of(desired["settings"], run.observed["version"] or options.get("version", ""))
-    found = [
-        f"{path} sets {name}"
-        for path, name, value in (options["instance"] or options["own"]).get("overrides", ())
-        if (name not in (*wanted, *_NEVER_IN_EFFECT) if value is None else value != wanted.get(name))
-        if name != UNSUPPORTED_ARCH
-    ]
-    if found:
+    overrides = []
+    for path, name, value in (options["instance"] or options["own"]).get("overrides", ()):
+        if name == UNSUPPORTED_ARCH:
+            continue
+        # A variable without a value is from a drop-in, and loses to the role's environment files.
+        is_added = value is None and name not in wanted and name not in _NEVER_IN_EFFECT
+        is_replaced = value is not None and value != wanted.get(name)
+        if is_added or is_replaced:
+            overrides.append(f"{path} sets {name}")
+    if overrides:
         yield Refusal(
             codes.SETTINGS_OVERRIDDEN,
-            f"etcd on {run.host} would not run with the settings of the inventory: {'; '.join(found)}",
+            f"etcd on {run.host} would not run with the settings of the inventory: {'; '.join(overrides)}",
             "Remove these lines and run systemctl daemon-reload. Put the settings that you need into "
             "etcd_cluster_settings or, before an adoption, into the unit file.",
         )
 
 
-def _foreign_files(run: Run) -> t.Iterator[Refusal]:
-    """The role installs nothing for another tool's member, so everything that a start needs must be there."""
-    for one in run.observed["expiring"]:
-        if one["days"] < 0 and not one["ca"]:
+def _check_foreign_files(run: Run) -> t.Iterator[Refusal]:
+    """Refuses another tool's member with an expired certificate, or without the binary that a restore needs.
+
+    The role installs nothing for such a member, so everything that a start needs must be there.
+    """
+    for certificate in run.observed["expiring"]:
+        if certificate["days"] < 0 and not certificate["ca"]:
             yield Refusal(
                 codes.UNUSABLE_CERTIFICATE,
-                f"{one['path']} on {run.host} has expired, so the member could not rejoin after a restart",
+                f"{certificate['path']} on {run.host} has expired, so the member could not rejoin after a restart",
                 renewal_advice(list(instances_of(run).values())),
             )
     if run.operation.restores and not (run.observed["version"] or run.desired["image"]):
@@ -125,16 +141,20 @@ def _foreign_files(run: Run) -> t.Iterator[Refusal]:
 
 
 def missing_binary(run: Run) -> Refusal:
-    own = (
+    """Returns the refusal for a host without a working etcd binary."""
+    install_step = (
         "Install it there, correct etcd_cluster_program_dir, or set etcd_cluster_install_from so that the role "
         "installs it."
     )
-    step = "Set etcd_cluster_program_dir." if run.desired["is_foreign"] else own
+    step = "Set etcd_cluster_program_dir." if run.desired["is_foreign"] else install_step
     return Refusal(codes.BINARY_UNAVAILABLE, f"there is no working etcd at {run.desired['binary']} on {run.host}", step)
 
 
 def broken_package(run: Run) -> t.Iterator[Refusal]:
-    """A package manager does not check the files of a package that is installed already."""
+    """Refuses a host that has no working etcd after its packages were installed.
+
+    A package manager does not check the files of a package that is installed already.
+    """
     if not run.observed["version"]:
         yield Refusal(
             codes.BINARY_UNAVAILABLE,
@@ -145,37 +165,39 @@ def broken_package(run: Run) -> t.Iterator[Refusal]:
 
 
 def credential_findings(run: Run) -> list[Finding]:
-    """One host with a client certificate is enough to query the cluster."""
-    if not all(one.desired["lacks_client_certificate"] for one in run.everywhere):
+    """Returns a finding if no host has the client certificate that etcd requires. One host is enough for queries."""
+    if not all(host.desired["lacks_client_certificate"] for host in run.everywhere):
         return []
     message = "etcd requires a client certificate, and no valid one was found on the hosts."
     return [Finding("client_certificate_missing", message, _NAME_CLIENT_CERTIFICATE)]
 
 
 def dependent_findings(run: Run) -> list[Finding]:
-    """The units that an interrupted or failed run may have left stopped."""
+    """Returns a finding for each host where an unfinished run may have left units stopped that depend on etcd."""
     return [
         Finding(
             "dependents_stopped",
-            f"A run has stopped etcd on {host}, and has not verified that {', '.join(found['service']['dependents'])} "
-            "started again.",
+            f"A run has stopped etcd on {host}, and has not verified that "
+            f"{', '.join(observed['service']['dependents'])} started again.",
             advise("Unless it is still in progress, run {}, which starts them.", terms.playbook("maintain")),
-            found["host"]["name"],
+            observed["host"]["name"],
         )
-        for host, found in run.reachable.items()
-        if found["service"]["dependents_recorded"]
+        for host, observed in run.reachable.items()
+        if observed["service"]["dependents_recorded"]
     ]
 
 
 def binary_version(run: Run, binary: str, version: str | None) -> t.Iterator[Refusal]:
+    """Refuses a binary whose version is not the requested one. `version` is None if the file is not etcd."""
     wanted = run.desired["version"]
     if not same_release(version or "", wanted):
-        found = f"etcd {version}" if version else "not an etcd binary"
-        message = f"{binary} is {found}, but etcd {wanted} was requested"
+        actual = f"etcd {version}" if version else "not an etcd binary"
+        message = f"{binary} is {actual}, but etcd {wanted} was requested"
         yield Refusal(codes.BINARY_UNAVAILABLE, message, _VERSION_REMEDIES[run.options["install_from"]])
 
 
 def disk_space(run: Run, path: str, needed: int, free: int) -> t.Iterator[Refusal]:
+    """Refuses the run if fewer bytes are free than needed."""
     if free < needed:
         yield Refusal(
             codes.TOO_LITTLE_ROOM,
@@ -185,12 +207,21 @@ def disk_space(run: Run, path: str, needed: int, free: int) -> t.Iterator[Refusa
 
 
 def restore_bytes(run: Run, copy_size: int | None = None) -> int:
-    """The copy of the snapshot and the restored data exist together. An interrupted run may have left the copy."""
+    """Returns the free disk space that a restore requires on a host.
+
+    `copy_size` is the size of the snapshot's copy that an interrupted run has left there, if any.
+    """
     size = run.snapshot["snapshot"]["size"]
-    return 0 if copy_size == size else (2 if copy_size is None else 1) * size + _WAL_BYTES
+    if copy_size == size:
+        return 0
+    if copy_size is None:
+        # The copy of the snapshot and the restored data exist together.
+        return 2 * size + _WAL_BYTES
+    return size + _WAL_BYTES
 
 
 def download_failure(run: Run, cause: str, free: int | None) -> Refusal:
+    """Returns the refusal for packages that cannot be staged. `free` is the free disk space in bytes, if known."""
     if _DISK_FULL.search(cause) and free is not None:
         cause += f" ({run.options['program_dir']} has {size_text(free)} free.)"
     elif "no available installation candidate" in cause:
@@ -202,19 +233,20 @@ def download_failure(run: Run, cause: str, free: int | None) -> Refusal:
     )
 
 
-def restored_data(run: Run, found: DirectoryData, restored: Restored) -> Failure | None:
-    """Members of the old cluster that remain in the data directory would reappear in a later upgrade."""
-    ids = sorted(member["id"] for member in found["stored_members"])
+def restored_data(run: Run, directory: DirectoryData, restored: Restored) -> Failure | None:
+    """Returns a failure unless the data directory has the restored cluster's ID, members and revision."""
+    ids = sorted(member["id"] for member in directory["stored_members"])
     expected = sorted(member["id"] for member in restored["members"])
-    is_same = (found["cluster_id"], ids) == (restored["cluster_id"], expected)
-    if is_same and not found["stored_removed"] and found["revision"] >= restored["revision"]:
+    is_same = (directory["cluster_id"], ids) == (restored["cluster_id"], expected)
+    # Members of the old cluster that remain in the data directory would reappear in a later upgrade.
+    if is_same and not directory["stored_removed"] and directory["revision"] >= restored["revision"]:
         return None
     return Failure(
         VERIFICATION_FAILED,
         f"The data of {run.member_name} does not match the restore. Expected cluster {restored['cluster_id']} "
         f"with members {', '.join(expected)} at revision {restored['revision']} or later. Found cluster "
-        f"{found['cluster_id']} with members {', '.join(ids)} (removed: "
-        f"{', '.join(found['stored_removed']) or 'none'}) at revision {found['revision']}. "
-        f"{' '.join(found['damaged'])}".rstrip(". "),
+        f"{directory['cluster_id']} with members {', '.join(ids)} (removed: "
+        f"{', '.join(directory['stored_removed']) or 'none'}) at revision {directory['revision']}. "
+        f"{' '.join(directory['damaged'])}".rstrip(". "),
         f"Check the disk, and that etcd starts on {run.options['data_dir']}. Then run quorum.etcd.status.",
     )

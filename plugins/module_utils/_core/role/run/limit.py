@@ -15,11 +15,12 @@ from .state import Run
 
 
 def check_hosts(run: Run) -> t.Iterator[Refusal]:
-    for other in map(run.of, run.excluded):
-        if has_unfinished_change(other):
-            yield needs_all_hosts(f"a change was interrupted on {other.host}, and must be finished first")
-        if run.operation.selects_members and other.member_name in run.options["members"]:
-            message = f"etcd_cluster_members names {other.member_name}, but --limit excludes its host"
+    """Refuses --limit if an excluded host is selected or has an interrupted change, or if certificates are due."""
+    for excluded in map(run.of, run.excluded):
+        if has_unfinished_change(excluded):
+            yield needs_all_hosts(f"a change was interrupted on {excluded.host}, and must be finished first")
+        if run.operation.selects_members and excluded.member_name in run.options["members"]:
+            message = f"etcd_cluster_members names {excluded.member_name}, but --limit excludes its host"
             yield Refusal(INVALID_VARIABLE, message, "Use either etcd_cluster_members or --limit.")
     # The plan refuses a new host.
     members = [host["name"] for host in run.hosts if host["data_dir"]["state"] == "data"]
@@ -29,8 +30,9 @@ def check_hosts(run: Run) -> t.Iterator[Refusal]:
 
 
 def check_client_urls(run: Run) -> t.Iterator[Refusal]:
+    """Refuses --limit if the members' client URLs change."""
     if not run.excluded or run.operation.selects_members:
         return
-    changes = (name for one in run.everywhere for name in one.observed["host"]["changes"])
-    if "advertise-client-urls" in changes or transition(run).closing:
+    urls_change = any("advertise-client-urls" in host.observed["host"]["changes"] for host in run.everywhere)
+    if urls_change or transition(run).closing:
         yield needs_all_hosts("the client URLs change, which the clients and the other hosts use")

@@ -12,7 +12,7 @@ from ...records.options import Options
 
 
 class Guard(enum.Flag):
-    """What the identification requires of the group."""
+    """The checks with which a run verifies that the group's hosts are the intended cluster."""
 
     NONE = 0
     # No other cluster runs, and no member runs twice.
@@ -33,7 +33,10 @@ class Guard(enum.Flag):
 
 
 class Operation(t.NamedTuple):
-    """`name` is the entry point. With a selection of keys, `restore` runs the operation `restore_keys`."""
+    """The properties of one entry point of the role. In the comments on the fields, "it" is the operation.
+
+    `name` is the entry point. With a selection of keys, `restore` runs the operation `restore_keys`.
+    """
 
     name: str
     # The guards that do not stop it.
@@ -252,7 +255,7 @@ _ALL = (
     *(RESTART, REMOVE, RESTORE, RESTORE_KEYS, RECOVER, UPGRADE, DOWNGRADE, ROTATE_CERTIFICATES, UNINSTALL),
 )
 # By entry point, including the deprecated `preview`.
-OPERATIONS: t.Mapping[str, Operation] = {**{one.name: one for one in _ALL}, "preview": PLAN}
+OPERATIONS: t.Mapping[str, Operation] = {**{operation.name: operation for operation in _ALL}, "preview": PLAN}
 
 
 def operation_of(options: Options) -> Operation:

@@ -22,7 +22,7 @@ def _is_configured(run: Run) -> bool:
 
 
 def changed_parts(run: Run) -> list[str]:
-    """The kinds of files that the current change manages, apart from binaries."""
+    """Returns which of "certificates", "settings" and "unit" the current change may write on this host."""
     if run.desired["is_foreign"]:
         return []
     if run.certificates_only:
@@ -31,16 +31,20 @@ def changed_parts(run: Run) -> list[str]:
         return ["certificates", "settings", "unit"]
     # Another etcd version, even one installed by hand, may know the settings under other names.
     has_new_binary = run.desired["version"] or "etcd" in run.observed["host"]["outdated"]
-    parts = ["settings", "unit"] if run.desired["former_binary"] else ["settings"]
-    return parts if has_new_binary and _is_configured(run) else []
+    if not (has_new_binary and _is_configured(run)):
+        return []
+    if run.desired["former_binary"]:
+        return ["settings", "unit"]
+    return ["settings"]
 
 
 def stages_certificates(run: Run) -> bool:
-    """Check mode issues no certificates."""
+    """Returns whether the run stages certificate files. Check mode does not, because it issues no certificates."""
     return run.desired["manages_certificates"] and not run.check_mode
 
 
 def changes_version(run: Run) -> bool:
+    """Returns whether the plan upgrades or downgrades this host's member."""
     return run.member_name in (*run.plan.get("upgrade", ()), *run.plan.get("downgrade", ()))
 
 
@@ -49,12 +53,13 @@ def has_target_version(run: Run) -> bool:
 
 
 def needs_download(run: Run) -> bool:
+    """Returns whether the role must get the binaries of the target version for this host."""
     is_managed = run.options["install_from"] != "present"
     return is_managed and changes_version(run) and not has_target_version(run) and not run.check_mode
 
 
 class Installation(t.NamedTuple):
-    """What a member needs before it can be configured."""
+    """The work that is due before a member can be configured. `resume` finishes an interrupted installation."""
 
     resume: bool
     protect_ca: bool
@@ -66,7 +71,10 @@ class Installation(t.NamedTuple):
 
 
 def installation(run: Run) -> Installation:
-    desired, observed, applies = run.desired, run.observed, not run.check_mode
+    """Returns the work that is due before this host's member can be configured."""
+    desired = run.desired
+    observed = run.observed
+    applies = not run.check_mode
     unheld = observed["system"]["not_held"] if run.options["hold_packages"] else []
     # On a new host, check mode shows only the plan.
     manages_accounts = (applies or _is_configured(run)) and not desired["is_foreign"]
@@ -88,16 +96,18 @@ def certificates_are_due(run: Run) -> bool:
 
 
 def is_restarted(run: Run) -> bool:
+    """Returns whether the current change restarts this host's member."""
     return not run.certificates_only and (run.member_name in run.plan["restart"] or changes_version(run))
 
 
 def needs_trial(run: Run) -> bool:
-    """Whether to test the start of a member whose files this run does not change."""
+    """Returns whether to test the member's start before its restart, even if this run changes none of its files."""
     is_planned = run.maybe_plan and run.member_name in run.plan["restart"]
     return bool(is_planned) and not run.observed["service"].get("unchanged_since_start")
 
 
 def needs_staging(run: Run) -> bool:
+    """Returns whether this host has files to compare and stage, or a start to test."""
     if run.desired["is_foreign"] or (run.check_mode and not _is_configured(run)):
         return False
     if run.operation.changes_version:
@@ -106,7 +116,7 @@ def needs_staging(run: Run) -> bool:
 
 
 def can_test(run: Run) -> bool:
-    """Whether a temporary etcd can test the staged files. Check mode has only what is on the host already."""
+    """Returns whether a temporary etcd can test the staged files. Check mode has only what is on the host already."""
     observed = run.observed
     if not run.check_mode:
         return _is_configured(run) or "settings" in changed_parts(run)
@@ -115,7 +125,7 @@ def can_test(run: Run) -> bool:
 
 
 def needs_commit(run: Run) -> bool:
-    """Whether files are still staged after the moves. A restart or a renewal commits the change itself."""
+    """Returns whether files are still staged after the moves. A restart or a renewal commits the change itself."""
     if run.check_mode or not (run.change and run.change["pending"]) or is_restarted(run):
         return False
     only_leaves = set(run.change["changed_paths"]) <= set(run.desired["leaf_files"])
@@ -123,8 +133,10 @@ def needs_commit(run: Run) -> bool:
 
 
 def needs_enabling(run: Run) -> bool:
-    """A bootstrap enables the unit of a member that was not running."""
-    service, moves = run.observed["service"], run.plan["plan"] if run.maybe_plan else []
+    """Returns whether the member's unit must still be enabled, or systemd reloaded, after the moves."""
+    service = run.observed["service"]
+    moves = run.plan["plan"] if run.maybe_plan else []
+    # A bootstrap enables the unit of a member that was not running.
     if any(move["action"] == "bootstrap" for move in moves) and not run.observed["host"]["running"]:
         return False
     has_unit = _is_configured(run) or (not run.check_mode and run.observed["host"]["running"])
@@ -132,25 +144,31 @@ def needs_enabling(run: Run) -> bool:
 
 
 def rolling_renewals(run: Run) -> list[str]:
-    """The members that switch to new certificates one at a time. One that is down or isolated cannot verify them."""
-    rolling = run.certificate_plan["rolling"] if stages_certificates(run) else []
-    rolling = [name for name in rolling if not keys_need_restart(run.of_member(name))]
-    # A rotation has waited for all members, including those that were unhealthy when it was planned.
-    all_healthy = run.operation.rotates_certificates
-    return [name for name in rolling if all_healthy or name in run.plan["connected"]]
+    """Returns the names of the members that switch to new certificates one at a time, without a restart."""
+    if not stages_certificates(run):
+        return []
+    names = [name for name in run.certificate_plan["rolling"] if not keys_need_restart(run.of_member(name))]
+    if run.operation.rotates_certificates:
+        # A rotation has waited for all members, including those that were unhealthy when it was planned.
+        return names
+    # A member that is down or isolated cannot verify its new certificates.
+    return [name for name in names if name in run.plan["connected"]]
 
 
 def unused_tls_files(run: Run) -> list[str]:
-    """The staged files that can become live at once, because the running member does not depend on them.
+    """Returns the staged files that can become live at once, because the running member does not depend on them.
 
     etcd reads its certificates for each connection, but its CA bundles only when it starts.
     """
-    host, planned = run.observed["host"], planned_certificates(run)
+    host = run.observed["host"]
+    planned = planned_certificates(run)
     if not (stages_certificates(run) and host["running"]):
         return []
     if planned["renews"] and run.member_name not in rolling_renewals(run) and not keys_need_restart(run):
         return [*run.desired["bundle_files"], *run.desired["leaf_files"]]
-    return run.desired["bundle_files"] if planned["installs_ca"] and TRUST_MARK not in host["outdated"] else []
+    if planned["installs_ca"] and TRUST_MARK not in host["outdated"]:
+        return run.desired["bundle_files"]
+    return []
 
 
 def has_quorum(plan: PlanData) -> bool:
@@ -166,6 +184,7 @@ def needs_resuming(run: Run) -> bool:
 
 
 def lacks_raft_files(run: Run) -> bool:
+    """Returns whether the plan needs this host's WAL entries, and the inspection has not read them."""
     return needs_raft_files(run) and run.observed["host"]["raft_files"] is None
 
 
@@ -174,18 +193,21 @@ def opens_firewall(run: Run) -> bool:
 
 
 def preparations(run: Run) -> list[str]:
-    """What must be done on the hosts between their inspection and the plan."""
+    """Returns what must be done between the inspection and the plan, as lines of the form "host: reason"."""
     tests: dict[str, t.Callable[[Run], t.Any]] = {
-        "another run holds the lease": lambda one: one.options["last_run"] and one.options["last_run"]["held"],
+        "another run holds the lease": lambda member: member.options["last_run"] and member.options["last_run"]["held"],
         "a change was interrupted": needs_resuming,
         "the address must be selected": needs_address,
         "the WAL must be read": lacks_raft_files,
         "the firewall must be opened": opens_firewall,
     }
-    return [f"{one.host}: {reason}" for one in run.everywhere for reason, test in tests.items() if test(one)]
+    reasons = []
+    for member in run.everywhere:
+        reasons += [f"{member.host}: {reason}" for reason, applies in tests.items() if applies(member)]
+    return reasons
 
 
 def has_dependents(run: Run) -> bool:
-    """Whether units that depend on this host's etcd may have to be started again."""
+    """Returns whether units that depend on this host's etcd may have to be started again."""
     service = run.observed["service"]
     return bool(service["dependents"] or service["dependents_recorded"]) and not run.desired["read_only"]

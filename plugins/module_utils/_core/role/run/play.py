@@ -18,7 +18,7 @@ from .reachability import connected
 from .state import Run
 
 
-def _refusal(cause: str, group: str) -> Refusal:
+def _unsupported_play(cause: str, group: str) -> Refusal:
     step = (
         f"Give the role its own play with hosts: {group}. In a larger play, use ansible.builtin.include_role with "
         f"when: inventory_hostname in groups['{group}']."
@@ -27,6 +27,7 @@ def _refusal(cause: str, group: str) -> Refusal:
 
 
 def _scope(run: Run) -> Scope:
+    """Returns what the entry point needs: which variables, and whether all hosts of the group."""
     return scope_of(run.operation.name, with_prefix(run.host_options))
 
 
@@ -60,34 +61,36 @@ def first_host_skipped(run: Run) -> Refusal:
         f"the role's condition is false on {run.batch[0]}, the first host of the play, so Ansible skips the tasks that "
         "the role runs once for the whole cluster"
     )
-    return _refusal(cause, group)
+    return _unsupported_play(cause, group)
 
 
 def no_group_host(run: Run) -> Refusal | None:
+    """Refuses a play that runs the role on no host of the cluster's group."""
     if not set(run.group).isdisjoint(run.play_hosts):
         return None
     group = run.host_options["group"]
     if not run.group:
         step = "Add the etcd hosts to it, or set etcd_cluster_group to their group."
         return Refusal(codes.INVALID_VARIABLE, f"the inventory has no hosts in the group {group}", step)
-    return _refusal(f"the role runs on no host of the group {group}", group)
+    return _unsupported_play(f"the role runs on no host of the group {group}", group)
 
 
 def check_hosts(run: Run) -> Refusal | None:
-    """Checks the hosts that have begun the role. `run` is the first of them."""
+    """Refuses a play that mixes clusters, omits required hosts or has the wrong variables. `run` is its first host."""
     return _several_clusters(run) or _omitted_hosts(run) or _outside_variables(run)
 
 
 def _several_clusters(run: Run) -> Refusal | None:
+    """Refuses a play whose hosts belong to different clusters."""
     members = [host for host in connected(run) if host.host in host.group and host.host in run.batch]
-    others = [host.host_options["group"] for host in members if set(host.group) != set(run.group)]
-    if not others:
+    other_groups = [host.host_options["group"] for host in members if set(host.group) != set(run.group)]
+    if not other_groups:
         return None
     cause = (
         f"the role manages one cluster at a time, but etcd_cluster_group is {run.host_options['group']} on {run.host} "
-        f"and {others[0]} on other hosts of this play"
+        f"and {other_groups[0]} on other hosts of this play"
     )
-    return _refusal(cause, others[0])
+    return _unsupported_play(cause, other_groups[0])
 
 
 def _omitted_hosts(run: Run) -> Refusal | None:
@@ -104,12 +107,12 @@ def _omitted_hosts(run: Run) -> Refusal | None:
 
 
 def required_dropped_hosts(run: Run) -> list[str]:
-    """Returns the dropped hosts that prevent a plan for the whole group."""
+    """Returns the group's hosts that Ansible has dropped from the play, if the entry point needs every host."""
     return run.dropped_hosts if _scope(run).needs_all_hosts else []
 
 
 def dropped_but_reachable(run: Run, hosts: t.Sequence[str]) -> Refusal:
-    """Returns the refusal for hosts that are not lost, and so must stay members."""
+    """Returns the refusal for hosts that Ansible has dropped from the play but can reach, which must stay members."""
     return Refusal(
         codes.NEEDS_ALL_HOSTS,
         f"Ansible can connect to {', '.join(hosts)}, but an earlier task or play has failed or ended there. A safe "
@@ -132,13 +135,15 @@ def _outside_variables(run: Run) -> Refusal | None:
         f"the role would use the variables of {run.host}, the first host of the play, which is not in the group "
         f"{group} and has other values for {', '.join(differing)}"
     )
-    return _refusal(cause, group)
+    return _unsupported_play(cause, group)
 
 
 def _shared_variables(members: list[dict[str, t.Any]], scope: Scope) -> list[str]:
+    """Returns the names of the checked variables that have the same value on all members."""
     return [name for name in scope.checked if all(member.get(name) == members[0].get(name) for member in members)]
 
 
 def task_skipped(cause: str) -> Refusal:
+    """Returns the refusal for a run that lacks the result of one of the role's earlier tasks."""
     step = "Run the whole role, without --start-at-task, --step or ignore_errors. If you did, report this bug."
     return Refusal(codes.PLAY_UNSUPPORTED, cause, step)

@@ -19,29 +19,36 @@ _ERROR_LENGTH = 500
 
 
 def connection_errors(run: Run) -> dict[str, str]:
+    """Returns the error of each host to which the role's first task could not connect."""
     results = {host: run.of(host).read("options", shared=False) or {} for host in (*run.play_hosts, *run.excluded)}
-    return {host: one["connection_error"] for host, one in results.items() if "connection_error" in one}
+    return {host: result["connection_error"] for host, result in results.items() if "connection_error" in result}
 
 
 def connected(run: Run) -> t.Iterator[Run]:
-    """The task's own host may be unreachable, and then has no options."""
-    return (one for one in map(run.of, run.play_hosts) if one.maybe_options)
+    """Yields the state of each host in the play that has its options. The task's own host may be unreachable."""
+    return (host for host in map(run.of, run.play_hosts) if host.maybe_options)
 
 
 def outside_limit(run: Run) -> list[str]:
-    return next((one.outside_limit for one in connected(run)), [])
+    """Returns the group's hosts that --limit excludes, or an empty list if no host of the play is reachable."""
+    return next((host.outside_limit for host in connected(run)), [])
 
 
 def member_hosts(run: Run) -> list[Run]:
-    """The hosts from which the cluster can be queried."""
-    hosts = (*connected(run), *(one for one in map(run.of, run.excluded) if one.maybe_options))
-    return [one for one in hosts if one.options["is_deployed"] or one.options["instance"]]
+    """Returns the reachable hosts that have a member, and from which the cluster can therefore be queried."""
+    hosts = (*connected(run), *(host for host in map(run.of, run.excluded) if host.maybe_options))
+    return [host for host in hosts if host.options["is_deployed"] or host.options["instance"]]
 
 
 def host_unreachable(run: Run, errors: t.Mapping[str, str], members: t.Sequence[MemberData]) -> Refusal:
-    """`errors` has the connection error of each host. `members` is empty if the cluster could not be queried."""
+    """Returns the refusal for unreachable hosts, with the user's choices.
+
+    `errors` has the connection error of each host. `members` is empty if the cluster could not be queried.
+    """
     hosts = ", ".join(errors)
-    evidence = "; ".join(f"{host}: {' '.join(one.split())[:_ERROR_LENGTH].rstrip('.')}" for host, one in errors.items())
+    evidence = "; ".join(
+        f"{host}: {' '.join(error.split())[:_ERROR_LENGTH].rstrip('.')}" for host, error in errors.items()
+    )
     wait = f"Wait for {hosts} to return or repair the connection, then run this again. "
     return Refusal(
         codes.HOST_UNREACHABLE,
@@ -51,7 +58,7 @@ def host_unreachable(run: Run, errors: t.Mapping[str, str], members: t.Sequence[
 
 
 def all_unreachable(run: Run, responding: t.Sequence[str]) -> t.Iterator[Refusal]:
-    """For `recover`, which has pinged the hosts and continues with any of them."""
+    """Refuses `recover` if no host has responded to its ping. It can continue with any of them."""
     if not responding:
         hosts = ",".join(run.unreachable or ())
         step = f"Check the network and Ansible's login (ansible {hosts} -m ping), and run this again."
@@ -61,14 +68,16 @@ def all_unreachable(run: Run, responding: t.Sequence[str]) -> t.Iterator[Refusal
 
 
 def _choices(run: Run, hosts: str, members: t.Sequence[MemberData]) -> Text:
-    own, leave = next(connected(run), None), f"take {hosts} out of the group"
-    if own is None:
+    """Returns what the user can do other than wait for the unreachable `hosts`, given the cluster's `members`."""
+    host_run = next(connected(run), None)
+    leave = f"take {hosts} out of the group"
+    if host_run is None:
         unlimited = ", and run without --limit" if run.play.is_limited else ""
         return in_order(
             f"No host of this run is reachable, so check the network and Ansible's login{unlimited}.",
             terms.IF_ALL_HOSTS_ARE_LOST,
         )
-    if own.operation.restores and not own.operation.uses_survivor:
+    if host_run.operation.restores and not host_run.operation.uses_survivor:
         return f"Or make sure that etcd cannot run there, and {leave}."
     if not member_hosts(run):
         template = "No reachable host has a member. For a new cluster, you can {}. For a lost one, do that and run {}."
@@ -77,11 +86,9 @@ def _choices(run: Run, hosts: str, members: t.Sequence[MemberData]) -> Text:
     if not members:
         template = "No member could be queried. To start stopped ones, {} and run {}. If a majority is lost, {}"
         return advise(template, leave, terms.START, recover)
-    names = {options["member_name"] for options in own.options_of.values()}
-    urls = {url for options in own.options_of.values() for url in options["peer_urls"]}
-    absent = [one for one in members if one["name"] not in names and urls.isdisjoint(one["peer_urls"])]
-    dead = [one for one in absent if not one["healthy"]]
-    voters = [one for one in members if not one["is_learner"]]
+    absent = _members_without_host(host_run, members)
+    dead = [member for member in absent if not member["healthy"]]
+    voters = [member for member in members if not member["is_learner"]]
     if not absent:
         return f"The cluster has no member there, so you can also {leave}."
     if not Quorum(len(voters), sum(voter not in dead for voter in voters)).holds:
@@ -90,16 +97,31 @@ def _choices(run: Run, hosts: str, members: t.Sequence[MemberData]) -> Text:
         return advise("To restore quorum meanwhile, {} and start the other members ({}).", leave, terms.START)
     if not dead:
         return f"etcd is still healthy there ({', '.join(map(_name, absent))}), so check Ansible's address and login."
-    removals = joined("; ", (terms.playbook("remove", member=_name(one)) for one in dead))
+    removals = joined("; ", (terms.playbook("remove", member=_name(member)) for member in dead))
     remove = advise("If the loss is permanent, run {}, and then {}.", removals, leave)
-    return remove if own.operation.removes_cluster else remove + _replacement(hosts, dead, len(absent))
+    if host_run.operation.removes_cluster:
+        return remove
+    return remove + _replacement_advice(hosts, dead, len(absent))
 
 
-def _replacement(hosts: str, dead: t.Sequence[MemberData], absent: int) -> Advice:
-    """`replace` removes only one member, and only by its name."""
+def _members_without_host(run: Run, members: t.Sequence[MemberData]) -> list[MemberData]:
+    """Returns the members whose name and peer URLs match no reachable host."""
+    names = set()
+    urls: set[str] = set()
+    for options in run.options_of.values():
+        names.add(options["member_name"])
+        urls.update(options["peer_urls"])
+    return [member for member in members if member["name"] not in names and urls.isdisjoint(member["peer_urls"])]
+
+
+def _replacement_advice(hosts: str, dead: t.Sequence[MemberData], absent_count: int) -> Advice:
+    """Returns how to replace the dead members. `absent_count` is the number of members without a reachable host."""
     add = advise(" You can then add a member ({}).", terms.ADD_MEMBER)
     swap = advise(" Or swap {} for a new host in the group, and run {}.", hosts, terms.rebuild(dead[0]["name"]))
-    return Advice(swap, foreign=add) if absent == 1 and dead[0]["name"] else add
+    # `replace` removes only one member, and only by its name.
+    if absent_count == 1 and dead[0]["name"]:
+        return Advice(swap, foreign=add)
+    return add
 
 
 def _name(member: MemberData) -> str:

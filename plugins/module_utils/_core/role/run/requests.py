@@ -17,14 +17,16 @@ from .state import Run, unique
 
 
 def plan_request(run: Run) -> Data:
-    """The options of etcd_cluster_plan apart from its connection and its restore token."""
-    options, operation, is_first = run.options, run.operation, not run.second_pass
+    """Returns the options of etcd_cluster_plan, apart from its connection and its restore token."""
+    options = run.options
+    operation = run.operation
+    is_first_plan = not run.second_pass
     rebuilds = operation.replaces_member and options["member"] in run.host_of
     # After `uninstall` has wiped the data, the CAs are no sign of a lost cluster.
-    was_wiped = any(one.observed["files"][one.desired["wiped_file"]] for one in run.everywhere)
+    was_wiped = any(host.observed["files"][host.desired["wiped_file"]] for host in run.everywhere)
     return {
         "hosts": planned_hosts(run),
-        "limit": [one.member_name for one in run.everywhere] if run.excluded else None,
+        "limit": [host.member_name for host in run.everywhere] if run.excluded else None,
         "cluster_name": options["name"],
         "wipe_stale_data": options["wipe_stale_data"],
         "upgrade_to": run.desired["version"] if operation.upgrades else None,
@@ -33,20 +35,20 @@ def plan_request(run: Run) -> Data:
         "assume_stopped": operation.uses_survivor,
         "remove_unlisted": not rebuilds if operation.replaces_member else options["remove_unlisted"],
         "rebuild": options["member"] if rebuilds else None,
-        "certificates": run.certificate_plan["due"] if is_first and operation.shows_certificates else [],
+        "certificates": run.certificate_plan["due"] if is_first_plan and operation.shows_certificates else [],
         "ca_dir": options["ca_dir"] if run.desired["private_ca"] and run.ca["exists"] and not was_wiped else None,
         # Consent to a recovery gives up the rest of the old cluster.
         "forget": options["name"] if operation.uses_survivor else options["forget"],
-        "take_snapshots": is_first and operation.upgrades and options["upgrade_take_snapshots"],
+        "take_snapshots": is_first_plan and operation.upgrades and options["upgrade_take_snapshots"],
         "serve_both": operation.changes_scheme and _current_scheme(run) == "http:",
     }
 
 
 def planned_hosts(run: Run) -> list[Data]:
-    """The hosts, with the restarts that the entry point requests and the settings that it changes."""
+    """Returns the hosts for etcd_cluster_plan, with the requested restarts and the settings that change."""
     if run.whole_rotation:
         return [_with_notes(run, host) for host in run.certificate_plan["planned_hosts"]]
-    hosts = [{**_with_notes(run, host), "changes": _changes(run, host)} for host in run.hosts]
+    hosts = [{**_with_notes(run, host), "changes": _setting_changes(run, host)} for host in run.hosts]
     if not run.operation.selects_members:
         return hosts
     reason = "reboot" if run.operation.reboots else "requested"
@@ -58,21 +60,25 @@ def planned_hosts(run: Run) -> list[Data]:
 
 
 def _with_notes(run: Run, host: HostData) -> Data:
-    """Adds what discovery knows about its data, and what else changes when its member is stopped or started."""
-    own = run.of_member(host["name"])
-    units = (*own.observed["service"]["dependents"], *own.options["instance"].get("companions", ()))
+    """Returns the host with what discovery knows about its data, and notes on the side effects of a stop or start."""
+    member = run.of_member(host["name"])
+    units = (*member.observed["service"]["dependents"], *member.options["instance"].get("companions", ()))
     stops = (f"~ {unit} stops with etcd, and is started again" for unit in units)
-    notes = [*rebuild_notes(run, host["name"]), *stops, *neighbor_notes(own), *own.options["takeover"]]
+    notes = [*rebuild_notes(run, host["name"]), *stops, *neighbor_notes(member), *member.options["takeover"]]
     return {**host, "data_dir": usable_data(run, host), "notes": notes}
 
 
-def _changes(run: Run, host: HostData) -> dict[str, list[str | None]]:
+def _setting_changes(run: Run, host: HostData) -> dict[str, list[str | None]]:
+    """Returns the old and the new value of each setting that a restart of the host's member would change."""
     options = run.of_member(host["name"]).options
-    instance, desired = options["instance"], options["desired"]
+    instance = options["instance"]
+    desired = options["desired"]
     if instance and not desired["manages_certificates"]:
         # The other tool's configuration may have been edited since the member started.
         return changed_settings(instance["settings"], instance["next_settings"] or instance["settings"])
-    return host["changes"] if desired["manages_certificates"] or desired["version"] else {}
+    if desired["manages_certificates"] or desired["version"]:
+        return host["changes"]
+    return {}
 
 
 def recovery_hosts(run: Run) -> list[Data]:
@@ -94,24 +100,30 @@ def survivor_host(run: Run) -> str:
 
 
 def _current_scheme(run: Run, of_peers: bool = False) -> str:
-    member = next(one for one in run.before_migration["members"] if one["name"] == run.member_name)
+    """Returns "https:" if all client URLs, or peer URLs, of the member had it before the migration, or else "http:"."""
+    member = next(listed for listed in run.before_migration["members"] if listed["name"] == run.member_name)
     urls = member["peer_urls"] if of_peers else member["client_urls"]
-    return "https:" if all(url.startswith("https:") for url in urls) else "http:"
+    if all(url.startswith("https:") for url in urls):
+        return "https:"
+    return "http:"
 
 
 def migration_options(run: Run) -> Data:
-    """The options that a stage of the TLS migration overrides. A member that uses https already keeps it."""
-    final, client = run.before_migration["final_options"][run.host], _current_scheme(run)
-    peer = "https:" if run.migration_stage == "peers" else _current_scheme(run, of_peers=True)
+    """Returns the options that a stage of the TLS migration overrides. A member that uses https already keeps it."""
+    final = run.before_migration["final_options"][run.host]
+    client_scheme = _current_scheme(run)
+    peer_scheme = "https:" if run.migration_stage == "peers" else _current_scheme(run, of_peers=True)
 
-    def urls(https: list[str], scheme: str) -> list[str]:
-        return [re.sub("(?i)^https:", scheme, url) for url in https]
+    def with_scheme(final_urls: list[str], scheme: str) -> list[str]:
+        return [re.sub("(?i)^https:", scheme, url) for url in final_urls]
 
     return {
         "allow_plaintext": True,
         "address": final["address"],
-        "peer_urls": urls(final["peer_urls"], peer),
-        "listen_peer_urls": urls(final["listen_peer_urls"], peer),
-        "client_urls": urls(final["client_urls"], client),
-        "listen_client_urls": unique([*final["listen_client_urls"], *urls(final["listen_client_urls"], client)]),
+        "peer_urls": with_scheme(final["peer_urls"], peer_scheme),
+        "listen_peer_urls": with_scheme(final["listen_peer_urls"], peer_scheme),
+        "client_urls": with_scheme(final["client_urls"], client_scheme),
+        "listen_client_urls": unique(
+            [*final["listen_client_urls"], *with_scheme(final["listen_client_urls"], client_scheme)]
+        ),
     }

@@ -24,46 +24,61 @@ _TASK_FILES = {
 
 
 def moves(run: Run) -> list[Turn]:
-    """Each move names a file of tasks/moves. `plan_again` makes the moves of a new plan."""
+    """Returns the moves to make: first those that renew certificates, then those of the plan.
+
+    Each move names a file of tasks/moves. The list may end early with `plan_again`, which makes those of a new plan.
+    """
     planned = [] if run.check_mode or run.certificates_only else planned_moves(run)
-    first = [_step(run, "activate_tls")] if any(map(unused_tls_files, run.everywhere)) else []
-    first += [_step(run, "renew_certificates", name) for name in rolling_renewals(run)]
+    tls_moves = []
+    if any(map(unused_tls_files, run.everywhere)):
+        tls_moves.append(_move(run, "activate_tls"))
+    tls_moves += [_move(run, "renew_certificates", name) for name in rolling_renewals(run)]
     # Stopped members reveal the membership only once they run. All Raft snapshots precede the first upgrade.
     early = [move for move in planned if move["action"] == "take_snapshot" or not run.plan["complete"]]
-    return first + ([*early, _step(run, "plan_again")] if early else planned)
+    if early:
+        return [*tls_moves, *early, _move(run, "plan_again")]
+    return tls_moves + planned
 
 
 def planned_moves(run: Run) -> list[Turn]:
+    """Returns the moves of the plan: first those for several members at once, then those for one member at a time."""
     plan = run.plan
-    actions = [
-        action for action, names in (("bootstrap", plan["bootstrap"]), ("start_existing", plan["start"])) if names
-    ]
+    actions = []
+    if plan["bootstrap"]:
+        actions.append("bootstrap")
+    if plan["start"]:
+        actions.append("start_existing")
     if plan["restore"]:
-        actions += ["save_survivor"] if run.operation.uses_survivor else []
+        if run.operation.uses_survivor:
+            actions.append("save_survivor")
         actions += ["restore", "start_all", "verify_restore"]
-    return [*(_step(run, action) for action in actions), *_sequence(run)]
+    return [*(_move(run, action) for action in actions), *_rolling_moves(run)]
 
 
-def _sequence(run: Run) -> t.Iterator[Turn]:
-    """Clients stop using a running member before it is removed, which would fail their open requests."""
+def _rolling_moves(run: Run) -> t.Iterator[Turn]:
+    """Yields the plan's moves for one member at a time, each after the moves that must prepare it."""
     sequence = run.plan["sequence"]
     healthy = [member["id"] for member in run.plan["members"] if member["healthy"]]
     is_foreign = rebuilds_foreign(run)
-    yield from (_step(run, "fence", name) for name in joining_members(run) if is_foreign)
+    if is_foreign:
+        for name in joining_members(run):
+            yield _move(run, "fence", name)
     for index, move in enumerate(sequence):
         # Another tool's member keeps its data until the join replaces it.
         if move["action"] == "wipe" and is_foreign:
             continue
         if move["action"] == "remove" and move["member"]["id"] in healthy and has_clients(run):
-            yield {**_step(run, "update_clients"), "endpoints": endpoints_after(run, sequence[: index + 1])}
+            # Clients stop using a running member before it is removed, which would fail their open requests.
+            yield {**_move(run, "update_clients"), "endpoints": endpoints_after(run, sequence[: index + 1])}
         if run.excluded:
-            yield _step(run, "renew_leases")
+            yield _move(run, "renew_leases")
         if move["action"] == "remove" and can_stop_first(run, run.plan["members"], move["member"]):
             yield _member_move(run, "stop", move["member"])
         yield _member_move(run, move["action"], move["member"])
 
 
-def _step(run: Run, action: str, name: str = "") -> Turn:
+def _move(run: Run, action: str, name: str = "") -> Turn:
+    """Returns a move with its task file. `name` is the member that it concerns, if there is a single one."""
     return {
         "action": action,
         "file": run.operation.restart_action if action == "restart" else _TASK_FILES.get(action, action),
@@ -74,10 +89,12 @@ def _step(run: Run, action: str, name: str = "") -> Turn:
 
 
 def _member_move(run: Run, action: str, member: MemberIdentity) -> Turn:
-    plan, name = run.plan, member["name"] or ""
+    """Returns a move for one member, with its ID, its peer URLs and what else the plan does with it."""
+    plan = run.plan
+    name = member["name"] or ""
     updated = [move["member"]["id"] for move in plan["sequence"] if move["action"] == "update_peer_urls"]
     turn: Turn = {
-        **_step(run, action, name),
+        **_move(run, action, name),
         "label": f"{action} {name or ' '.join(member['peer_urls'])}".strip(),
         "id": member["id"],
         "peer_urls": member["peer_urls"],
@@ -85,7 +102,9 @@ def _member_move(run: Run, action: str, member: MemberIdentity) -> Turn:
         "is_restarted": name in (*plan["restart"], *plan["start"]),
     }
     snapshot = find_named(plan["snapshots"], name)
-    return {**turn, "snapshot": snapshot} if snapshot else turn
+    if snapshot:
+        turn["snapshot"] = snapshot
+    return turn
 
 
 def is_last_membership_change(run: Run) -> bool:

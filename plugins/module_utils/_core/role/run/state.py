@@ -62,25 +62,37 @@ EXCLUDED_HOST = f"{PREFIX}excluded_host"
 
 
 class MissingState(LookupError):
-    """A rule has read a result before the task that provides it."""
+    """The error for reading a task's result before that task has run."""
 
 
 class _Value(t.Generic[T]):
     """An attribute of Run that is read once, from the variable of its name."""
 
     def __init__(self, key: str = "", *, shared: bool = False, name: str = "") -> None:
-        """A result without `key` is that of an idle or failed step. A `shared` one is the same on all hosts."""
-        self.key, self.shared, self.name = key, shared, name
+        """Declares an attribute that reads the variable `name`, by default the one named after the attribute.
+
+        A result that lacks `key` counts as missing: it is that of an idle or failed step. A `shared` value is the same
+        on all hosts.
+        """
+        self.key = key
+        self.shared = shared
+        self.name = name
 
     def __set_name__(self, _owner: type, attribute: str) -> None:
-        self.attribute, self.name = attribute, self.name or attribute
+        self.attribute = attribute
+        self.name = self.name or attribute
 
     def find(self, run: Run) -> T | None:
+        """Returns the variable's value, or None if it is not set or lacks the required key."""
         value = run.read(self.name, self.shared)
-        return t.cast("T | None", value if value is None or not self.key or self.key in value else None)
+        if value is not None and self.key and self.key not in value:
+            return None
+        return t.cast("T | None", value)
 
 
 class _Required(_Value[T]):
+    """An attribute of Run that raises MissingState if its variable is missing."""
+
     def __get__(self, run: Run, _owner: type) -> T:
         value = self.find(run)
         if value is None:
@@ -89,17 +101,21 @@ class _Required(_Value[T]):
 
 
 class _Optional(_Value[T]):
+    """An attribute of Run that is None if its variable is missing."""
+
     def __get__(self, run: Run, _owner: type) -> T | None:
         return t.cast("T | None", vars(run).setdefault(self.attribute, self.find(run)))
 
 
 class _Flag(_Value[bool]):
+    """An attribute of Run that is False unless its variable is set to a true value."""
+
     def __get__(self, run: Run, _owner: type) -> bool:
         return bool(run.read(self.name, shared=True))
 
 
 class Run:
-    """What a run knows on one host. `of` gives the same for another host of the group."""
+    """The options and task results of a playbook run on one host. `of` returns the same for another host."""
 
     # The registered results. Those named `maybe_` are None until their task has run.
     host_options = _Required[Options]("desired", name="options")
@@ -204,8 +220,10 @@ class Run:
     given_keys = _Required[t.List[str]]()
 
     def __init__(self, variables: t.Mapping[str, t.Any], evaluate: t.Callable[[t.Any], t.Any]) -> None:
-        """`variables` are those of a task, and `evaluate` expands their templates."""
-        self._variables = self._own = variables
+        """Creates the state of a task's host from the task's `variables`. `evaluate` expands their templates."""
+        self._variables = variables
+        # The variables of `host`, which `of` replaces for another host than the task's.
+        self._own = variables
         self._evaluate = evaluate
         self.host: str = variables["inventory_hostname"]
         self._runs = {self.host: self}
@@ -213,15 +231,22 @@ class Run:
         self.updates: Data = {}
 
     def read(self, name: str, shared: bool) -> t.Any:
-        value = (self._variables if shared else self._own).get(PREFIX + name)
+        """Returns an internal variable of the role, or None. A `shared` variable is read from the task's host."""
+        variables = self._variables if shared else self._own
+        value = variables.get(PREFIX + name)
+        if value is None or isinstance(value, dict):
+            return value
         # Within a loop, the variable that the task registers may be an expression for the previous item's result.
-        return value if value is None or isinstance(value, dict) else self._evaluate(value)
+        return self._evaluate(value)
 
     def of(self, host: str) -> Run:
+        """Returns the state of the run on the host with this inventory name."""
         if host not in self._runs:
-            other = self._runs[host] = Run(self._variables, self._evaluate)
-            other.host, other._runs = host, self._runs
-            other._own = self.excluded.get(host) or self._results_of(host)
+            host_run = Run(self._variables, self._evaluate)
+            self._runs[host] = host_run
+            host_run.host = host
+            host_run._runs = self._runs
+            host_run._own = self.excluded.get(host) or self._results_of(host)
         return self._runs[host]
 
     def _results_of(self, host: str) -> t.Mapping[str, t.Any]:
@@ -236,18 +261,17 @@ class Run:
     @cached_property
     def excluded(self) -> dict[str, Data]:
         """The hosts outside --limit, each with the variables that it would have registered."""
-        options, observed = (
-            {one[EXCLUDED_HOST]: one for one in (loop["results"] if loop else ())}
-            for loop in (self.excluded_options, self.excluded_observed)
-        )
+        options = _results_by_host(self.excluded_options)
+        observed = _results_by_host(self.excluded_observed)
         return {host: {OPTIONS: options[host], f"{PREFIX}observed": observed.get(host)} for host in options}
 
     def of_member(self, name: str) -> Run:
+        """Returns the state of the run on the host of the member `name`."""
         return self.of(self.host_of[name])
 
     def updated(self, **results: t.Any) -> Run:
-        """The state of the task's host once these results are registered."""
-        updates = {**self.updates, **{PREFIX + name: one for name, one in results.items()}}
+        """Returns the state that the task's host would have if these results were registered."""
+        updates = {**self.updates, **{PREFIX + name: result for name, result in results.items()}}
         run = Run({**self._variables, **updates}, self._evaluate)
         run.updates = updates
         # The timers' files are slow to render, and no result of the current task changes them.
@@ -260,7 +284,9 @@ class Run:
     def options(self) -> Options:
         """The options of the host, with the CA and backup directories that all hosts together identify."""
         own = self.host_options
-        return with_directories(own, self.options_of.values()) if own.get("survey") else own
+        if own.get("survey"):
+            return with_directories(own, self.options_of.values())
+        return own
 
     @property
     def desired(self) -> Desired:
@@ -319,7 +345,9 @@ class Run:
     def latest_options(self, host: str) -> Options | None:
         """Returns a host's options for this group, even if they are from an earlier batch or use of the role."""
         options = self.of(host).maybe_options or self._variables["hostvars"][host].get(OPTIONS) or {}
-        return t.cast(Options, options) if options.get("group") == self.host_options["group"] else None
+        if options.get("group") != self.host_options["group"]:
+            return None
+        return t.cast(Options, options)
 
     @property
     def group(self) -> list[str]:
@@ -328,9 +356,11 @@ class Run:
 
     @property
     def other_hosts(self) -> list[str]:
-        """The inventory's hosts outside the group. A run with --limit must not connect to them."""
-        hosts, group = () if "ansible_limit" in self._variables else self.groups.get("all", ()), self.group
-        return [host for host in hosts if host not in group]
+        """The inventory's hosts outside the group. Empty with --limit, because the run must not connect to them."""
+        group = self.group
+        if "ansible_limit" in self._variables:
+            return []
+        return [host for host in self.groups.get("all", ()) if host not in group]
 
     @property
     def outside_limit(self) -> list[str]:
@@ -339,12 +369,14 @@ class Run:
     @cached_property
     def options_of(self) -> dict[str, Options]:
         """The options of each host. `recover` has none for unreachable hosts."""
-        return {host: options for host in self.group for options in [self.of(host).maybe_options] if options}
+        by_host = {host: self.of(host).maybe_options for host in self.group}
+        return {host: options for host, options in by_host.items() if options}
 
     @cached_property
     def reachable(self) -> dict[str, Observed]:
         """The result of etcd_host_info for each host that responded."""
-        return {host: found for host in self.options_of for found in [self.of(host).maybe_observed] if found}
+        by_host = {host: self.of(host).maybe_observed for host in self.options_of}
+        return {host: observed for host, observed in by_host.items() if observed}
 
     @property
     def everywhere(self) -> list[Run]:
@@ -362,34 +394,44 @@ class Run:
         return {result["host"]["name"]: host for host, result in self.reachable.items()}
 
 
+def _results_by_host(loop: Data | None) -> dict[str, Data]:
+    """Returns the results of a loop over the hosts outside --limit by host, or {} if the loop has not run."""
+    if not loop:
+        return {}
+    return {result[EXCLUDED_HOST]: result for result in loop["results"]}
+
+
 def _role_id(options: t.Mapping[str, t.Any] | None) -> str | None:
+    """Returns the ID of the use of the role that has registered these options."""
     return options.get("role_id") if options else None
 
 
 def outside_limit(variables: t.Mapping[str, t.Any], operation: Operation, group: str) -> list[str]:
-    """The hosts of the group that --limit keeps out of the play, if the operation supports that."""
-    hosts = variables["groups"].get(group, ()) if operation.supports_limit and "ansible_limit" in variables else ()
+    """Returns the hosts of the group that --limit keeps out of the play, if the operation supports --limit."""
+    if not (operation.supports_limit and "ansible_limit" in variables):
+        return []
+    hosts = variables["groups"].get(group, ())
     return [host for host in hosts if host not in variables["ansible_play_hosts_all"]]
 
 
 def is_foreign(options: Options | None) -> bool:
-    """Whether another tool manages the host's member, which is so until an adoption has finished."""
+    """Returns whether another tool manages the host's member, which is so until an adoption has finished."""
     if options is None or "desired" not in options:
         return False
     return options["desired"]["is_foreign"] or (operation_of(options).takes_over and bool(options["instance"]))
 
 
-def find_named(items: t.Iterable[_Named], name: str) -> _Named | None:
-    return next((item for item in items if item["name"] == name), None)
+def find_named(records: t.Iterable[_Named], name: str) -> _Named | None:
+    return next((record for record in records if record["name"] == name), None)
 
 
 def label(member: MemberIdentity) -> str:
     return member["name"] or member["id"]
 
 
-def unique(items: t.Iterable[str]) -> list[str]:
+def unique(names: t.Iterable[str]) -> list[str]:
     """Removes duplicate host names or URLs, ignoring case."""
-    first: dict[str, str] = {}
-    for item in items:
-        first.setdefault(item.lower(), item)
-    return list(first.values())
+    first_spellings: dict[str, str] = {}
+    for name in names:
+        first_spellings.setdefault(name.lower(), name)
+    return list(first_spellings.values())
