@@ -20,6 +20,8 @@ from ..run.operations import OPERATIONS
 
 
 class Discovered(t.NamedTuple):
+    """The result of discovery on one host, and what follows from it for the role's variables."""
+
     found: Discovery
     # Another tool's instance that the run operates or replaces. Empty if there is none.
     instance: InstanceData
@@ -34,20 +36,22 @@ class Discovered(t.NamedTuple):
     scope: entry_points.Scope
 
 
-def interpret(found: Discovery, variables: Variables, explicit: list[str], entry_point: str) -> Discovered | Refusal:
+def interpret(
+    discovery: Discovery, variables: Variables, explicit: list[str], entry_point: str
+) -> Discovered | Refusal:
     """Selects the host's etcd instance, and derives defaults from it. `explicit` names the variables that are set."""
     instance = select_instance(
-        found.get("instances", []),
+        discovery.get("instances", []),
         variables,
         explicit,
         entry_point,
-        found.get("unknown", []),
-        found.get("was_uninstalled", False),
+        discovery.get("unknown", []),
+        discovery.get("was_uninstalled", False),
     )
     if isinstance(instance, Refusal):
         return instance
 
-    facts = host_facts(found, variables.get("service", ""), instance)
+    facts = host_facts(discovery, variables.get("service", ""), instance)
     adoptable: Data = {}
     if instance and OPERATIONS[entry_point].takes_over:
         adoptable = adopted_variables(instance, variables)
@@ -57,10 +61,10 @@ def interpret(found: Discovery, variables: Variables, explicit: list[str], entry
         **adoptable,
     }
     defaults = {PREFIX + name: value for name, value in values.items() if name not in explicit}
-    address = values.get("address") or found.get("address") or replaced_address(instance, found)
+    address = values.get("address") or discovery.get("address") or replaced_address(instance, discovery)
 
     if operates(instance, entry_point):
         scope = entry_points.foreign_scope(entry_point, defaults)
     else:
         scope = entry_points.scope_of(entry_point, with_prefix(variables))
-    return Discovered(found, instance, facts, defaults, adoptable, address, scope)
+    return Discovered(discovery, instance, facts, defaults, adoptable, address, scope)

@@ -34,7 +34,10 @@ def limits_of(options: Options) -> dict[str, str]:
 
 
 def check_spelling(options: Options, misspelled: t.Mapping[str, str]) -> t.Iterator[Refusal]:
-    """`misspelled` has the unknown name that resembles each variable."""
+    """Refuses a run if an unknown variable resembles one that would limit what the run discards.
+
+    `misspelled` has the unknown name that resembles each variable.
+    """
     if codes.MISSPELLED_VARIABLE in options.get("accept", ()):
         return
     for name, effect in limits_of(options).items():
@@ -62,6 +65,7 @@ def _discards_member_data(options: Options) -> bool:
 
 
 def _deletes_backups(options: Options) -> bool:
+    """Returns whether the run takes a backup whose retention rules may delete older backups."""
     operation = operation_of(options)
     if operation.only_backs_up:
         return not options.get("rehearse_from")

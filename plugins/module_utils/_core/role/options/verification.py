@@ -20,6 +20,8 @@ from .discovered import Discovered
 
 
 class Inputs(t.NamedTuple):
+    """A host's variables, and the facts about the host and the controller against which they are verified."""
+
     options: Options
     parsed: Parsed
     secrets: t.Mapping[str, t.Any]
@@ -28,6 +30,8 @@ class Inputs(t.NamedTuple):
 
 
 class Verified(t.NamedTuple):
+    """The findings of a verification that lets the run continue."""
+
     warnings: list[str]
     # What changes when the role's unit replaces another tool's.
     takeover: list[str]
@@ -70,6 +74,7 @@ def verify_options(inputs: Inputs, render_unit: t.Callable[[], str]) -> Verified
 
 
 def _invalid_input(inputs: Inputs) -> list[Refusal]:
+    """Returns the refusals for invalid variables, and for required hosts that are not in the run."""
     scope = inputs.discovered.scope
     refusals: list[Refusal] = []
     settings = {}
