@@ -32,7 +32,10 @@ _NEXT_STEP = advise(
 
 
 class Evidence(t.NamedTuple):
-    """Why the cluster counts as encrypting. Something unreadable stops a run too, but is not recorded as a fact."""
+    """A reason to believe that the cluster encrypts its backups.
+
+    Something unreadable is uncertain evidence: it stops a run too, but is not recorded as a fact.
+    """
 
     reason: str
     is_certain: bool = True
@@ -43,7 +46,7 @@ def has_recipients(run: Run) -> bool:
 
 
 def lacks_recipients(run: Run) -> bool:
-    """Whether this host has neither recipients nor a request for plain backups."""
+    """Returns whether this host has neither backup recipients nor a request for unencrypted backups."""
     return not has_recipients(run) and not run.options["requests_plaintext"]
 
 
@@ -63,13 +66,14 @@ def _has_data(run: Run) -> bool:
 
 
 def _members(run: Run) -> list[Run]:
-    """Returns the inspected hosts, also outside --limit. Files on a new host are those of an earlier cluster."""
+    """Returns the inspected hosts that have a member, including those outside --limit."""
     hosts = map(run.of, run.reachable)
+    # Files on a new host are those of an earlier cluster.
     return [host for host in hosts if _has_data(host) or host.options["is_deployed"] or host.desired["is_foreign"]]
 
 
 def host_evidence(run: Run) -> Evidence | None:
-    """Finds evidence of encryption on the hosts and in their variables."""
+    """Returns evidence from the hosts' timers, markers or variables that backups are encrypted, if there is any."""
     for member in _members(run):
         if _timer_encrypts(member):
             return Evidence(f"the scheduled backup on {member.host} has recipients")
@@ -82,22 +86,23 @@ def host_evidence(run: Run) -> Evidence | None:
 
 
 def find_evidence(run: Run, catalog: Catalog) -> Evidence | None:
-    """Finds evidence of encryption. The controller's backups count only while the hosts have no marker."""
+    """Returns any evidence that backups are encrypted. Existing backups count only while no host has a marker."""
     evidence = host_evidence(run)
     if evidence:
         return evidence
     if _creates_cluster(run) or any(recorded_state(member) == OFF for member in _members(run)):
         return None
     listing = catalog(run.options.get("backup_dir", ""))
-    return _newest_backup(run, listing) or _restored_backup(run) or _unreadable(run, listing)
+    return _newest_backup_evidence(run, listing) or _restored_backup_evidence(run) or _unreadable_evidence(run, listing)
 
 
 def _creates_cluster(run: Run) -> bool:
-    """Whether the run bootstraps an empty cluster, which may get the ID and the backup directory of a wiped one."""
+    """Returns whether the run bootstraps an empty cluster, which may get the ID and backup directory of a wiped one."""
     return run.operation.reconciles and not _members(run)
 
 
-def _newest_backup(run: Run, listing: Listing) -> Evidence | None:
+def _newest_backup_evidence(run: Run, listing: Listing) -> Evidence | None:
+    """Returns evidence if the newest of the cluster's listed backups is encrypted."""
     taken = (backup for backup in listing["backups"] if not backup["replay"])
     newest = next((backup for backup in taken if _is_own(run, backup)), None)
     if newest and newest["is_encrypted"]:
@@ -106,21 +111,29 @@ def _newest_backup(run: Run, listing: Listing) -> Evidence | None:
 
 
 def _is_own(run: Run, backup: ListedBackup) -> bool:
-    """Whether it is a backup of this cluster or of one that it has replaced. Clusters may share a directory."""
-    own = addresses([url for host in run.hosts for url in host["peer_urls"]])
-    listed = addresses([url for member in backup["members"] for url in member["peer_urls"]])
-    return not own.isdisjoint(listed) or backup["cluster_id"] in set(past_ids(run)) - {""}
+    """Returns whether a backup is of this cluster, or of one that it has replaced. Clusters may share a directory."""
+    host_urls = []
+    for host in run.hosts:
+        host_urls += host["peer_urls"]
+    backup_urls = []
+    for member in backup["members"]:
+        backup_urls += member["peer_urls"]
+    shares_address = not addresses(host_urls).isdisjoint(addresses(backup_urls))
+    return shares_address or backup["cluster_id"] in set(past_ids(run)) - {""}
 
 
-def _restored_backup(run: Run) -> Evidence | None:
-    """Checks the source of a restore to new hosts, which is all that remains of the cluster."""
+def _restored_backup_evidence(run: Run) -> Evidence | None:
+    """Returns evidence if an encrypted backup is restored to new hosts. It is all that remains of the cluster."""
     if run.operation.restores_file and not _members(run) and run.source["is_encrypted"]:
         return Evidence(f"the backup to restore, {run.options['restore_from']}, is encrypted")
     return None
 
 
-def _unreadable(run: Run, listing: Listing) -> Evidence | None:
-    """Reports evidence that cannot be read, unless a host shows that the cluster was set up without recipients."""
+def _unreadable_evidence(run: Run, listing: Listing) -> Evidence | None:
+    """Returns uncertain evidence if a timer's settings or the backup directory cannot be read.
+
+    Returns None if a host shows that the cluster was set up without recipients.
+    """
     members = _members(run)
     if any(timer_settings(member) or _was_deployed_plain(member) for member in members):
         return None
@@ -134,6 +147,7 @@ def _unreadable(run: Run, listing: Listing) -> Evidence | None:
 
 
 def _was_deployed_plain(run: Run) -> bool:
+    """Returns whether the host's history records a deployment without backup recipients."""
     inputs = recorded_inputs(run)
     if inputs:
         return RECIPIENTS not in inputs["variables"]
@@ -141,7 +155,7 @@ def _was_deployed_plain(run: Run) -> bool:
 
 
 def schedules_backups(run: Run) -> bool:
-    """Whether the run gives this host a backup timer with the run's variables."""
+    """Returns whether the run gives this host a backup timer with the run's variables."""
     return jobs.is_applied(run, BACKUP) and bool(run.desired["jobs"][BACKUP]["calendar"])
 
 
@@ -164,7 +178,7 @@ def still_encrypting(run: Run) -> list[str]:
 
 
 def state_after(run: Run, catalog: Catalog) -> str:
-    """Returns the state that the hosts should record for the cluster, or ABSENT if there is nothing to record."""
+    """Returns whether the hosts should record backup encryption as ON or OFF after the run, or ABSENT for neither."""
     evidence = find_evidence(run, catalog)
     if evidence:
         is_requested = all(options["requests_plaintext"] for options in run.options_of.values())
@@ -174,13 +188,13 @@ def state_after(run: Run, catalog: Catalog) -> str:
     if any(recorded_state(run.of(host)) for host in run.reachable):
         return OFF
     # Later runs would take the backups of the wiped cluster for those of the new one.
-    if _creates_cluster(run) and _newest_backup(run, catalog(run.options["backup_dir"])):
+    if _creates_cluster(run) and _newest_backup_evidence(run, catalog(run.options["backup_dir"])):
         return OFF
     return ABSENT
 
 
 def due_state(run: Run, catalog: Catalog) -> str:
-    """Returns the state to write to this host's marker, or ABSENT if it is current or the host has no member."""
+    """Returns the state to write to this host's encryption marker, or ABSENT if it is current or there is no member."""
     if not (run.operation.deploys or _has_data(run)):
         return ABSENT
     state = state_after(run, catalog)
@@ -188,7 +202,7 @@ def due_state(run: Run, catalog: Catalog) -> str:
 
 
 def uploads_plaintext(run: Run) -> bool:
-    """Whether this host's timer copies plain backups off-site, although the cluster should encrypt them."""
+    """Returns whether this host's timer copies plain backups off-site, although the cluster should encrypt them."""
     settings = timer_settings(run)
     if not settings or settings["recipients"] or not settings["copies_offsite"]:
         return False
@@ -196,7 +210,7 @@ def uploads_plaintext(run: Run) -> bool:
 
 
 def backs_up_before_moves(run: Run) -> bool:
-    """Whether a backup to the controller follows the current plan."""
+    """Returns whether the run takes a backup to the controller before it applies the current plan."""
     if run.operation.restores:
         return run.plan["disposal"]["takes_backup"]
     if not run.options.get("backup_before_change"):
@@ -209,7 +223,7 @@ def backs_up_before_moves(run: Run) -> bool:
 
 
 def backs_up_before_rotation(run: Run) -> bool:
-    """Whether the run replaces the CAs after a backup."""
+    """Returns whether the run replaces the CAs, and takes a backup first."""
     if not (run.operation.rotates_certificates and run.options["rotate_ca"] and run.options["backup_before_change"]):
         return False
     return bool(run.certificate_plan["text"])

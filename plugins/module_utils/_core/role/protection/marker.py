@@ -18,7 +18,8 @@ ABSENT = ""
 
 
 def marker_path(run: Run) -> str:
-    """Names the file after the data directory: a restore changes the cluster ID, and a static pod has no unit."""
+    """Returns the path of the file in which the host records whether backups are encrypted."""
+    # The name depends on the data directory: a restore changes the cluster ID, and a static pod has no unit.
     digest = _checksum(normal_path(run.options["data_dir"]))
     return f"{STATE_DIR}/encryption-{digest[:12]}"
 
@@ -28,11 +29,13 @@ def marker_file(run: Run, state: str) -> FileData:
 
 
 def recorded_state(run: Run) -> str:
-    """Returns the state in this host's marker. A damaged marker counts as ON."""
+    """Returns ON, OFF or ABSENT for this host's encryption marker. A damaged marker counts as ON."""
     checksum = run.observed["files"].get(marker_path(run))
     if checksum is None:
         return ABSENT
-    return OFF if checksum == _checksum(marker_file(run, OFF)["content"]) else ON
+    if checksum == _checksum(marker_file(run, OFF)["content"]):
+        return OFF
+    return ON
 
 
 def _checksum(text: str) -> str:

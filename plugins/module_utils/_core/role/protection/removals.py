@@ -17,7 +17,7 @@ from ..run.state import Run
 from . import encryption
 from .marker import OFF
 
-# A timer has the name of its job.
+# The names of the protections. A timer has the name of its job.
 ENCRYPTION = "encryption"
 RECIPIENT = "recipient"
 OFFSITE_COPY = "offsite_copy"
@@ -28,6 +28,8 @@ UNKNOWN = "unknown"
 
 
 class Protection(t.NamedTuple):
+    """A safeguard that a run can remove, such as a backup timer or the encryption of backups."""
+
     name: str
     description: str
 
@@ -39,15 +41,16 @@ Removals = t.Dict[Protection, t.List[str]]
 def removed_protections(
     run: Run, catalog: encryption.Catalog, stores_backup: bool, leaving: t.Container[str]
 ) -> Removals:
-    """Compares the installed protections with those after the run. The `leaving` hosts lose all their timers."""
-    removals: Removals = {protection: [] for protection in _of_cluster(run, catalog, stores_backup)}
+    """Returns the protections that the run removes, each with its hosts. The `leaving` hosts lose all their timers."""
+    removals: Removals = {protection: [] for protection in _lost_by_cluster(run, catalog, stores_backup)}
     for member in run.everywhere:
-        for protection in (*_of_timers(member, member.host in leaving), *_of_unit(member)):
+        for protection in (*_lost_by_timers(member, member.host in leaving), *_lost_by_unit(member)):
             removals.setdefault(protection, []).append(member.host)
     return removals
 
 
-def _of_cluster(run: Run, catalog: encryption.Catalog, stores_backup: bool) -> t.Iterator[Protection]:
+def _lost_by_cluster(run: Run, catalog: encryption.Catalog, stores_backup: bool) -> t.Iterator[Protection]:
+    """Yields the encryption of backups if the run turns it off, for the cluster or only for its own backup."""
     is_recorded = stores_backup or run.operation.deploys or jobs.is_applied(run, BACKUP)
     if not (is_recorded and run.options["requests_plaintext"] and encryption.find_evidence(run, catalog)):
         return
@@ -57,7 +60,8 @@ def _of_cluster(run: Run, catalog: encryption.Catalog, stores_backup: bool) -> t
         yield Protection(ENCRYPTION, "the encryption of this run's backup; later runs still need the recipients")
 
 
-def _of_timers(run: Run, is_leaving: bool) -> t.Iterator[Protection]:
+def _lost_by_timers(run: Run, is_leaving: bool) -> t.Iterator[Protection]:
+    """Yields the timers that this host loses, and the protections that its scheduled backup loses."""
     for name, job in run.desired["jobs"].items():
         if not jobs.timer_of(run, job) or not (is_leaving or jobs.is_applied(run, name)):
             continue
@@ -65,10 +69,11 @@ def _of_timers(run: Run, is_leaving: bool) -> t.Iterator[Protection]:
         if is_removed:
             yield Protection(name, f"the {jobs.timer_label(job)}")
         if name == BACKUP:
-            yield from _of_backup_timer(run, is_removed)
+            yield from _lost_by_backup_timer(run, is_removed)
 
 
-def _of_backup_timer(run: Run, is_removed: bool) -> t.Iterator[Protection]:
+def _lost_by_backup_timer(run: Run, is_removed: bool) -> t.Iterator[Protection]:
+    """Yields the protections of this host's scheduled backup that end when the run rewrites or removes it."""
     settings = encryption.timer_settings(run)
     if settings is None:
         yield Protection(UNKNOWN, "the previous settings of the scheduled backup, which cannot be read")
@@ -78,22 +83,24 @@ def _of_backup_timer(run: Run, is_removed: bool) -> t.Iterator[Protection]:
     if settings["rehearses"] and (is_removed or not run.options["backup_rehearse"]):
         yield Protection(REHEARSAL, "the rehearsal of scheduled backups")
     if not is_removed:
-        yield from _recipients(settings["recipients"], run.options["backup_recipients"])
-        yield from _retention(settings, run.options)
+        yield from _lost_recipients(settings["recipients"], run.options["backup_recipients"])
+        yield from _lost_retention(settings, run.options)
 
 
-def _recipients(before: t.Sequence[str], after: t.Sequence[str]) -> t.Iterator[Protection]:
+def _lost_recipients(before: t.Sequence[str], after: t.Sequence[str]) -> t.Iterator[Protection]:
+    """Yields each recipient that scheduled backups lose, or their encryption if no recipient remains."""
     if before and not after:
         yield Protection(ENCRYPTION, "the encryption of scheduled backups")
         return
     for key in before:
         if key not in after:
             # A post-quantum key has about 2,000 characters.
-            shown = key if len(key) <= 100 else f"{key[:40]}...{key[-20:]}"
-            yield Protection(RECIPIENT, f"the recipient {shown} of scheduled backups")
+            short_key = key if len(key) <= 100 else f"{key[:40]}...{key[-20:]}"
+            yield Protection(RECIPIENT, f"the recipient {short_key} of scheduled backups")
 
 
-def _retention(settings: BackupSettings, options: Options) -> t.Iterator[Protection]:
+def _lost_retention(settings: BackupSettings, options: Options) -> t.Iterator[Protection]:
+    """Yields each retention limit with which the options keep fewer backups than the installed `settings`."""
     count = options["backup_keep"]
     if count < settings["keep"]:
         yield Protection(RETENTION, f"the retention of {settings['keep']} scheduled backups; the new limit is {count}")
@@ -111,7 +118,8 @@ def dropped_hardening(run: Run) -> list[str]:
     return sorted(set(installed) - set(hardening_of(run.unit_text)))
 
 
-def _of_unit(run: Run) -> t.Iterator[Protection]:
+def _lost_by_unit(run: Run) -> t.Iterator[Protection]:
+    """Yields the systemd sandbox settings that the member's unit loses, as one protection."""
     # Without a plan, the result may be that of an earlier use of the role.
     if not (run.operation.installs or run.operation.rotates_certificates):
         return
@@ -121,7 +129,7 @@ def _of_unit(run: Run) -> t.Iterator[Protection]:
 
 
 def removals_text(removals: Removals) -> str:
-    """Renders the section of the plan, which is empty without removals."""
+    """Returns the section of the plan that lists the removed protections, or "" if there are none."""
     if not removals:
         return ""
     lines = ["", "Protections that this run removes:"]
