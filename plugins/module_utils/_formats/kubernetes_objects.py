@@ -11,13 +11,13 @@ from .wire_format import Fields, decode
 
 _PROTOBUF = b"k8s\0"
 _ENCRYPTED = b"k8s:enc:"
-_MARK = "deletionTimestamp"
+_DELETION_MARK = "deletionTimestamp"
 # Any client can store a value that only resembles an object.
 _UNREADABLE = (ValueError, KeyError, TypeError, AttributeError, RecursionError)
 
 
 def is_object(value: bytes) -> bool:
-    """Recognizes a built-in or an encrypted object."""
+    """Returns whether the value is a built-in (Protobuf) or an encrypted Kubernetes object."""
     return value.startswith((_PROTOBUF, _ENCRYPTED))
 
 
@@ -27,20 +27,20 @@ def is_encrypted(value: bytes) -> bool:
 
 def is_terminating(value: bytes) -> bool | None:
     """Returns whether the object is marked for deletion, or None if the value is encrypted or is no object."""
-    if _may_be_json_object(value) and _MARK.encode() not in value:
+    if _may_be_json_object(value) and _DELETION_MARK.encode() not in value:
         return False
     try:
-        return _decode(value, "KubernetesEnvelope")["metadata"].get(_MARK) is not None
+        return _decode(value, "KubernetesEnvelope")["metadata"].get(_DELETION_MARK) is not None
     except _UNREADABLE:
         return None
 
 
 def read_metadata(value: bytes) -> tuple[str, tuple[str, ...], bool] | None:
-    """Returns the UID, the UIDs of the owners, and whether the object is marked for deletion."""
+    """Returns an object's UID, its owners' UIDs, and whether it is marked for deletion; None if it is unreadable."""
     try:
         metadata = _decode(value, "KubernetesEnvelope")["metadata"]
         owners = tuple(str(owner["uid"]) for owner in metadata.get("ownerReferences") or ())
-        return str(metadata["uid"]), owners, metadata.get(_MARK) is not None
+        return str(metadata["uid"]), owners, metadata.get(_DELETION_MARK) is not None
     except _UNREADABLE:
         return None
 
@@ -58,6 +58,7 @@ def _may_be_json_object(value: bytes) -> bool:
 
 
 def _decode(value: bytes, envelope: str) -> Fields:
+    """Decodes a Kubernetes object from JSON or from the Protobuf message `envelope`; empty for any other value."""
     if value.startswith(_PROTOBUF):
         return dict(decode(envelope, value[len(_PROTOBUF) :])["raw"])
     if _may_be_json_object(value):

@@ -25,19 +25,19 @@ class Sample:
     value: float
 
     def label(self, name: str) -> str:
-        """The label's raw value; empty if the label is missing."""
+        """Returns the label's raw value; empty if the label is missing."""
         return dict(self.labels).get(name, "")
 
 
 def samples(content: bytes, names: t.Collection[str]) -> list[Sample]:
-    """The samples of the named metrics. Other lines are skipped."""
-    wanted = tuple(names)
+    """Returns the samples of the named metrics in a /metrics page. Other lines are skipped."""
+    prefixes = tuple(names)
     lines = content.decode("utf-8", "replace").splitlines()
-    found = (_sample(line) for line in lines if line.startswith(wanted) and len(line) <= _MAX_LINE_LENGTH)
-    return [sample for sample in found if sample is not None and sample.name in names]
+    parsed = (_parse_sample(line) for line in lines if line.startswith(prefixes) and len(line) <= _MAX_LINE_LENGTH)
+    return [sample for sample in parsed if sample is not None and sample.name in names]
 
 
-def _sample(line: str) -> Sample | None:
+def _parse_sample(line: str) -> Sample | None:
     match = _SAMPLE.match(line)
     if match is None:
         return None

@@ -18,12 +18,22 @@ from functools import lru_cache
 
 Fields = t.Dict[str, t.Any]
 
-_VARINT, _FIXED64, _LENGTH, _FIXED32 = 0, 1, 2, 5
+_VARINT = 0
+_FIXED64 = 1
+_LENGTH = 2
+_FIXED32 = 5
 _MASK64 = (1 << 64) - 1
 
 # Field types. Any other string is the name of a message.
-UINT64, INT64, BOOL, STRING, BYTES, ALARM_TYPE = "uint64", "int64", "bool", "string", "bytes", "AlarmType"
-DOWNGRADE_ACTION, ALARM_ACTION, PERMISSION_TYPE = "DowngradeAction", "AlarmAction", "PermissionType"
+UINT64 = "uint64"
+INT64 = "int64"
+BOOL = "bool"
+STRING = "string"
+BYTES = "bytes"
+ALARM_TYPE = "AlarmType"
+DOWNGRADE_ACTION = "DowngradeAction"
+ALARM_ACTION = "AlarmAction"
+PERMISSION_TYPE = "PermissionType"
 COMPARE_TARGET = "CompareTarget"
 COMPARE_RESULT = "CompareResult"
 
@@ -288,29 +298,32 @@ MESSAGES: dict[str, dict[str, Field]] = {
 def encode(message: str, fields: Fields) -> bytes:
     """Encodes a message. An unknown field raises KeyError instead of being dropped silently."""
     schema = MESSAGES[message]
-    return b"".join(
-        _encode_field(schema[name], value)
-        for name, values in fields.items()
-        for value in (values if schema[name].repeated else (values,))
-    )
+    encoded = []
+    for name, value in fields.items():
+        field = schema[name]
+        if field.repeated:
+            encoded += [_encode_field(field, element) for element in value]
+        else:
+            encoded.append(_encode_field(field, value))
+    return b"".join(encoded)
 
 
 def _encode_field(field: Field, value: t.Any) -> bytes:
     if field.kind == STRING:
-        return _length_delimited(field.number, value.encode())
+        return _encode_length_delimited(field.number, value.encode())
     if field.kind == BYTES:
-        return _length_delimited(field.number, value)
+        return _encode_length_delimited(field.number, value)
     if field.kind in MESSAGES:
-        return _length_delimited(field.number, encode(field.kind, value))
+        return _encode_length_delimited(field.number, encode(field.kind, value))
     number = _ENUMERATIONS[field.kind].index(value) if field.kind in _ENUMERATIONS else int(value)
-    return _varint(field.number << 3 | _VARINT) + _varint(number & _MASK64)
+    return _encode_varint(field.number << 3 | _VARINT) + _encode_varint(number & _MASK64)
 
 
-def _length_delimited(number: int, content: bytes) -> bytes:
-    return _varint(number << 3 | _LENGTH) + _varint(len(content)) + content
+def _encode_length_delimited(number: int, content: bytes) -> bytes:
+    return _encode_varint(number << 3 | _LENGTH) + _encode_varint(len(content)) + content
 
 
-def _varint(value: int) -> bytes:
+def _encode_varint(value: int) -> bytes:
     encoded = bytearray()
     while value > 0x7F:
         encoded.append(value & 0x7F | 0x80)
@@ -321,15 +334,17 @@ def _varint(value: int) -> bytes:
 
 def decode(message: str, content: bytes) -> Fields:
     """Decodes a message. Absent fields are omitted. Raises Malformed."""
-    by_number = _by_number(message)
+    by_number = _fields_by_number(message)
     fields: Fields = {}
     position = 0
     while position < len(content):
         tag, position = read_varint(content, position)
-        raw, position = _read_raw(content, position, tag & 7)
-        if tag >> 3 not in by_number:
+        number = tag >> 3
+        wire_type = tag & 7
+        raw, position = _read_raw(content, position, wire_type)
+        if number not in by_number:
             continue
-        name, field = by_number[tag >> 3]
+        name, field = by_number[number]
         value = _decode_field(field, raw)
         if field.repeated:
             fields.setdefault(name, []).append(value)
@@ -339,7 +354,7 @@ def decode(message: str, content: bytes) -> Fields:
 
 
 @lru_cache(maxsize=None)
-def _by_number(message: str) -> dict[int, tuple[str, Field]]:
+def _fields_by_number(message: str) -> dict[int, tuple[str, Field]]:
     return {field.number: (name, field) for name, field in MESSAGES[message].items()}
 
 
@@ -358,6 +373,7 @@ def read_varint(content: bytes, position: int) -> tuple[int, int]:
 
 
 def _read_raw(content: bytes, position: int, wire_type: int) -> tuple[int | bytes, int]:
+    """Returns the number or the bytes of the field value at `position`, and the next position. Raises Malformed."""
     if wire_type == _VARINT:
         return read_varint(content, position)
     if wire_type == _LENGTH:
@@ -372,17 +388,21 @@ def _read_raw(content: bytes, position: int, wire_type: int) -> tuple[int | byte
 
 
 def _decode_field(field: Field, raw: int | bytes) -> t.Any:
+    """Converts a raw value to the field's type. An enumeration value becomes its name. Raises Malformed."""
     if isinstance(raw, bytes):
         return _decode_bytes(field, raw)
     if field.kind == BOOL:
         return bool(raw)
     if field.kind == INT64:
+        # Two's complement.
         return raw - (1 << 64) if raw >> 63 else raw
     if field.kind == UINT64:
         return raw
     if field.kind in _ENUMERATIONS:
         names = _ENUMERATIONS[field.kind]
-        return names[raw] if raw < len(names) else str(raw)
+        if raw < len(names):
+            return names[raw]
+        return str(raw)
     raise Malformed(f"field {field.number} is a number, not {field.kind}")
 
 

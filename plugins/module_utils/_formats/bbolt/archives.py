@@ -36,7 +36,7 @@ class TooLarge(Exception):
 
 
 class Entry(t.NamedTuple):
-    """`chunks` is valid until the next entry is requested."""
+    """A database in an archive. `chunks` streams its content, and is valid until the next entry is requested."""
 
     name: str
     chunks: t.Iterator[bytes]
@@ -44,10 +44,12 @@ class Entry(t.NamedTuple):
 
 class _Readable(t.Protocol):
     def read(self, size: int, /) -> bytes:
-        """Returns fewer than `size` bytes only at the end."""
+        """Reads `size` bytes, or fewer only at the end of the stream."""
 
 
-class _Limited:
+class _LimitedStream:
+    """A stream that raises TooLarge once more than `limit` bytes were read."""
+
     def __init__(self, stream: _Readable, limit: int) -> None:
         self._stream = stream
         self._left = limit
@@ -61,14 +63,17 @@ class _Limited:
 
 
 def format_of(head: bytes) -> str | None:
-    """`database`, `gzip`, `zip` or `tar`, from the first HEAD_BYTES of a file."""
-    return next((name for name, (offset, magic) in _MAGIC.items() if head.startswith(magic, offset)), None)
+    """Returns `database`, `gzip`, `zip` or `tar` for the first HEAD_BYTES of a file, or None for another format."""
+    for name, (offset, magic) in _MAGIC.items():
+        if head.startswith(magic, offset):
+            return name
+    return None
 
 
 def databases(file: io.BufferedIOBase, limit: int) -> t.Iterator[Entry]:
     """Streams each database in the file. A plain database yields itself. Raises Unsupported, TooLarge and DAMAGE."""
     for name, stream in _entries(file, limit):
-        limited = _Limited(stream, limit)
+        limited = _LimitedStream(stream, limit)
         head = limited.read(HEAD_BYTES)
         if format_of(head) == "database":
             yield Entry(name, itertools.chain((head,), _chunks(limited)))
@@ -85,11 +90,17 @@ def _peek_format(file: io.BufferedIOBase) -> str | None:
 
 
 def _entries(file: io.BufferedIOBase, limit: int) -> t.Iterable[tuple[str, _Readable]]:
+    """Returns the name and stream of each file in a zip or tar archive. Any other file is one entry without a name.
+
+    A gzip file is decompressed first.
+    """
     outer = _peek_format(file)
     if outer == "zip":
         return _zip_entries(file)
     content = gzip.GzipFile(fileobj=file) if outer == "gzip" else file
-    return _tar_entries(_Limited(content, limit)) if _peek_format(content) == "tar" else [("", content)]
+    if _peek_format(content) == "tar":
+        return _tar_entries(_LimitedStream(content, limit))
+    return [("", content)]
 
 
 def _zip_entries(file: io.BufferedIOBase) -> t.Iterator[tuple[str, _Readable]]:

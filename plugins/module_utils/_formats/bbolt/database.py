@@ -16,9 +16,11 @@ ReadAt = t.Callable[[int, int], bytes]
 """Takes an offset and a size, and returns that many bytes, or fewer at the end of the file."""
 
 _PAGE = struct.Struct("<QHHI")
-_LEAF_PAGE, _META_PAGE = 0x02, 0x04
+_LEAF_PAGE = 0x02
+_META_PAGE = 0x04
 _META = struct.Struct("<IIIIQQQQQ")
-_MAGIC, _VERSION = 0xED0CDAED, 2
+_MAGIC = 0xED0CDAED
+_VERSION = 2
 _CHECKSUM = struct.Struct("<Q")
 # The freelist is not stored, so bbolt rebuilds it on open. etcd does not store one on Linux either
 # (server/storage/backend/config_linux.go NoFreelistSync).
@@ -49,7 +51,7 @@ class Meta(t.NamedTuple):
 
 
 def has_held_keys(read_at: ReadAt) -> bool:
-    """Whether the key bucket exists, which means that the member once had a WAL. Raises InvalidDatabase."""
+    """Returns whether the key bucket exists, which means that the member once had a WAL. Raises InvalidDatabase."""
     meta = newest_meta(read_at)
     start = meta.root * meta.page_size
     try:
@@ -66,6 +68,7 @@ def has_held_keys(read_at: ReadAt) -> bool:
 
 
 def _has_key_bucket(page: bytes, count: int) -> bool:
+    """Returns whether one of the `count` elements of the root bucket's leaf page is the bucket `key`."""
     for start in range(_PAGE.size, _PAGE.size + count * _ELEMENT.size, _ELEMENT.size):
         _flags, position, size, _value_size = _ELEMENT.unpack_from(page, start)
         if size == len(_KEY_BUCKET) and page.startswith(_KEY_BUCKET, start + position):
@@ -74,19 +77,20 @@ def _has_key_bucket(page: bytes, count: int) -> bool:
 
 
 def newest_meta(read_at: ReadAt) -> Meta:
-    """The meta page of the last committed transaction. Raises InvalidDatabase.
+    """Returns the meta page of the last committed transaction. Raises InvalidDatabase.
 
     Transactions alternate between the two meta pages, so one of them may be partially written.
     """
-    found = [_meta_at(read_at, 0), *(_meta_at(read_at, size) for size in _PAGE_SIZES)]
-    metas = [meta for meta in found if meta]
+    # The offset of the second meta page is the page size, which is not known yet.
+    candidates = [_meta_at(read_at, 0), *(_meta_at(read_at, size) for size in _PAGE_SIZES)]
+    metas = [meta for meta in candidates if meta]
     if not metas:
         raise InvalidDatabase("it has no meta page")
     return max(metas, key=lambda meta: meta.transaction)
 
 
 def meta_page(meta: Meta) -> tuple[int, bytes]:
-    """The offset and content of the meta page that commits a transaction."""
+    """Returns the offset and content of the meta page that commits a transaction."""
     number = meta.transaction % 2
     content = _META.pack(_MAGIC, _VERSION, meta.page_size, 0, meta.root, 0, _NO_FREELIST, meta.pages, meta.transaction)
     header = _PAGE.pack(number, _META_PAGE, 0, 0)
@@ -94,15 +98,17 @@ def meta_page(meta: Meta) -> tuple[int, bytes]:
 
 
 def _meta_at(read_at: ReadAt, position: int) -> Meta | None:
-    """The meta page at an offset; None unless it is valid and is the first or second page."""
+    """Returns the meta page at a file offset; None unless it is valid and is the first or second page."""
     content = read_at(position + _PAGE.size, _META.size + _CHECKSUM.size)
     if len(content) < _META.size + _CHECKSUM.size:
         return None
     magic, version, page_size, _flags, root, _sequence, freelist, pages, transaction = _META.unpack_from(content)
-    is_meta = (magic, version) == (_MAGIC, _VERSION) and _CHECKSUM.unpack_from(content, _META.size)[0] == _fnv1a(
-        content[: _META.size]
-    )
-    if not is_meta or page_size not in _PAGE_SIZES or position not in (0, page_size):
+    if (magic, version) != (_MAGIC, _VERSION):
+        return None
+    (checksum,) = _CHECKSUM.unpack_from(content, _META.size)
+    if checksum != _fnv1a(content[: _META.size]):
+        return None
+    if page_size not in _PAGE_SIZES or position not in (0, page_size):
         return None
     if not root < pages <= _MAX_FILE_BYTES // page_size:
         return None
@@ -110,6 +116,7 @@ def _meta_at(read_at: ReadAt, position: int) -> Meta | None:
 
 
 def _fnv1a(content: bytes) -> int:
+    """Returns the 64-bit FNV-1a hash, which is the checksum of a meta page."""
     value = 0xCBF29CE484222325
     for byte in content:
         value = (value ^ byte) * 0x100000001B3 & 0xFFFFFFFFFFFFFFFF

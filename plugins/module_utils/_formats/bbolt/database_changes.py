@@ -19,8 +19,10 @@ from .database import Meta, ReadAt, meta_page
 from .database_pages import Child, DamagedPage, Database, Element
 
 _PAGE = struct.Struct("<QHHI")
-_BRANCH_PAGE, _LEAF_PAGE = 0x01, 0x02
-_BRANCH, _LEAF = struct.Struct("<IIQ"), struct.Struct("<IIII")
+_BRANCH_PAGE = 0x01
+_LEAF_PAGE = 0x02
+_BRANCH = struct.Struct("<IIQ")
+_LEAF = struct.Struct("<IIII")
 _BUCKET = struct.Struct("<QQ")
 _NUMBER = struct.Struct("<Q")
 _IS_BUCKET = 0x01
@@ -37,13 +39,17 @@ class Write(t.NamedTuple):
 
 
 def empty_database(page_size: int) -> bytes:
-    """Two meta pages, and a root without buckets."""
-    metas = (meta_page(Meta(page_size, root=2, pages=3, transaction=number))[1] for number in (0, 1))
-    return b"".join(page.ljust(page_size, b"\0") for page in (*metas, _PAGE.pack(2, _LEAF_PAGE, 0, 0)))
+    """Returns the content of an empty bbolt database: two meta pages, and a root without buckets."""
+    pages = []
+    for transaction in (0, 1):
+        _offset, content = meta_page(Meta(page_size, root=2, pages=3, transaction=transaction))
+        pages.append(content)
+    pages.append(_PAGE.pack(2, _LEAF_PAGE, 0, 0))
+    return b"".join(page.ljust(page_size, b"\0") for page in pages)
 
 
 class Transaction:
-    """Replaces small buckets and appends to large ones.
+    """A pending change to a bbolt database, which can replace small buckets and append to large ones.
 
     The constructor raises InvalidDatabase. Any page access can raise DamagedPage.
     """
@@ -51,20 +57,21 @@ class Transaction:
     def __init__(self, read_at: ReadAt) -> None:
         self._database = Database(read_at)
         self._meta = self._database.meta
-        self._next = self._meta.pages
+        self._next_page = self._meta.pages
         self._buckets = self._database.buckets()
         self._pages: list[Write] = []
 
     def values(self, bucket: bytes) -> dict[bytes, bytes]:
-        """All keys and values of a bucket."""
+        """Returns all keys and values that a bucket had before this transaction."""
         return dict(self._database.items(bucket))
 
     def replace(self, bucket: bytes, values: Values) -> None:
         """Replaces the entire content of a bucket."""
-        self._buckets[bucket] = _BUCKET.pack(self._leaf(Element(0, *item) for item in sorted(values.items())), 0)
+        root = self._add_leaf(Element(0, key, value) for key, value in sorted(values.items()))
+        self._buckets[bucket] = _BUCKET.pack(root, 0)
 
     def names(self) -> list[bytes]:
-        """The names of all buckets."""
+        """Returns the names of all buckets."""
         return list(self._buckets)
 
     def rename(self, bucket: bytes, name: bytes) -> None:
@@ -77,41 +84,50 @@ class Transaction:
         if not branches:
             self.replace(bucket, {**self.values(bucket), key: value})
             return
-        number = self._branch([*branches.pop(), Child(key, self._leaf([Element(0, key, value)]))])
-        for *others, last in reversed(branches):
-            number = self._branch([*others, Child(last.key, number)])
+        leaf = self._add_leaf([Element(0, key, value)])
+        number = self._add_branch([*branches.pop(), Child(key, leaf)])
+        # Each branch up to the root is copied, so that it points to the copy of its last child.
+        for *siblings, last in reversed(branches):
+            number = self._add_branch([*siblings, Child(last.key, number)])
         self._buckets[bucket] = _BUCKET.pack(number, 0)
 
     def pieces(self) -> tuple[Write, ...]:
-        """The writes to perform, in order. The last one commits the transaction."""
-        root = self._leaf(Element(_IS_BUCKET, *item) for item in sorted(self._buckets.items()))
-        meta = Meta(self._meta.page_size, root, self._next, self._meta.transaction + 1)
+        """Returns the writes to perform on the file, in order. The last one commits the transaction."""
+        root = self._add_leaf(Element(_IS_BUCKET, name, value) for name, value in sorted(self._buckets.items()))
+        meta = Meta(self._meta.page_size, root, self._next_page, self._meta.transaction + 1)
         return (*self._pages, Write(*meta_page(meta)))
 
-    def _leaf(self, elements: t.Iterable[Element]) -> int:
-        found = tuple(elements)
-        headers, data = bytearray(), bytearray()
-        for position, element in enumerate(found):
+    def _add_leaf(self, elements: t.Iterable[Element]) -> int:
+        """Appends a leaf page with these elements, and returns its number."""
+        elements = tuple(elements)
+        headers = bytearray()
+        data = bytearray()
+        for position, element in enumerate(elements):
             # The offset is relative to the element's header.
-            start = (len(found) - position) * _LEAF.size + len(data)
+            start = (len(elements) - position) * _LEAF.size + len(data)
             headers += _LEAF.pack(element.flags, start, len(element.key), len(element.value))
             data += element.key + element.value
-        return self._add(_LEAF_PAGE, len(found), bytes(headers + data))
+        return self._add_page(_LEAF_PAGE, len(elements), bytes(headers + data))
 
-    def _branch(self, children: t.Sequence[Child]) -> int:
-        headers, keys = bytearray(), bytearray()
+    def _add_branch(self, children: t.Sequence[Child]) -> int:
+        """Appends a branch page with these children, and returns its number."""
+        headers = bytearray()
+        keys = bytearray()
         for position, child in enumerate(children):
-            headers += _BRANCH.pack((len(children) - position) * _BRANCH.size + len(keys), len(child.key), child.number)
+            # The offset is relative to the element's header.
+            start = (len(children) - position) * _BRANCH.size + len(keys)
+            headers += _BRANCH.pack(start, len(child.key), child.number)
             keys += child.key
-        return self._add(_BRANCH_PAGE, len(children), bytes(headers + keys))
+        return self._add_page(_BRANCH_PAGE, len(children), bytes(headers + keys))
 
-    def _add(self, kind: int, count: int, content: bytes) -> int:
+    def _add_page(self, kind: int, count: int, content: bytes) -> int:
         """Appends a page, with overflow pages as needed, and returns its number."""
         if count > _MAX_ELEMENTS:
             raise DamagedPage("a page exceeds the maximum number of keys")
         size = self._meta.page_size
-        number, page_count = self._next, -(-(_PAGE.size + len(content)) // size)
+        number = self._next_page
+        page_count = (_PAGE.size + len(content) + size - 1) // size
         page = _PAGE.pack(number, kind, count, page_count - 1) + content
         self._pages.append(Write(number * size, page.ljust(page_count * size, b"\0")))
-        self._next += page_count
+        self._next_page += page_count
         return number

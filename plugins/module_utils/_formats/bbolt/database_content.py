@@ -65,20 +65,21 @@ class DatabaseContent:
 
     @property
     def known_members(self) -> Members | None:
-        """None if the members cannot be read."""
+        """The current and the removed members, or None if either cannot be read."""
         if self.members is None or self.removed is None:
             return None
         return Members({member.member_id: member for member in self.members}, frozenset(self.removed))
 
 
 class _Reader:
-    """Reads each part separately, and records an error instead of stopping at it."""
+    """A reader of the parts of a database, which records an error in `problems` instead of stopping at it."""
 
     def __init__(self, database: Database) -> None:
         self.database = database
         self.problems: list[str] = []
 
     def part(self, name: str, read: t.Callable[[], T]) -> T | None:
+        """Returns the result of `read`. If the data is damaged, records a problem for `name` and returns None."""
         try:
             return read()
         except (DamagedPage, InvalidMember, Malformed, _InvalidValue) as error:
@@ -86,13 +87,15 @@ class _Reader:
             return None
 
     def values(self, bucket: str) -> Values | None:
-        """All keys and values of a small bucket."""
+        """Returns all keys and values of a small bucket, or None if it cannot be read."""
         return self.part(f"bucket {bucket}", lambda: dict(self.database.items(bucket.encode())))
 
     def value(self, name: str, values: Values | None, key: bytes, read: t.Callable[[bytes], T | None]) -> T | None:
-        """The parsed value of a key; None if the key is missing or its bucket cannot be read."""
+        """Returns the value of a key, parsed by `read`; None if it is missing, invalid or in an unreadable bucket."""
         stored = (values or {}).get(key)
-        return None if stored is None else self.part(name, lambda: read(stored))
+        if stored is None:
+            return None
+        return self.part(name, lambda: read(stored))
 
 
 class _InvalidValue(ValueError):
@@ -104,94 +107,104 @@ def read_content(read_at: ReadAt) -> DatabaseContent:
     database = Database(read_at)
     reader = _Reader(database)
     meta, cluster, auth = map(reader.values, ("meta", "cluster", "auth"))
-    compacted = None if meta is None else reader.part("compacted revision", lambda: _compacted(meta))
+    compacted = None
+    if meta is not None:
+        compacted = reader.part("compacted revision", lambda: _compacted_revision(meta))
     return DatabaseContent(
         transaction=database.meta.transaction,
         page_size=database.meta.page_size,
         size=database.meta.page_size * database.meta.pages,
-        consistent_index=reader.value("consistent index", meta, b"consistent_index", _number),
-        term=reader.value("term", meta, b"term", _number),
-        storage_version=reader.value("storage version", meta, b"storageVersion", _text),
-        cluster_version=reader.value("cluster version", cluster, b"clusterVersion", _text),
+        consistent_index=reader.value("consistent index", meta, b"consistent_index", _parse_number),
+        term=reader.value("term", meta, b"term", _parse_number),
+        storage_version=reader.value("storage version", meta, b"storageVersion", _parse_text),
+        cluster_version=reader.value("cluster version", cluster, b"clusterVersion", _parse_text),
         downgrade_target=reader.value("downgrade", cluster, b"downgrade", _downgrade_target),
-        revision=None if compacted is None else reader.part("revision", lambda: _current(database, compacted)),
+        revision=None if compacted is None else reader.part("revision", lambda: _current_revision(database, compacted)),
         compacted_revision=compacted,
         members=reader.part("bucket members", lambda: tuple(_members(database))),
         removed=reader.part(
             "bucket members_removed",
-            lambda: tuple(id_of(_name(key)) for key, _value in database.items(b"members_removed")),
+            lambda: tuple(id_of(_decode_name(key)) for key, _value in database.items(b"members_removed")),
         ),
         auth_enabled=None if auth is None else auth.get(b"authEnabled") == b"\x01",
-        users=reader.part("bucket authUsers", lambda: _names(database, b"authUsers")),
-        roles=reader.part("bucket authRoles", lambda: _names(database, b"authRoles")),
+        users=reader.part("bucket authUsers", lambda: _key_names(database, b"authUsers")),
+        roles=reader.part("bucket authRoles", lambda: _key_names(database, b"authRoles")),
         alarms=reader.part("bucket alarm", lambda: tuple(_alarms(database))),
         raft_learners=_raft_learners((meta or {}).get(b"confState", b"")),
         problems=tuple(reader.problems),
     )
 
 
-def _number(value: bytes) -> int:
+def _parse_number(value: bytes) -> int:
     if len(value) != _NUMBER.size:
         raise _InvalidValue("it is not a number")
     number: int = _NUMBER.unpack(value)[0]
     return number
 
 
-def _text(value: bytes) -> str:
+def _parse_text(value: bytes) -> str:
     if not value.isascii() or not value.decode().isprintable():
         raise _InvalidValue("it is not text")
     return value.decode()
 
 
-def _name(key: bytes) -> str:
+def _decode_name(key: bytes) -> str:
     return key.decode("utf-8", "replace")
 
 
-def _names(database: Database, bucket: bytes) -> tuple[str, ...]:
-    return tuple(_name(key) for key, _value in database.items(bucket))
+def _key_names(database: Database, bucket: bytes) -> tuple[str, ...]:
+    return tuple(_decode_name(key) for key, _value in database.items(bucket))
 
 
-def _revision(key: bytes) -> int:
+def _parse_revision(key: bytes) -> int:
+    """Returns the main revision in a revision key. Raises _InvalidValue."""
     if len(key) not in _REVISION_SIZES or key[_NUMBER.size] != _REVISION_SEPARATOR:
         raise _InvalidValue("it is not a revision")
     revision: int = _NUMBER.unpack_from(key)[0]
     return revision
 
 
-def _compacted(meta: t.Mapping[bytes, bytes]) -> int:
-    """etcd completes a scheduled compaction at the next start (server/storage/mvcc/kvstore.go restore)."""
+def _compacted_revision(meta: t.Mapping[bytes, bytes]) -> int:
+    """Returns the revision of the last scheduled or finished compaction in the `meta` bucket, or 0."""
+    # etcd completes a scheduled compaction at the next start (server/storage/mvcc/kvstore.go restore).
     stored = [meta.get(key) for key in (b"scheduledCompactRev", b"finishedCompactRev")]
-    return max((_revision(value) for value in stored if value), default=0)
+    return max((_parse_revision(value) for value in stored if value), default=0)
 
 
-def _current(database: Database, compacted: int) -> int:
+def _current_revision(database: Database, compacted: int) -> int:
     # Compaction can remove the latest revision if it is a tombstone (kvstore.go restore).
     last = database.last_key(b"key")
-    return max(_FIRST_REVISION, compacted, _revision(last) if last else 0)
+    last_stored = _parse_revision(last) if last else 0
+    return max(_FIRST_REVISION, compacted, last_stored)
 
 
 def _downgrade_target(value: bytes) -> str | None:
+    """Returns the target version in a stored downgrade record, or None if no downgrade is enabled."""
     try:
         fields = json.loads(value)
-        return str(fields["target-version"]) if fields["enabled"] else None
+        if not fields["enabled"]:
+            return None
+        return str(fields["target-version"])
     except (ValueError, LookupError, TypeError, RecursionError) as error:
         raise _InvalidValue("it is not a downgrade record") from error
 
 
 def _raft_learners(value: bytes) -> tuple[int, ...] | None:
-    """None if the value is unreadable. That is no damage, because etcd starts with the configuration in its WAL."""
+    """Returns the IDs of the learners in a stored `confState`, or None if the value is unreadable."""
     try:
         return tuple(int(member_id) for member_id in json.loads(value).get("learners") or ())
     except (ValueError, AttributeError, TypeError, OverflowError, RecursionError):
+        # This is no damage, because etcd starts with the configuration in its WAL.
         return None
 
 
 def _members(database: Database) -> t.Iterator[StoredMember]:
     for key, value in database.items(b"members"):
-        yield member_of(value, id_of(_name(key)))
+        yield member_of(value, id_of(_decode_name(key)))
 
 
 def _alarms(database: Database) -> t.Iterator[tuple[int, str]]:
+    """Yields the member ID and the type of each stored alarm."""
     for key, _value in database.items(b"alarm"):
         alarm = decode("AlarmMember", key)
         yield alarm.get("memberID", 0), alarm.get("alarm", "NONE")

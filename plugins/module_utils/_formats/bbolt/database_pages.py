@@ -15,8 +15,10 @@ from dataclasses import dataclass
 from .database import MAX_PAGE_BYTES, ReadAt, newest_meta
 
 _PAGE = struct.Struct("<QHHI")
-_BRANCH_PAGE, _LEAF_PAGE = 0x01, 0x02
-_BRANCH, _LEAF = struct.Struct("<IIQ"), struct.Struct("<IIII")
+_BRANCH_PAGE = 0x01
+_LEAF_PAGE = 0x02
+_BRANCH = struct.Struct("<IIQ")
+_LEAF = struct.Struct("<IIII")
 _BUCKET = struct.Struct("<QQ")
 _IS_BUCKET = 0x01
 _META_PAGES = 2
@@ -56,23 +58,24 @@ class Page:
     content: bytes
 
     def elements(self) -> t.Iterator[Element]:
-        """The elements of a leaf. Raises DamagedPage."""
+        """Yields the elements of a leaf page. Raises DamagedPage."""
         size = 0
         for position in range(self.count):
-            element = _leaf_item(self, position)
+            element = _leaf_element(self, position)
             size += len(element.key) + len(element.value)
             if size > len(self.content):
                 raise DamagedPage(f"the elements of page {self.number} overlap")
             yield element
 
     def children(self) -> t.Iterator[Child]:
-        """The elements of a branch. Raises DamagedPage."""
+        """Yields the children of a branch page. Raises DamagedPage."""
         end = _PAGE.size + self.count * _BRANCH.size
         if end > len(self.content):
             raise _out_of_bounds(self)
         for element in range(_PAGE.size, end, _BRANCH.size):
             offset, size, number = _BRANCH.unpack_from(self.content, element)
-            start, end = end, end + size
+            start = end
+            end = end + size
             if element + offset != start or end > len(self.content):
                 raise _out_of_bounds(self)
             yield Child(self.content[start:end], number)
@@ -102,28 +105,34 @@ class Database:
                 previous = key
 
     def last_key(self, bucket: bytes) -> bytes | None:
-        """The last key of a bucket, or None if it has no keys. Does not read the values, which may be large."""
+        """Returns the last key of a bucket, or None if it has no keys. Does not read the values, which may be large."""
         value = self.buckets().get(bucket)
         if value is None:
             return None
         number = _bucket_root(value)
         if not number:
             page = _inline_page(value)
-            return _leaf_item(page, page.count - 1)[1] if page.count else None
+            if not page.count:
+                return None
+            return _leaf_element(page, page.count - 1).key
         for _depth in range(_MAX_DEPTH):
             is_leaf, count, overflow = self._header(number)
             if is_leaf:
-                return self._key(number, count - 1, overflow) if count else None
+                if not count:
+                    return None
+                return self._read_key(number, count - 1, overflow)
             number = _branch_child(self._page(number), count - 1)
         raise DamagedPage(_CYCLE_MESSAGE)
 
     def last_branches(self, bucket: bytes) -> list[list[Child]]:
-        """The children of each branch between the root of a bucket and its last leaf. No values are read.
+        """Returns the children of each branch between the root of a bucket and its last leaf. No values are read.
 
         A root that is a leaf is returned as the only child of a branch. An inline or empty bucket has no branches.
         """
         value = self.buckets().get(bucket)
-        number = 0 if value is None else _bucket_root(value)
+        if value is None:
+            return []
+        number = _bucket_root(value)
         if not number:
             return []
         branches: dict[int, list[Child]] = {}
@@ -131,14 +140,14 @@ class Database:
             is_leaf, count, overflow = self._header(number)
             if is_leaf:
                 if count and not branches:
-                    return [[Child(self._key(number, 0, overflow), number)]]
+                    return [[Child(self._read_key(number, 0, overflow), number)]]
                 return list(branches.values())
             branches[number] = list(self._page(number).children())
             number = branches[number][-1].number
         raise DamagedPage(_CYCLE_MESSAGE)
 
-    def _key(self, number: int, position: int, overflow: int) -> bytes:
-        """A key in a leaf."""
+    def _read_key(self, number: int, position: int, overflow: int) -> bytes:
+        """Reads the key of the element at `position` in the leaf page `number`, without reading the whole page."""
         element = _PAGE.size + position * _LEAF.size
         size = self.meta.page_size * (1 + overflow)
         start = number * self.meta.page_size + element
@@ -150,30 +159,31 @@ class Database:
         raise DamagedPage(f"page {number} has an out-of-bounds element")
 
     def _root_of(self, bucket: bytes) -> Page | None:
+        """Returns the root page or the inline page of a bucket, or None if the bucket does not exist."""
         value = self.buckets().get(bucket)
         if value is None:
             return None
         root = _bucket_root(value)
-        return self._page(root) if root else _inline_page(value)
+        if root:
+            return self._page(root)
+        return _inline_page(value)
 
     def buckets(self) -> dict[bytes, bytes]:
         """Maps each bucket name to its stored value: the root page number, or an inline page."""
-        return {
-            key: value
-            for leaf in self._leaves(self._page(self.meta.root))
-            for flags, key, value in leaf.elements()
-            if flags & _IS_BUCKET
-        }
+        buckets = {}
+        for leaf in self._leaves(self._page(self.meta.root)):
+            buckets.update({name: value for flags, name, value in leaf.elements() if flags & _IS_BUCKET})
+        return buckets
 
     def _leaves(self, root: Page) -> t.Iterator[Page]:
-        """The leaf pages of a small bucket."""
+        """Yields the leaf pages of a small bucket in key order."""
         stack: list[Page | int] = [root]
-        read = 0
+        bytes_read = 0
         while stack:
-            item = stack.pop()
-            page = self._page(item) if isinstance(item, int) else item
-            read += len(page.content)
-            if read > min(_MAX_BUCKET_BYTES, self.meta.pages * self.meta.page_size):
+            page_or_number = stack.pop()
+            page = self._page(page_or_number) if isinstance(page_or_number, int) else page_or_number
+            bytes_read += len(page.content)
+            if bytes_read > min(_MAX_BUCKET_BYTES, self.meta.pages * self.meta.page_size):
                 raise DamagedPage(_CYCLE_MESSAGE)
             if page.is_leaf:
                 yield page
@@ -181,6 +191,7 @@ class Database:
                 stack += [_branch_child(page, position) for position in reversed(range(page.count))]
 
     def _page(self, number: int) -> Page:
+        """Reads a branch or leaf page with its overflow pages."""
         is_leaf, count, overflow = self._header(number)
         size = self.meta.page_size * (1 + overflow)
         if size > MAX_PAGE_BYTES:
@@ -191,7 +202,7 @@ class Database:
         return Page(number, is_leaf, count, content)
 
     def _header(self, number: int) -> tuple[bool, int, int]:
-        """Whether the page is a leaf, its element count, and its number of overflow pages."""
+        """Returns whether a page is a leaf, its element count, and its number of overflow pages."""
         if not _META_PAGES <= number < self.meta.pages:
             raise DamagedPage(f"page {number} is referenced but does not exist")
         header = self._read_at(number * self.meta.page_size, _PAGE.size)
@@ -209,7 +220,7 @@ _CYCLE_MESSAGE = "the pages form a cycle or exceed the page limit"
 
 
 def _bucket_root(value: bytes) -> int:
-    """The root page number of a bucket; 0 for an inline bucket."""
+    """Returns the root page number in a bucket's stored value; 0 for an inline bucket."""
     if len(value) < _BUCKET.size:
         raise DamagedPage("a bucket has no root page")
     root: int = _BUCKET.unpack_from(value)[0]
@@ -217,29 +228,32 @@ def _bucket_root(value: bytes) -> int:
 
 
 def _inline_page(value: bytes) -> Page:
+    """Returns the leaf page that is embedded in a small bucket's stored value."""
     content = value[_BUCKET.size :]
     if len(content) < _PAGE.size:
         raise DamagedPage("a bucket has no root page")
     _number, flags, count, _overflow = _PAGE.unpack_from(content)
     if flags != _LEAF_PAGE:
         raise DamagedPage("a bucket's inline page is not a leaf page")
-    return Page(0, True, count, content)
+    return Page(number=0, is_leaf=True, count=count, content=content)
 
 
-def _leaf_item(page: Page, position: int) -> Element:
-    element = _PAGE.size + position * _LEAF.size
+def _leaf_element(page: Page, position: int) -> Element:
+    """Returns the element at this position in a leaf page. Raises DamagedPage."""
+    header_start = _PAGE.size + position * _LEAF.size
     try:
-        flags, offset, key_size, value_size = _LEAF.unpack_from(page.content, element)
+        flags, offset, key_size, value_size = _LEAF.unpack_from(page.content, header_start)
     except struct.error as error:
         raise _out_of_bounds(page) from error
-    key = element + offset
-    value = key + key_size
-    if value + value_size > len(page.content):
+    key_start = header_start + offset
+    value_start = key_start + key_size
+    if value_start + value_size > len(page.content):
         raise _out_of_bounds(page)
-    return Element(flags, page.content[key:value], page.content[value : value + value_size])
+    return Element(flags, page.content[key_start:value_start], page.content[value_start : value_start + value_size])
 
 
 def _branch_child(page: Page, position: int) -> int:
+    """Returns the page number of the child at this position in a branch page. Raises DamagedPage."""
     try:
         _offset, _size, number = _BRANCH.unpack_from(page.content, _PAGE.size + position * _BRANCH.size)
     except struct.error as error:

@@ -18,7 +18,10 @@ from .database import ReadAt
 from .database_pages import DamagedPage
 from .database_walk import Content, RecordCheck, Summary, walk
 
-_VARINT, _FIXED64, _BYTES, _FIXED32 = 0, 1, 2, 5
+_VARINT = 0
+_FIXED64 = 1
+_BYTES = 2
+_FIXED32 = 5
 _FIXED_SIZES = {_FIXED64: 8, _FIXED32: 4}
 _MAX_VARINT_SIZE = 10
 _MAX_FIELD_NUMBER = (1 << 29) - 1
@@ -30,8 +33,11 @@ _KEY_VALUE: _Schema = {1: _BYTES, 2: _VARINT, 3: _VARINT, 4: _VARINT, 5: _BYTES,
 _LEASE: _Schema = {1: _VARINT, 2: _VARINT, 3: _VARINT}
 _USER: _Schema = {1: _BYTES, 2: _BYTES, 3: _BYTES, 4: {1: _VARINT}}
 _ROLE: _Schema = {1: _BYTES, 2: {1: _VARINT, 2: _BYTES, 3: _BYTES}}
-_KEY_FIELD, _MOD_REVISION_FIELD, _LEASE_ID_FIELD = 1, 3, 1
-_VERSION_FIELD, _FIRST_VERSION = 4, b"\x20\x01"
+_KEY_FIELD = 1
+_MOD_REVISION_FIELD = 3
+_LEASE_ID_FIELD = 1
+_VERSION_FIELD = 4
+_FIRST_VERSION = b"\x20\x01"
 _LEASE_ID_SIZE = 8
 
 # Two non-negative 64-bit numbers. A tombstone has a "t" after them.
@@ -65,12 +71,16 @@ def verify_database(read_at: ReadAt) -> Summary:
 
 
 def _check_revision(key: bytes, content: Content, start: int, end: int) -> None:
-    """Accepts the usual put (key below 128 bytes, value below 16 KiB) several times faster than `_decode_revision`."""
+    """Raises Malformed unless `content[start:end]` is a valid record of the `key` bucket.
+
+    Accepts the usual put (key below 128 bytes, value below 16 KiB) several times faster than `_decode_revision`.
+    """
     if len(key) == _REVISION_SIZE and isinstance(content, bytes):
         put = _match_put(content, start - _REVISION_SIZE, end)
         if put:
             position = put.end()
             if position + 2 < end and content[position] == _VALUE_TAG:
+                # Skip the value's tag, its size as a varint of one or two bytes, and the value itself.
                 size = content[position + 1]
                 if size < 0x80:
                     position += 2 + size
@@ -82,36 +92,43 @@ def _check_revision(key: bytes, content: Content, start: int, end: int) -> None:
 
 
 def _decode_revision(key: bytes, content: Content, start: int, end: int) -> None:
+    """Checks a record of the `key` bucket, at `content[start:end]`, field by field. Raises Malformed."""
     if not _is_revision(key):
         raise Malformed("a key is not a revision")
     # A restore that bumps the revision writes an empty record.
     if start == end:
         return
-    fields = _scan(_KEY_VALUE, content, start, end)
+    fields = _scan_message(_KEY_VALUE, content, start, end)
     if _KEY_FIELD not in fields or (len(key) == _REVISION_SIZE and _MOD_REVISION_FIELD not in fields):
         raise Malformed("a record lacks its key or revision")
 
 
 def creates_key(content: Content, start: int, end: int) -> bool:
-    """Whether this record of a put is the first version of its key. Raises Malformed."""
-    put = _match_put(content, start - _REVISION_SIZE, end) if isinstance(content, bytes) else None
-    return put[0].endswith(_FIRST_VERSION) if put else _scan(_KEY_VALUE, content, start, end).get(_VERSION_FIELD) == 1
+    """Returns whether the put at `content[start:end]` is the first version of its key. Raises Malformed."""
+    if isinstance(content, bytes):
+        # A fast path: the pattern ends with the version field.
+        put = _match_put(content, start - _REVISION_SIZE, end)
+        if put:
+            return put[0].endswith(_FIRST_VERSION)
+    return _scan_message(_KEY_VALUE, content, start, end).get(_VERSION_FIELD) == 1
 
 
 def _check_lease(key: bytes, content: Content, start: int, end: int) -> None:
-    if key != _scan(_LEASE, content, start, end).get(_LEASE_ID_FIELD, 0).to_bytes(_LEASE_ID_SIZE, "big"):
+    lease_id = _scan_message(_LEASE, content, start, end).get(_LEASE_ID_FIELD, 0)
+    if key != lease_id.to_bytes(_LEASE_ID_SIZE, "big"):
         raise Malformed("a lease is not stored under its ID")
 
 
 def _check_user(_key: bytes, content: Content, start: int, end: int) -> None:
-    _scan(_USER, content, start, end)
+    _scan_message(_USER, content, start, end)
 
 
 def _check_role(_key: bytes, content: Content, start: int, end: int) -> None:
-    _scan(_ROLE, content, start, end)
+    _scan_message(_ROLE, content, start, end)
 
 
 def _check_setting(key: bytes, content: Content, start: int, end: int) -> None:
+    """Raises Malformed if a known key of the `auth`, `cluster` or `meta` bucket has an invalid value."""
     is_valid = _SETTINGS.get(key)
     if is_valid is not None and (end - start > _MAX_SETTING_SIZE or not is_valid(content[start:end])):
         raise Malformed(f"{key.decode()} has an invalid value")
@@ -124,15 +141,17 @@ def _is_json_object(value: bytes) -> bool:
         return False
 
 
-def _scan(schema: _Schema, content: Content, position: int, end: int) -> dict[int, int]:
+def _scan_message(schema: _Schema, content: Content, position: int, end: int) -> dict[int, int]:
     """Checks a protobuf message without reading its byte strings. Returns the value or size of each known field."""
     fields = {}
     while position < end:
         tag, position = _varint(content, position)
-        number, wire_type = tag >> 3, tag & 7
+        number = tag >> 3
+        wire_type = tag & 7
         # Like etcd, skip unknown fields.
         expected = schema.get(number, wire_type)
-        if not 0 < number <= _MAX_FIELD_NUMBER or wire_type != (_BYTES if isinstance(expected, dict) else expected):
+        expected_type = _BYTES if isinstance(expected, dict) else expected
+        if not 0 < number <= _MAX_FIELD_NUMBER or wire_type != expected_type:
             raise Malformed("a record has an invalid field")
         if wire_type in (_VARINT, _BYTES):
             value, position = _varint(content, position)
@@ -145,13 +164,14 @@ def _scan(schema: _Schema, content: Content, position: int, end: int) -> dict[in
         if position > end:
             raise Malformed("a record ends in the middle of a field")
         if isinstance(expected, dict):
-            _scan(expected, content, position - value, position)
+            _scan_message(expected, content, position - value, position)
         if number in schema:
             fields[number] = value
     return fields
 
 
 def _varint(content: Content, position: int) -> tuple[int, int]:
+    """Returns the varint at `position` of a page, and the next position. Raises Malformed, also above 64 bits."""
     encoded = content[position : position + _MAX_VARINT_SIZE]
     if encoded and encoded[0] < 0x80:
         return encoded[0], position + 1

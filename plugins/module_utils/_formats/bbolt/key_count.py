@@ -17,13 +17,14 @@ from .database_pages import Database
 from .database_records import creates_key
 from .database_walk import Content, walk
 
-_MAIN_REVISION_SIZE, _TOMBSTONE_SIZE = 8, 18
+_MAIN_REVISION_SIZE = 8
+_TOMBSTONE_SIZE = 18
 # The tag and the length that precede the key in a record.
 _MAX_PREFIX_SIZE = 6
 
 
 def count_keys(read_at: ReadAt) -> int:
-    """Raises InvalidDatabase and DamagedPage."""
+    """Returns the number of keys that exist at the database's last revision. Raises InvalidDatabase and DamagedPage."""
     meta = dict(Database(read_at).items(b"meta"))
     scheduled, finished = (meta.get(name, b"") for name in (b"scheduledCompactRev", b"finishedCompactRev"))
     counter = _Counter(max(scheduled, finished)[:_MAIN_REVISION_SIZE], is_compacting=scheduled > finished)
@@ -40,34 +41,50 @@ class Version(t.NamedTuple):
 
 
 def visit_versions(read_at: ReadAt, visit: t.Callable[[Version], None]) -> None:
-    """Passes on each record, the oldest first. Raises InvalidDatabase and DamagedPage."""
+    """Calls `visit` for each stored put and deletion, the oldest first. Raises InvalidDatabase and DamagedPage."""
 
     def visit_record(revision: bytes, content: Content, start: int, end: int) -> None:
         if start < end:
-            visit(Version(_key(content, start), len(revision) == _TOMBSTONE_SIZE, lambda: content[start:end]))
+            visit(Version(_read_key(content, start), len(revision) == _TOMBSTONE_SIZE, lambda: content[start:end]))
 
     walk(read_at, {b"key": visit_record})
 
 
-def _key(content: Content, start: int) -> bytes:
+def _read_key(content: Content, start: int) -> bytes:
+    """Returns the key of the KeyValue message that begins at `start` in a page."""
     size, offset = read_varint(content[start : start + _MAX_PREFIX_SIZE], 1)
     return content[start + offset : start + offset + size]
 
 
 class _Counter:
+    """A counter of the keys that exist after the records of the `key` bucket.
+
+    The total is `count` plus the number of `hashes`, which track the keys that an unfinished compaction covers.
+    """
+
     def __init__(self, compacted: bytes, is_compacting: bool) -> None:
-        self._compacted, self._is_compacting = compacted, is_compacting
+        self._compacted = compacted
+        self._is_compacting = is_compacting
         self.count = 0
         self.hashes: set[int] = set()
 
     def add(self, revision: bytes, content: Content, start: int, end: int) -> None:
+        """Counts the put or deletion at `content[start:end]`. Records must be added the oldest first."""
         # A restore that bumps the revision writes an empty record.
         if start == end:
             return
         is_deletion = len(revision) == _TOMBSTONE_SIZE
         if revision[:_MAIN_REVISION_SIZE] > self._compacted:
-            self.count += -1 if is_deletion else creates_key(content, start, end)
+            if is_deletion:
+                self.count -= 1
+            elif creates_key(content, start, end):
+                self.count += 1
         elif self._is_compacting:
-            (self.hashes.discard if is_deletion else self.hashes.add)(hash(_key(content, start)))
+            # Until the compaction is finished, a key may have any number of records.
+            key_hash = hash(_read_key(content, start))
+            if is_deletion:
+                self.hashes.discard(key_hash)
+            else:
+                self.hashes.add(key_hash)
         elif not is_deletion:
             self.count += 1

@@ -20,7 +20,8 @@ from .database_pages import DamagedPage, Database, Page
 T = t.TypeVar("T")
 Record = t.Tuple[bytes, bytes]
 
-_MAIN_REVISION_SIZE, _TOMBSTONE_SIZE = 8, 18
+_MAIN_REVISION_SIZE = 8
+_TOMBSTONE_SIZE = 18
 _MAX_DEPTH = 64
 # A part must be read between two commits, which are usually 100 ms apart.
 _PART_BYTES = 256 * 1024
@@ -32,27 +33,35 @@ class Changing(Exception):
 
 
 def key_digests(read_at: ReadAt, compacted: int, revisions: t.Iterable[int]) -> dict[int, str]:
-    """The database must have these revisions, and no later compaction. Raises InvalidDatabase, DamagedPage, Changing.
+    """Returns a digest of the key history up to each revision, as if the database were compacted at `compacted`.
 
-    Memory use is constant, apart from the keys that were written between its own compaction and `compacted`.
+    The database must have these revisions, and no later compaction. Memory use is constant, apart from the keys that
+    were written between its own compaction and `compacted`. Raises InvalidDatabase, DamagedPage and Changing.
     """
-    finished = _revision(_stable(read_at, lambda one: dict(one.items(b"meta"))).get(b"finishedCompactRev", b""))
-    newest = {_key_of(record): position for position, record in _records(read_at, finished, compacted)}
-    digest, digests, start = hashlib.sha256(), {}, 0
-    for last in sorted(revisions):
-        for position, record in _records(read_at, start, last):
-            is_outdated = len(position) == _TOMBSTONE_SIZE or (newest and newest.get(_key_of(record), b"") > position)
-            if not (is_outdated and _revision(position) <= compacted):
+    meta = _read_between_commits(read_at, lambda database: dict(database.items(b"meta")))
+    own_compaction = _main_revision(meta.get(b"finishedCompactRev", b""))
+    # A compaction at `compacted` would keep only the newest of each key's records up to that revision.
+    newest = {_key_hash(record): position for position, record in _records(read_at, own_compaction, compacted)}
+    digest = hashlib.sha256()
+    digests = {}
+    start = 0
+    for revision in sorted(revisions):
+        for position, record in _records(read_at, start, revision):
+            is_deletion = len(position) == _TOMBSTONE_SIZE
+            is_outdated = is_deletion or (newest and newest.get(_key_hash(record), b"") > position)
+            if not (is_outdated and _main_revision(position) <= compacted):
                 digest.update(position + record)
-        digests[last], start = digest.hexdigest(), last
+        digests[revision] = digest.hexdigest()
+        start = revision
     return digests
 
 
-def _revision(position: bytes) -> int:
+def _main_revision(position: bytes) -> int:
     return int.from_bytes(position[:_MAIN_REVISION_SIZE], "big")
 
 
-def _key_of(record: bytes) -> int:
+def _key_hash(record: bytes) -> int:
+    """Returns Python's hash of the key in an encoded KeyValue message. Raises DamagedPage."""
     try:
         size, start = read_varint(record, 1)
     except Malformed as error:
@@ -61,33 +70,42 @@ def _key_of(record: bytes) -> int:
 
 
 def _records(read_at: ReadAt, start: int, last: int) -> t.Iterator[Record]:
-    """Those of the revisions after `start`, up to `last`."""
+    """Yields the revision key and the KeyValue message of each write after the revision `start`, up to `last`."""
     after, end = (revision.to_bytes(_MAIN_REVISION_SIZE, "big") + b"\xff" for revision in (start, last))
     while after < end:
-        part = _stable(read_at, functools.partial(_Keys.part, after=after))
-        # A restore that bumps the revision writes an empty record.
-        yield from (one for one in part if one[1] and one[0] < end)
-        after = part[-1][0] if part else end
+        part = _read_between_commits(read_at, functools.partial(_Keys.part, after=after))
+        if not part:
+            return
+        for position, record in part:
+            # A restore that bumps the revision writes an empty record.
+            if record and position < end:
+                yield position, record
+        after, _record = part[-1]
 
 
-def _stable(read_at: ReadAt, read: t.Callable[[_Keys], T]) -> T:
-    """A transaction's pages are not reused before the next one commits (bbolt 1.5.0 tx.go Commit)."""
+def _read_between_commits(read_at: ReadAt, read: t.Callable[[_Keys], T]) -> T:
+    """Calls `read` on the database until etcd commits nothing meanwhile, and returns its result. Raises Changing.
+
+    A transaction's pages are not reused before the next one commits (bbolt 1.5.0 tx.go Commit).
+    """
     for _attempt in range(_ATTEMPTS):
         database = _Keys(read_at)
         try:
-            found = read(database)
+            result = read(database)
         except DamagedPage:
             if newest_meta(read_at).transaction == database.meta.transaction:
                 raise
         else:
             if newest_meta(read_at).transaction == database.meta.transaction:
-                return found
+                return result
     raise Changing
 
 
 class _Keys(Database):
+    """A database whose `key` bucket can be read in small parts."""
+
     def part(self, after: bytes) -> list[Record]:
-        """The first records after this position. Empty at the end."""
+        """Returns the next few pages of records after the revision key `after`; empty at the end of the bucket."""
         root = self._root_of(b"key")
         if not root:
             return []
@@ -105,6 +123,7 @@ class _Keys(Database):
         return records
 
     def _leaves_from(self, page: Page, position: bytes, depth: int) -> t.Iterator[Page]:
+        """Yields the leaves below a page in order, starting with the one that would hold the key `position`."""
         if depth > _MAX_DEPTH:
             raise DamagedPage("the pages form a cycle")
         if page.is_leaf:

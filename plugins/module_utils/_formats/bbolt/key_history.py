@@ -33,12 +33,17 @@ class _TooLarge(Exception):
 
 
 class _History(Database):
+    """A database whose puts can be read backward from any revision."""
+
     def puts(self, last: bytes) -> t.Iterator[tuple[bytes, bytes]]:
-        """The records of puts in descending order, starting at the key `last` or before it."""
+        """Yields the revision key and record of each put, the newest first, starting at or before the key `last`."""
         root = self._root_of(b"key")
-        return self._descend(root, last, 0) if root else iter(())
+        if not root:
+            return iter(())
+        return self._descend(root, last, 0)
 
     def _descend(self, page: Page, last: bytes, depth: int) -> t.Iterator[tuple[bytes, bytes]]:
+        """Yields the puts below a page whose revision keys are at most `last`, the newest first."""
         if depth > _MAX_DEPTH:
             raise DamagedPage("the pages form a cycle")
         if page.is_leaf:
@@ -50,13 +55,18 @@ class _History(Database):
                 yield from self._descend(self._page(child.number), last, depth + 1)
 
     def _page(self, number: int) -> Page:
-        if self._header(number)[2] * self.meta.page_size > _MAX_PAGE_BYTES:
+        """Reads a page. Raises _TooLarge if it would take too much memory."""
+        _is_leaf, _count, overflow = self._header(number)
+        if overflow * self.meta.page_size > _MAX_PAGE_BYTES:
             raise _TooLarge
         return super()._page(number)
 
 
 def newest_puts(read_at: ReadAt, count: int) -> list[Fields]:
-    """The last records of puts, as KeyValue messages. Raises InvalidDatabase, ValueError."""
+    """Returns the last `count` puts as KeyValue messages, the newest first; empty if a page is too large.
+
+    Raises InvalidDatabase and ValueError.
+    """
     # A restore that bumps the revision writes an empty record.
     records = (value for _key, value in _History(read_at).puts(b"\xff") if value)
     try:
@@ -66,7 +76,7 @@ def newest_puts(read_at: ReadAt, count: int) -> list[Fields]:
 
 
 class HistorySample(t.NamedTuple):
-    """What a comparison needs from the newer database. It is valid JSON, and has neither keys nor values.
+    """A sample of a database's writes, to compare with an older database. It is valid JSON, without keys or values.
 
     compacted: the revision of the last finished compaction.
     records: the revision key in hexadecimal and a digest, for the last puts up to the older database's revision.
@@ -79,7 +89,7 @@ class HistorySample(t.NamedTuple):
 
 
 def histories_differ(older: ReadAt, newer: ReadAt) -> bool:
-    """Whether the newer database has a write that the older one should have, but lacks. Compares a sample.
+    """Returns whether the newer database has a write that the older one should have, but lacks. Compares a sample.
 
     Raises InvalidDatabase, ValueError.
     """
@@ -89,7 +99,7 @@ def histories_differ(older: ReadAt, newer: ReadAt) -> bool:
 def sample_history(read_at: ReadAt, revision: int) -> HistorySample:
     """Samples the writes up to `revision`. Raises InvalidDatabase, ValueError."""
     history = _History(read_at)
-    compacted = _revision(dict(history.items(b"meta")).get(b"finishedCompactRev", b""))
+    compacted = _main_revision(dict(history.items(b"meta")).get(b"finishedCompactRev", b""))
     records = []
     with contextlib.suppress(_TooLarge):
         for key, value in itertools.islice(history.puts(_end_of(revision)), _SAMPLE_RECORDS):
@@ -100,25 +110,32 @@ def sample_history(read_at: ReadAt, revision: int) -> HistorySample:
 
 
 def _sample_creation(history: _History, revision: int) -> str:
-    """Every key was written again since, but a record still states when its key was created."""
+    """Returns a digest of one key that was created up to `revision`, with its create_revision; empty if none is found.
+
+    This works even if every key was written again since, because a record still states when its key was created.
+    """
     for _key, value in itertools.islice(history.puts(b"\xff"), _SAMPLE_RECORDS):
-        if _creation(value)[1] <= revision:
+        _name, create_revision = _key_and_create_revision(value)
+        if create_revision <= revision:
             return _creation_digest(value)
     return ""
 
 
 def lacks_sample(older: ReadAt, sample: HistorySample) -> bool:
-    """Whether the database lacks one of the sampled writes. Raises InvalidDatabase, ValueError."""
+    """Returns whether a database lacks a write that was sampled from a newer one.
+
+    Raises InvalidDatabase, ValueError.
+    """
     history = _History(older)
     compacted = read_content(older).compacted_revision or 0
     with contextlib.suppress(_TooLarge):
-        for name, digest in sample.records:
-            key = bytes.fromhex(name)
+        for hex_key, digest in sample.records:
+            key = bytes.fromhex(hex_key)
             found_key, found_value = next(history.puts(key), (b"", b""))
             if found_key == key and _digest(found_value) != digest:
                 return True
             # Until the newer one has finished the same compaction, it has records that the older one has removed.
-            if found_key != key and (sample.compacted >= compacted or _revision(key) > compacted):
+            if found_key != key and (sample.compacted >= compacted or _main_revision(key) > compacted):
                 return True
         if sample.creation:
             return all(_creation_digest(value) != sample.creation for _key, value in history.puts(b"\xff"))
@@ -130,18 +147,20 @@ def _digest(content: bytes) -> str:
 
 
 def _creation_digest(value: bytes) -> str:
-    return _digest(b"%b %d" % _creation(value))
+    return _digest(b"%b %d" % _key_and_create_revision(value))
 
 
 def _end_of(revision: int) -> bytes:
+    """Returns a key that sorts after all records of this revision, and before those of the next."""
     return struct.pack(">Q", revision) + b"\xff"
 
 
-def _revision(key: bytes) -> int:
+def _main_revision(key: bytes) -> int:
     return int.from_bytes(key[:8], "big")
 
 
-def _creation(value: bytes) -> tuple[bytes, int]:
-    """The key and its create_revision: the first two fields of a KeyValue (api/mvccpb/kv.proto)."""
+def _key_and_create_revision(value: bytes) -> tuple[bytes, int]:
+    """Returns the key and its create_revision: the first two fields of a KeyValue (api/mvccpb/kv.proto)."""
     size, start = read_varint(value, 1)
-    return value[start : start + size], read_varint(value, start + size + 1)[0]
+    create_revision, _end = read_varint(value, start + size + 1)
+    return value[start : start + size], create_revision

@@ -19,11 +19,17 @@ MAX_KEYS = 600_000
 
 
 class _Revisions(Database):
+    """A database whose `key` bucket can be read backward."""
+
     def newest_first(self) -> t.Iterator[Page]:
+        """Yields the leaf pages of the `key` bucket, the newest first."""
         root = self._root_of(b"key")
-        return self._descend(root, 0) if root else iter(())
+        if not root:
+            return iter(())
+        return self._descend(root, 0)
 
     def _descend(self, page: Page, depth: int) -> t.Iterator[Page]:
+        """Yields the leaves below a page in reverse key order."""
         if depth > _MAX_DEPTH:
             raise DamagedPage("the pages form a cycle")
         if page.is_leaf:
@@ -34,15 +40,15 @@ class _Revisions(Database):
 
 
 def key_sizes(read_at: ReadAt) -> t.Iterator[tuple[bytes, int]]:
-    """Each key with its share of a page, without the history that a compaction would remove.
+    """Yields each key with its share of a page in bytes, without the history that a compaction would remove.
 
     Raises InvalidDatabase and ValueError, also if a running etcd has reused a page meanwhile.
     """
-    seen: set[int] = set()
+    seen_hashes: set[int] = set()
     previous = b"\xff"
     for page in _Revisions(read_at).newest_first():
         records = list(page.elements())
-        total = sum(len(one.key) + len(one.value) for one in records)
+        total = sum(len(record.key) + len(record.value) for record in records)
         for _flags, revision, value in reversed(records):
             if not b"" < revision < previous:
                 raise DamagedPage(f"the keys of page {page.number} are out of order")
@@ -50,7 +56,7 @@ def key_sizes(read_at: ReadAt) -> t.Iterator[tuple[bytes, int]]:
             # The key is the first field of a KeyValue.
             size, start = read_varint(value, 1)
             key = value[start : start + size]
-            if len(revision) == _PUT_KEY_BYTES and hash(key) not in seen:
+            if len(revision) == _PUT_KEY_BYTES and hash(key) not in seen_hashes:
                 yield key, len(page.content) * (len(revision) + len(value)) // total
-            if len(seen) < MAX_KEYS:
-                seen.add(hash(key))
+            if len(seen_hashes) < MAX_KEYS:
+                seen_hashes.add(hash(key))

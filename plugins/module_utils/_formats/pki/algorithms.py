@@ -15,11 +15,12 @@ OTHER_CURVE = "an elliptic curve other than P-256, P-384 and P-521"
 EXPLICIT_CURVE = "explicit elliptic curve parameters"
 
 # Object identifiers in hexadecimal DER.
-_EC, _RSA_PSS = "2a8648ce3d0201", "2a864886f70d01010a"
-_KEYS = {_RSA_PSS: "RSA-PSS", "2a8648ce380401": "DSA", "2b6571": "Ed448"}
+_EC = "2a8648ce3d0201"
+_RSA_PSS = "2a864886f70d01010a"
+_UNSUPPORTED_KEYS = {_RSA_PSS: "RSA-PSS", "2a8648ce380401": "DSA", "2b6571": "Ed448"}
 _KEY_TYPES = {_EC: "ECDSA", "2a864886f70d010101": "RSA"}
 _CURVES = {"2a8648ce3d030107": "", "2b81040022": "", "2b81040023": "", "2b81040021": "the curve P-224"}
-_SIGNATURES = {
+_UNSUPPORTED_SIGNATURES = {
     "2a864886f70d010104": "MD5",
     "2a864886f70d010105": "SHA-1",
     "2a8648ce3d0401": "SHA-1",
@@ -32,31 +33,50 @@ _DIGEST_LENGTHS = tuple(bytes((der.INTEGER, 1, length)) for length in (32, 48, 6
 
 
 def key_type(identifier: bytes) -> str:
-    """ECDSA or RSA for the AlgorithmIdentifier of such a key, else empty."""
-    return _KEY_TYPES.get(der.values(identifier)[0][1].hex(), "")
+    """Returns "ECDSA" or "RSA" for the AlgorithmIdentifier of such a key, or else an empty string."""
+    _tag, oid = der.values(identifier)[0]
+    return _KEY_TYPES.get(oid.hex(), "")
 
 
 def unsupported_key(identifier: bytes) -> str:
-    """The name of an unsupported AlgorithmIdentifier, else empty. Raises IndexError or ValueError for invalid DER."""
-    (_tag, name), *parameters = der.values(identifier)
-    return _unsupported_curve(parameters[0]) if name.hex() == _EC else _KEYS.get(name.hex(), "")
+    """Returns the name of a key's AlgorithmIdentifier if etcd does not support it, or else an empty string.
+
+    Raises IndexError or ValueError for invalid DER.
+    """
+    (_tag, oid), *parameters = der.values(identifier)
+    if oid.hex() == _EC:
+        return _unsupported_curve(parameters[0])
+    return _UNSUPPORTED_KEYS.get(oid.hex(), "")
 
 
 def unsupported_private_key(key: bytes) -> str:
-    """The same for a valid private key in PKCS#8, SEC 1 or PKCS#1."""
+    """Returns the name of a private key's algorithm if etcd does not support it, or else an empty string.
+
+    The key must be valid DER in PKCS#8, SEC 1 or PKCS#1.
+    """
     fields = der.fields(key)
-    if fields[1][0] == der.SEQUENCE:
-        return unsupported_key(fields[1][1])
-    return _unsupported_curve(der.values(fields[2][1])[0]) if fields[2][0] == der.FIRST_OPTIONAL else ""
+    # In PKCS#8, the second field is an AlgorithmIdentifier.
+    tag, content = fields[1]
+    if tag == der.SEQUENCE:
+        return unsupported_key(content)
+    # In SEC 1, the third field has the curve.
+    tag, content = fields[2]
+    if tag == der.FIRST_OPTIONAL:
+        return _unsupported_curve(der.values(content)[0])
+    return ""
 
 
 def unsupported_signature(identifier: bytes) -> str:
-    """The same for the AlgorithmIdentifier of a signature."""
-    (_tag, name), *parameters = der.values(identifier)
-    if name.hex() == _RSA_PSS and dict(der.values(parameters[0][1])).get(_SALT_LENGTH) not in _DIGEST_LENGTHS:
+    """Returns the name of a signature's AlgorithmIdentifier if etcd does not support it, or else an empty string."""
+    (_tag, oid), *parameters = der.values(identifier)
+    if oid.hex() == _RSA_PSS and dict(der.values(parameters[0][1])).get(_SALT_LENGTH) not in _DIGEST_LENGTHS:
         return "RSA-PSS with a salt length other than the digest length"
-    return _SIGNATURES.get(name.hex(), "")
+    return _UNSUPPORTED_SIGNATURES.get(oid.hex(), "")
 
 
 def _unsupported_curve(parameter: der.Value) -> str:
-    return _CURVES.get(parameter[1].hex(), OTHER_CURVE) if parameter[0] == der.OID else EXPLICIT_CURVE
+    """Describes the curve in an EC key's parameter if etcd does not support it; empty if it does."""
+    tag, oid = parameter
+    if tag != der.OID:
+        return EXPLICIT_CURVE
+    return _CURVES.get(oid.hex(), OTHER_CURVE)

@@ -7,7 +7,12 @@ from __future__ import annotations
 
 import typing as t
 
-INTEGER, BIT_STRING, OCTET_STRING, OID, SEQUENCE, FIRST_OPTIONAL = 0x02, 0x03, 0x04, 0x06, 0x30, 0xA0
+INTEGER = 0x02
+BIT_STRING = 0x03
+OCTET_STRING = 0x04
+OID = 0x06
+SEQUENCE = 0x30
+FIRST_OPTIONAL = 0xA0
 _LONG_FORM = 0x80
 
 # A tag and its content.
@@ -15,31 +20,36 @@ Value = t.Tuple[int, bytes]
 
 
 def values(content: bytes) -> list[Value]:
-    """Raises IndexError or ValueError for invalid DER."""
+    """Returns the tag and content of each consecutive DER value. Raises IndexError or ValueError for invalid DER."""
     return [(content[tag], content[start:end]) for tag, start, end in _positions(content)]
 
 
 def split(content: bytes) -> list[bytes]:
-    """The values, still encoded. Raises IndexError or ValueError for invalid DER."""
+    """Splits consecutive DER values, and leaves each encoded. Raises IndexError or ValueError for invalid DER."""
     return [content[tag:end] for tag, _start, end in _positions(content)]
 
 
 def fields(sequence: bytes) -> list[Value]:
-    """The values inside an encoded sequence; empty for invalid DER."""
+    """Returns the values inside an encoded sequence; empty for invalid DER or another type."""
     try:
         tag, content = values(sequence)[0]
-        return values(content) if tag == SEQUENCE else []
+        if tag == SEQUENCE:
+            return values(content)
+        return []
     except (IndexError, ValueError):
         return []
 
 
 def _positions(content: bytes) -> t.Iterator[tuple[int, int, int]]:
+    """Yields the offsets of each DER value's tag, and of the start and end of its content."""
     position = 0
     while position < len(content):
-        length, start = content[position + 1], position + 2
+        length = content[position + 1]
+        start = position + 2
         if length & _LONG_FORM:
             size = length & ~_LONG_FORM
-            length, start = int.from_bytes(content[start : start + size], "big"), start + size
+            length = int.from_bytes(content[start : start + size], "big")
+            start = start + size
         if start + length > len(content):
             raise ValueError("a field is longer than its container")
         yield position, start, start + length

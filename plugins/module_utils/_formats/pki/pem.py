@@ -57,51 +57,57 @@ class Block:
 
 
 def is_text(path: str) -> bool:
-    """Whether a supposed path is the content of a file, which a message must not repeat."""
+    """Returns whether a supposed path is the content of a PEM file, which a message must not repeat."""
     return "-----BEGIN" in path
 
 
 def read_blocks(data: bytes) -> list[Block]:
-    """All blocks that are not commented out. Raises PemError."""
+    """Returns all blocks of a PEM or DER file that are not commented out, including damaged ones. Raises PemError."""
     if _PKCS12.match(data):
         raise PemError("is a PKCS#12 archive: convert it with openssl pkcs12 -nodes")
     if _label_of(data):
-        return [Block(_label_of(one), one) for one in der.split(data)]
+        return [Block(_label_of(content), content) for content in der.split(data)]
     # PEM is ASCII. Dropping all other bytes also decodes UTF-16, even where it was appended to an ASCII file.
     text = re.sub(r"\r|\\[rn]", "\n", data.replace(b"\0", b"").decode("ascii", "ignore"))
     if text.lstrip().startswith("$ANSIBLE_VAULT;"):
         raise PemError("is encrypted with ansible-vault, which a module cannot read: run ansible-vault decrypt on it")
-    blocks = [
-        Block(_ENCRYPTED_KEY if "4,ENCRYPTED" in body else label, _decode(body) if end else b"")
-        for label, body, end in _BLOCK.findall(_COMMENT.sub("", text))
-    ]
+    blocks = []
+    for label, body, end_line in _BLOCK.findall(_COMMENT.sub("", text)):
+        content = _decode(body) if end_line else b""
+        if "4,ENCRYPTED" in body:
+            blocks.append(Block(_ENCRYPTED_KEY, content))
+        else:
+            blocks.append(Block(label, content))
     lacks_begin = text.count(f"-----END {CERTIFICATE}-----") > text.count(f"-----BEGIN {CERTIFICATE}-----")
-    return [*blocks, Block(CERTIFICATE, b"")] if lacks_begin else blocks
+    if lacks_begin:
+        blocks.append(Block(CERTIFICATE, b""))
+    return blocks
 
 
 def strict_blocks(data: bytes) -> list[Block]:
-    """The blocks that etcd finds."""
+    """Returns only the well-formed PEM blocks in a file, which are those that etcd finds."""
     blocks = (Block(label, _decode(body)) for label, body in _STRICT_BLOCK.findall(data.decode("latin-1")))
     return [block for block in blocks if block.content]
 
 
 def certificates(data: bytes) -> list[Block]:
-    """The certificates in a file, at least one. Raises PemError."""
+    """Returns the certificates in a file, at least one. Raises PemError."""
     blocks = read_blocks(data)
-    found = [block for block in blocks if block.label in _CERTIFICATES]
-    if not found:
-        raise _missing("certificate", blocks)
-    if any(_label_of(block.content) != CERTIFICATE for block in found):
+    certificate_blocks = [block for block in blocks if block.label in _CERTIFICATES]
+    if not certificate_blocks:
+        raise _missing_block_error("certificate", blocks)
+    if any(_label_of(block.content) != CERTIFICATE for block in certificate_blocks):
         raise PemError("contains a truncated or damaged certificate: copy it again, with its BEGIN and END lines")
-    return found
+    return certificate_blocks
 
 
 def private_key(data: bytes) -> Block:
-    """The first private key in a file, which is the one that etcd uses. Raises PemError."""
+    """Returns the first private key in a file, which is the one that etcd uses. Raises PemError."""
     blocks = read_blocks(data)
-    key = next((block for block in blocks if block.label.endswith(PRIVATE_KEY)), None)
-    if key is None:
-        raise _missing("private key", blocks)
+    keys = [block for block in blocks if block.label.endswith(PRIVATE_KEY)]
+    if not keys:
+        raise _missing_block_error("private key", blocks)
+    key = keys[0]
     label = _label_of(key.content)
     if _ENCRYPTED_KEY in (key.label, label):
         raise PemError("is encrypted: etcd needs a key without a passphrase")
@@ -113,17 +119,17 @@ def private_key(data: bytes) -> Block:
 
 
 def certificate_texts(text: str) -> list[tuple[str, str]]:
-    """Each certificate exactly as it is written, and the line ending after it."""
+    """Returns each PEM certificate exactly as it is written, and the line ending after it."""
     return _CERTIFICATE_TEXT.findall(text)
 
 
 def certificates_only(text: str) -> str:
-    """The certificates in a file, without anything else in it, such as a key."""
+    """Returns the text of the certificates in a PEM file, without anything else in it, such as a key."""
     return "".join(f"{certificate}\n" for certificate, _ending in certificate_texts(text))
 
 
 def encode(blocks: t.Iterable[Block]) -> str:
-    """The strict form of RFC 7468."""
+    """Encodes the blocks as PEM text in the strict form of RFC 7468."""
     lines = []
     for block in blocks:
         body = base64.b64encode(block.content).decode("ascii")
@@ -134,6 +140,7 @@ def encode(blocks: t.Iterable[Block]) -> str:
 
 
 def _decode(body: str) -> bytes:
+    """Decodes the Base64 body of a PEM block; empty if it is invalid."""
     try:
         return base64.b64decode("".join(body.split()), validate=True)
     except ValueError:
@@ -141,11 +148,16 @@ def _decode(body: str) -> bytes:
 
 
 def _label_of(content: bytes) -> str:
+    """Returns the PEM label for DER content, judging by the types of its first fields; empty if it is unknown."""
     return _LABELS.get(tuple(tag for tag, _content in der.fields(content)[:3]), "")
 
 
-def _missing(what: str, blocks: t.Sequence[Block]) -> PemError:
+def _missing_block_error(what: str, blocks: t.Sequence[Block]) -> PemError:
+    """Returns the error for a file that has these blocks, but not `what` it should have."""
     labels = sorted({block.label for block in blocks})
     if PKCS7 in labels and what == "certificate":
         return PemError(CONVERT_PKCS7)
-    return PemError(f"contains no {what} in PEM format" + (f", only {', '.join(labels)}" if labels else ""))
+    message = f"contains no {what} in PEM format"
+    if labels:
+        message += f", only {', '.join(labels)}"
+    return PemError(message)

@@ -14,7 +14,9 @@ from . import der, pem
 from .pem import Block, PemError
 from .x509 import InvalidCertificate, read_der
 
-CERTIFICATE, KEY, BUNDLE = "certificate", "key", "bundle"
+CERTIFICATE = "certificate"
+KEY = "key"
+BUNDLE = "bundle"
 
 # etcd skips a blank line inside a block, but clients that use OpenSSL do not.
 _BLANK_LINE = re.compile(r"-----\s*\n(?:[A-Za-z0-9+/=]{60,}[ \t\r]*\n)+[ \t\r]*\n")
@@ -31,16 +33,19 @@ _TLS_USAGES = tuple(map(bytes.fromhex, ("2b06010505070301", "2b06010505070302", 
 
 
 def normalize(data: bytes, kind: str) -> str:
-    """The text to install for a file. Only the text of a KEY holds a private key. Raises PemError."""
+    """Returns the PEM text to install for a certificate, key or CA bundle file, reformatted only if necessary.
+
+    Only the text of a KEY holds a private key. Raises PemError.
+    """
     blocks = contents(data, kind)
-    text = _unformatted(data, kind)
+    text = _original_text(data, kind)
     if _read_by_etcd(text.encode(), kind) == [block.content for block in blocks] and not _BLANK_LINE.search(text):
         return text
     return pem.encode(blocks)
 
 
 def contents(data: bytes, kind: str) -> list[Block]:
-    """The blocks that etcd needs from a file, in the order in which it needs them. Raises PemError."""
+    """Returns the blocks that etcd needs from a file, in the order in which it needs them. Raises PemError."""
     if kind == KEY:
         return [pem.private_key(data)]
     blocks = [_without_trust_settings(block) for block in pem.certificates(data)]
@@ -52,29 +57,43 @@ def contents(data: bytes, kind: str) -> list[Block]:
         if any(block.label == pem.PKCS7 for block in pem.read_blocks(data)):
             raise PemError(pem.CONVERT_PKCS7)
         return blocks
-    issuers = {one.issuer for one in parsed.values()}
-    leaf = min(blocks, key=lambda one: (parsed[one].is_ca, parsed[one].is_ca and parsed[one].subject in issuers))
+    issuers = {certificate.issuer for certificate in parsed.values()}
+    # The leaf is the first certificate that is not a CA, or else the first CA that has issued none in the file.
+    end_entities = [block for block in blocks if not parsed[block].is_ca]
+    non_issuers = [block for block in blocks if parsed[block].subject not in issuers]
+    leaf = (end_entities or non_issuers or blocks)[0]
     blocks.remove(leaf)
     return [leaf, *blocks]
 
 
 def format_problem(data: bytes, kind: str) -> str:
-    """Why etcd would not read all of a file as it is; empty if it would. Raises PemError."""
-    needed, found = [block.content for block in contents(data, kind)], _read_by_etcd(data, kind)
-    if found == needed:
+    """Returns why etcd would not read all of a TLS file as it is; empty if it would. Raises PemError."""
+    needed = [block.content for block in contents(data, kind)]
+    readable = _read_by_etcd(data, kind)
+    if readable == needed:
         return ""
-    if sorted(found) == sorted(needed):
+    if sorted(readable) == sorted(needed):
         return "has its chain in the wrong order: put the certificate first, and its CAs after it"
-    others = sorted({one.label for one in pem.strict_blocks(data) if not one.label.endswith(pem.CERTIFICATE)})
-    if kind == BUNDLE and others:
-        return f"contains non-certificate blocks, which prevent etcd from starting: remove {', '.join(others)}"
+    other_labels = sorted(
+        {block.label for block in pem.strict_blocks(data) if not block.label.endswith(pem.CERTIFICATE)}
+    )
+    if kind == BUNDLE and other_labels:
+        return f"contains non-certificate blocks, which prevent etcd from starting: remove {', '.join(other_labels)}"
     if der.fields(data):
-        return f"is DER, and etcd needs PEM: convert it with openssl {'pkey' if kind == KEY else 'x509'} -inform DER"
-    return next((cause for pattern, cause in _CAUSES if re.search(pattern, data)), _INVALID_LINES)
+        subcommand = "pkey" if kind == KEY else "x509"
+        return f"is DER, and etcd needs PEM: convert it with openssl {subcommand} -inform DER"
+    for pattern, cause in _CAUSES:
+        if re.search(pattern, data):
+            return cause
+    return _INVALID_LINES
 
 
-def _unformatted(data: bytes, kind: str) -> str:
-    """Hosts already have exactly this text, so a change here replaces their files and restarts their members."""
+def _original_text(data: bytes, kind: str) -> str:
+    """Returns a file's text without reformatting it.
+
+    Of a certificate file, or of a bundle that contains a private key, only the certificates are kept.
+    """
+    # Hosts already have exactly this text, so a change here replaces their files and restarts their members.
     text = data.decode("utf-8", "ignore")
     if kind == CERTIFICATE:
         return "".join(block + ending for block, ending in pem.certificate_texts(text))
@@ -84,17 +103,23 @@ def _unformatted(data: bytes, kind: str) -> str:
 
 
 def _read_by_etcd(data: bytes, kind: str) -> list[bytes]:
-    """Go's tls.X509KeyPair selects blocks by label; etcd's tlsutil.NewCertPool parses every block as a certificate."""
+    """Returns the DER content of the blocks that etcd would use from a certificate, key or CA bundle file."""
     blocks = pem.strict_blocks(data)
+    # Go's tls.X509KeyPair selects blocks by label; etcd's tlsutil.NewCertPool parses every block as a certificate.
     if kind == KEY:
         return [block.content for block in blocks if block.label.endswith(pem.PRIVATE_KEY)][:1]
     return [block.content for block in blocks if kind == BUNDLE or block.label == pem.CERTIFICATE]
 
 
 def _without_trust_settings(block: Block) -> Block:
-    """OpenSSL appends the trusted and the rejected uses to a TRUSTED CERTIFICATE."""
+    """Returns a certificate without the trusted and rejected uses that OpenSSL appends to a TRUSTED CERTIFICATE.
+
+    Raises PemError if these settings rule out TLS.
+    """
     certificate, *settings = der.split(block.content)
-    for_tls = {tag: any(one in uses for one in _TLS_USAGES) for tag, uses in der.fields(b"".join(settings))}
-    if for_tls.get(der.FIRST_OPTIONAL) or not for_tls.get(der.SEQUENCE, True):
+    lists_tls = {tag: any(usage in uses for usage in _TLS_USAGES) for tag, uses in der.fields(b"".join(settings))}
+    is_rejected = lists_tls.get(der.FIRST_OPTIONAL)
+    is_trusted = lists_tls.get(der.SEQUENCE, True)
+    if is_rejected or not is_trusted:
         raise PemError("contains a TRUSTED CERTIFICATE that is marked as not trusted for TLS: remove it")
     return Block(pem.CERTIFICATE, certificate)

@@ -39,7 +39,8 @@ class InitialMember(t.NamedTuple):
 
     @property
     def record(self) -> str:
-        return _json({"id": self.member_id, "peerURLs": self.peer_urls, "name": self.name})
+        """The JSON that etcd stores for the member."""
+        return _compact_json({"id": self.member_id, "peerURLs": self.peer_urls, "name": self.name})
 
 
 class NewCluster(t.NamedTuple):
@@ -51,7 +52,10 @@ class NewCluster(t.NamedTuple):
 
     @property
     def raft_index(self) -> int:
-        """That of its first raft snapshot. Beyond the log, it is like one that a follower has received."""
+        """The index of the cluster's first raft snapshot.
+
+        If it lies beyond the log, the snapshot is like one that a follower has received.
+        """
         return max(len(self.members), self.min_index)
 
     def member(self, name: str) -> InitialMember:
@@ -78,7 +82,7 @@ def new_cluster(initial_cluster: t.Mapping[str, t.Sequence[str]], token: str) ->
 def restored_cluster(
     initial_cluster: t.Mapping[str, t.Sequence[str]], token: str, sha256: str, bump: int = BUMP
 ) -> NewCluster:
-    """The cluster restored from a snapshot, with IDs that depend on the snapshot's hash.
+    """Returns the cluster restored from a snapshot, with IDs that depend on the snapshot's hash.
 
     A rerun derives the same IDs, so it can finish an interrupted restore. Members restored from different data never
     share a cluster ID.
@@ -87,7 +91,7 @@ def restored_cluster(
 
 
 def initial_wal(cluster: NewCluster, name: str) -> bytes:
-    """A member's initial WAL: its metadata, and a committed entry that adds each member."""
+    """Returns a member's initial WAL: its metadata, and a committed entry that adds each member."""
     last = cluster.raft_index
     records = [
         *((_ENTRY, _add_member_entry(index, member)) for index, member in enumerate(cluster.members, 1)),
@@ -98,22 +102,29 @@ def initial_wal(cluster: NewCluster, name: str) -> bytes:
 
 
 def new_wal(member_id: int, cluster_id: int, content: t.Iterable[tuple[int, bytes]] = ()) -> bytes:
-    """Without content, the WAL that etcd creates when it joins a cluster (server/storage/wal/wal.go Create)."""
+    """Encodes a member's first WAL segment, with the (type, data) records in `content` after its header.
+
+    Without content, it is the WAL that etcd creates when it joins a cluster (server/storage/wal/wal.go Create).
+    """
     records = [
         (_CHECKSUM, b""),
         (_METADATA, encode("Metadata", {"NodeID": member_id, "ClusterID": cluster_id})),
         (_SNAPSHOT, encode("SnapshotRecord", {"index": 0, "term": 0})),
         *content,
     ]
-    checksum, log = 0, b""
+    checksum = 0
+    log = b""
     for kind, data in records:
         checksum = crc32c(data, checksum)
-        log += framed(encode("Record", {"type": kind, "crc": checksum, **({"data": data} if data else {})}))
+        record: dict[str, t.Any] = {"type": kind, "crc": checksum}
+        if data:
+            record["data"] = data
+        log += framed(encode("Record", record))
     return log
 
 
 def initial_snapshot(cluster: NewCluster) -> tuple[str, bytes]:
-    """The name and content of the raft snapshot file. Up to 3.5, etcd loads the membership from it."""
+    """Returns the name and content of a new cluster's .snap file. Up to 3.5, etcd loads the membership from it."""
     index = cluster.raft_index
     metadata = {"conf_state": _conf_state(cluster), "index": index, "term": _TERM}
     data = encode("Snapshot", {"data": _v2_store(cluster), "metadata": metadata})
@@ -121,26 +132,28 @@ def initial_snapshot(cluster: NewCluster) -> tuple[str, bytes]:
 
 
 def members_bucket(cluster: NewCluster) -> dict[bytes, bytes]:
-    """The content of the database's `members` bucket."""
+    """Returns the content of the database's `members` bucket for a new cluster."""
     return {f"{member.member_id:x}".encode(): member.record.encode() for member in cluster.members}
 
 
 def raft_state(cluster: NewCluster) -> dict[bytes, bytes]:
-    """The raft state in the database: the consistent index, the term and the voters."""
+    """Returns a new cluster's raft state for the `meta` bucket: the consistent index, the term and the voters."""
     return {
         b"consistent_index": _ID.pack(cluster.raft_index),
         b"term": _ID.pack(_TERM),
-        b"confState": _json({"voters": cluster.voters, "auto_leave": False}).encode(),
+        b"confState": _compact_json({"voters": cluster.voters, "auto_leave": False}).encode(),
     }
 
 
 def _id_of(content: bytes) -> int:
+    """Derives a 64-bit member or cluster ID from the content, as etcd does."""
     # Not used for security: etcd only needs evenly distributed IDs.
     number: int = _ID.unpack_from(hashlib.sha1(content).digest())[0]  # noqa: S324
     return number
 
 
 def _add_member_entry(index: int, member: InitialMember) -> bytes:
+    """Encodes the Raft entry with the ConfChange that adds a member."""
     change = {"id": 0, "type": 0, "node_id": member.member_id, "context": member.record.encode()}
     entry = {"Type": _CONFIGURATION_ENTRY, "Term": _TERM, "Index": index, "Data": encode("ConfChange", change)}
     return encode("Entry", entry)
@@ -151,18 +164,19 @@ def _conf_state(cluster: NewCluster) -> dict[str, t.Any]:
 
 
 def _v2_store(cluster: NewCluster) -> bytes:
-    """The membership in the v2 store format (server/etcdserver/api/v2store/store.go and node.go)."""
+    """Encodes the membership in the v2 store format (server/etcdserver/api/v2store/store.go and node.go)."""
     members = {}
     for index, member in enumerate(cluster.members, 1):
         path = f"/0/members/{member.member_id:x}"
-        urls = _node(f"{path}/raftAttributes", index, _json({"peerURLs": member.peer_urls}), None)
-        members[f"{member.member_id:x}"] = _node(path, index, "", {"raftAttributes": urls})
-    cluster_node = _node("/0", 0, "", {"members": _node("/0/members", 1, "", members)})
-    root = _node("/", 0, "", {"0": cluster_node, "1": _node("/1", 0, "", {})})
-    return _json({"Root": root, "CurrentIndex": len(cluster.members), "CurrentVersion": 2}).encode()
+        urls = _v2_node(f"{path}/raftAttributes", index, _compact_json({"peerURLs": member.peer_urls}), None)
+        members[f"{member.member_id:x}"] = _v2_node(path, index, "", {"raftAttributes": urls})
+    cluster_node = _v2_node("/0", 0, "", {"members": _v2_node("/0/members", 1, "", members)})
+    root = _v2_node("/", 0, "", {"0": cluster_node, "1": _v2_node("/1", 0, "", {})})
+    return _compact_json({"Root": root, "CurrentIndex": len(cluster.members), "CurrentVersion": 2}).encode()
 
 
-def _node(path: str, index: int, value: str, children: t.Mapping[str, t.Any] | None) -> dict[str, t.Any]:
+def _v2_node(path: str, index: int, value: str, children: t.Mapping[str, t.Any] | None) -> dict[str, t.Any]:
+    """Returns a node of the v2 store: a key if `children` is None, or else a directory."""
     return {
         "Path": path,
         "CreatedIndex": index,
@@ -173,5 +187,5 @@ def _node(path: str, index: int, value: str, children: t.Mapping[str, t.Any] | N
     }
 
 
-def _json(value: t.Any) -> str:
+def _compact_json(value: t.Any) -> str:
     return json.dumps(value, separators=(",", ":"))

@@ -17,7 +17,7 @@ _READS = frozenset(("range", "authenticate", "auth_status", "user_get", "user_li
 
 
 class Position(t.NamedTuple):
-    """The start of a record. `checksum` covers all earlier records, so it also identifies the WAL."""
+    """The start of a WAL record. `checksum` covers all earlier records, so it also identifies the WAL."""
 
     segment: str
     offset: int
@@ -35,15 +35,19 @@ def is_write(entry: Fields) -> bool:
 
 
 def entry_digest(entry: Fields) -> str:
-    """Returns a digest that is the same on all members. A request has a unique ID, so no other history has it."""
+    """Returns a digest of a Raft entry that is the same on all members.
+
+    A request has a unique ID, so no other history has the same digest.
+    """
     place = f"{entry.get('Term', 0)} {entry['Index']} ".encode()
     return hashlib.sha256(place + entry.get("Data", b"")).hexdigest()
 
 
 class CommittedReader(Continuation):
-    """Holds each entry after `start` back until it is committed, because a later term may overwrite it.
+    """A WAL reader that calls `visit` for each committed entry after `start`.
 
-    `released` is the index of the last visited entry. All later entries follow the record at `position`.
+    It holds an entry back until it is committed, because a later term may overwrite it. `released` is the index of the
+    last visited entry. All later entries follow the record at `position`.
     """
 
     def __init__(self, start: int, visit: Visit) -> None:
@@ -55,7 +59,10 @@ class CommittedReader(Continuation):
         self._segment = ""
 
     def read_segment(self, name: str, chunks: t.Iterable[bytes], resume_at: Position | None = None) -> str:
-        """Like `read`, and keeps track of the position. With `resume_at`, the chunks start at that record."""
+        """Parses a segment, and keeps track of the position. Returns why its end is torn, or an empty string.
+
+        With `resume_at`, the chunks start at that record.
+        """
         self._segment = name
         if resume_at is None:
             return self.read(chunks)
@@ -63,7 +70,7 @@ class CommittedReader(Continuation):
         return self.read(chunks, resume_at.offset)
 
     def release(self, committed: int) -> None:
-        """Visits the entries up to this index, which the caller knows to be committed in this log."""
+        """Visits the held-back entries up to the index `committed`, which must be committed in this log."""
         while self._held and self._held[0][0]["Index"] <= committed:
             entry, position = self._held.popleft()
             self._visit_committed(entry)
@@ -80,11 +87,13 @@ class CommittedReader(Continuation):
             self.release(last)
 
     def _read_record(self, kind: int, data: bytes) -> None:
+        """Processes a record. The first record that is read becomes the initial `position`."""
         if self.position is None:
             self.position = self._current_position()
         super()._read_record(kind, data)
 
     def _append(self, index: int, data: bytes) -> None:
+        """Adds an entry to the log, and drops the held-back entries that it overwrites."""
         while self._held and self._held[-1][0]["Index"] >= index:
             self._held.pop()
         if index <= self.start:
@@ -92,6 +101,7 @@ class CommittedReader(Continuation):
         super()._append(index, data)
 
     def _hold(self, entry: Fields) -> None:
+        """Holds a new entry back, and visits the entries that the WAL has recorded as committed so far."""
         if entry["Index"] > self.released:
             self._held.append((entry, self._current_position()))
         self.release(self._commit)

@@ -23,7 +23,8 @@ def crc32c(content: bytes, crc: int = 0) -> int:
     table = _table()
     crc ^= _ALL_ONES
     while len(content) > _FOLD_ABOVE_BYTES:
-        content, crc = _fold(content, crc), 0
+        content = _fold(content, crc)
+        crc = 0
     if len(content) > _SHORTEN_ABOVE_BYTES:
         content = _shorten(content, crc)
         crc = 0
@@ -33,33 +34,38 @@ def crc32c(content: bytes, crc: int = 0) -> int:
 
 
 def all_match(records: t.Iterable[tuple[bytes, int, int]]) -> bool:
-    """Whether `crc32c(content, before) == after` for each (content, before, after). Faster than a call for each.
-
-    With both checksums mixed in, a valid record is a multiple of the polynomial, and so is a concatenation of them.
-    """
-    multiples = b"".join(
-        (int.from_bytes(content + (after ^ _ALL_ONES).to_bytes(4, "little"), "little") ^ before ^ _ALL_ONES).to_bytes(
-            len(content) + 4, "little"
-        )
-        for content, before, after in records
-    )
-    return crc32c(multiples, _ALL_ONES) == _ALL_ONES
+    """Returns whether `crc32c(content, before) == after` for each such triple. Faster than a call for each."""
+    # With both checksums mixed in, a valid record is a multiple of the polynomial, and so is a concatenation of them.
+    multiples = []
+    for content, before, after in records:
+        with_checksum = content + (after ^ _ALL_ONES).to_bytes(4, "little")
+        multiple = int.from_bytes(with_checksum, "little") ^ before ^ _ALL_ONES
+        multiples.append(multiple.to_bytes(len(with_checksum), "little"))
+    return crc32c(b"".join(multiples), _ALL_ONES) == _ALL_ONES
 
 
 def _fold(content: bytes, register: int) -> bytes:
-    """Shorter content with the same remainder: long division by the sparse multiple, with a block as each digit."""
-    size = 1 << (len(content) // (4 * _DEGREE)).bit_length() - 1
-    end = len(content) - len(content) % size
-    blocks = [int.from_bytes(content[at : at + size], "little") for at in range(0, end, size)]
+    """Returns shorter content whose CRC from a zero register equals that of `content` from `register`.
+
+    This is a long division by a multiple of the CRC polynomial with only six terms, with a block of bytes as each
+    digit.
+    """
+    block_size = 1 << (len(content) // (4 * _DEGREE)).bit_length() - 1
+    end = len(content) - len(content) % block_size
+    blocks = [int.from_bytes(content[start : start + block_size], "little") for start in range(0, end, block_size)]
     blocks[0] ^= register
     for number in range(len(blocks) - _DEGREE):
         for distance in _DISTANCES:
             blocks[number + distance] ^= blocks[number]
-    return b"".join(block.to_bytes(size, "little") for block in blocks[-_DEGREE:]) + content[end:]
+    return b"".join(block.to_bytes(block_size, "little") for block in blocks[-_DEGREE:]) + content[end:]
 
 
 def _shorten(content: bytes, register: int) -> bytes:
-    """Does the same division as `_fold` on a single integer, which is faster for the size of a typical WAL entry."""
+    """Returns at most 40 bytes whose CRC from a zero register equals that of `content` from `register`.
+
+    Like `_fold`, this divides by a sparse multiple of the CRC polynomial. It works on a single integer, which is faster
+    for the size of a typical WAL entry.
+    """
     number = int.from_bytes(content, "little") ^ register
     bits = 8 * len(content)
     while bits > _SHORTENED_BITS:
@@ -76,10 +82,14 @@ def _shorten(content: bytes, register: int) -> bytes:
 
 @lru_cache(maxsize=1)
 def _table() -> tuple[int, ...]:
+    """Returns the CRC lookup table, with an entry for each byte value."""
     return tuple(map(_table_entry, range(256)))
 
 
 def _table_entry(crc: int) -> int:
     for _bit in range(8):
-        crc = crc >> 1 ^ _POLYNOMIAL if crc & 1 else crc >> 1
+        lowest_bit = crc & 1
+        crc >>= 1
+        if lowest_bit:
+            crc ^= _POLYNOMIAL
     return crc

@@ -13,7 +13,10 @@ from .continuation import data_request, writes
 
 
 class LoggedWrite(t.NamedTuple):
-    """`value` is None for a deletion. `is_update` means that the transaction requires the key to exist."""
+    """A put or a deletion in the WAL, with the index of its `entry`.
+
+    `value` is None for a deletion. `is_update` means that the transaction requires the key to exist.
+    """
 
     entry: int
     user: str
@@ -24,25 +27,32 @@ class LoggedWrite(t.NamedTuple):
 
 
 class WriteReader(CommittedReader):
-    """Visits the writes of each committed entry after `start`. Raises Malformed."""
+    """A WAL reader that visits the puts and deletions of each committed entry after `start`. Raises Malformed."""
 
     def __init__(self, start: int, visit: t.Callable[[LoggedWrite], None]) -> None:
         super().__init__(start, lambda entry: visit_writes(entry, visit))
 
 
 def visit_writes(entry: Fields, visit: t.Callable[[LoggedWrite], None]) -> None:
+    """Calls `visit` once for each distinct put or deletion in a Raft entry."""
     # Both branches of a transaction may have the same write.
     for write in dict.fromkeys(_writes_of(entry)):
         visit(write)
 
 
 def _writes_of(entry: Fields) -> t.Iterator[LoggedWrite]:
+    """Yields the puts and deletions in a Raft entry, including those in both branches of a transaction."""
     request = data_request(entry) or {}
     user = decode("RequestHeader", request.get("header", b"")).get("username", "")
     guards = decode("LoggedGuards", request.get("txn", b"")).get("compare", ())
+    # A guard without a result tests for equality, and only an existing key has a mod_revision.
     existing = {guard.get("key") for guard in guards if guard.get("mod_revision") and "result" not in guard}
     for name, content in writes(request):
-        fields = decode("PutRequest" if name == "put" else "DeleteRangeRequest", content)
+        if name == "put":
+            fields = decode("PutRequest", content)
+            value = fields.get("value", b"")
+        else:
+            fields = decode("DeleteRangeRequest", content)
+            value = None
         key = fields.get("key", b"")
-        value = fields.get("value", b"") if name == "put" else None
         yield LoggedWrite(entry["Index"], user, key, fields.get("range_end", b""), value, key in existing)

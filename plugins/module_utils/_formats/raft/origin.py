@@ -24,7 +24,7 @@ _FAILED_PUTS = 64
 
 
 class StoredPut(t.NamedTuple):
-    """A record of the snapshot. `age` is the number of later revisions."""
+    """A put that is stored in a snapshot. `age` is the number of later revisions in that snapshot."""
 
     key: bytes
     value: bytes
@@ -32,40 +32,57 @@ class StoredPut(t.NamedTuple):
 
 
 class Reached(Exception):
-    """The reader has all entries up to the snapshot."""
+    """The signal that stops reading a WAL, because the reader has reached the entry that it needs."""
 
 
 class OriginReader(LogReader):
-    """Searches the entries up to `index` for the puts. Raises Reached once that entry is committed."""
+    """A WAL reader that searches the entries up to `index` for a snapshot's puts.
+
+    It raises Reached once that entry is committed.
+    """
 
     def __init__(self, index: int, puts: t.Iterable[StoredPut]) -> None:
         super().__init__()
-        self._index, self._term, self._puts = index, 0, 0
-        self._missing = {one: _encodings(one) for one in puts}
+        self._index = index
+        self._term = 0
+        self._puts_since_gap = 0
+        self._missing_puts = {put: _encodings(put) for put in puts}
 
     def difference(self, term: int) -> str:
-        """Empty without evidence of another history. `term` is that of the snapshot's last entry."""
+        """Returns how the entries that were read contradict the snapshot, or an empty string if they do not.
+
+        `term` is that of the snapshot's last entry.
+        """
         if term > RESTORE_TERM and self._term not in (0, term):
             return f"its entry {self._index} has term {self._term}, and that of the backup has term {term}"
-        is_whole = not self._skipped and not any(index and one == RESTORE_TERM for one, index in self._snapshots)
-        if self._term and any(is_whole or self._puts > one.age + _FAILED_PUTS for one in self._missing):
+        was_restored = any(index and snapshot_term == RESTORE_TERM for snapshot_term, index in self._snapshots)
+        has_whole_history = not self._skipped and not was_restored
+        # A missing put counts only if the WAL reaches back far enough to have it.
+        if self._term and any(
+            has_whole_history or self._puts_since_gap > put.age + _FAILED_PUTS for put in self._missing_puts
+        ):
             return f"its entries up to {self._index} lack writes that the backup has"
         return ""
 
     def _append(self, index: int, data: bytes) -> None:
-        skipped = self._skipped
+        """Adds an entry to the log, counts it if it is a put, and crosses off the snapshot's puts that it contains."""
+        skipped_before = self._skipped
         super()._append(index, data)
-        if self._skipped != skipped:
-            self._puts = 0
+        if self._skipped != skipped_before:
+            self._puts_since_gap = 0
         if index > self._index:
             return
-        self._term = decode("Entry", data).get("Term", 0) if index == self._index else 0
-        self._puts += bool(_PLAIN_PUT.match(data))
-        for put, (key, forms) in list(self._missing.items()):
-            if key in data and any(one in data for one in forms):
-                del self._missing[put]
+        if index == self._index:
+            self._term = decode("Entry", data).get("Term", 0)
+        else:
+            self._term = 0
+        self._puts_since_gap += bool(_PLAIN_PUT.match(data))
+        for put, (key, forms) in list(self._missing_puts.items()):
+            if key in data and any(form in data for form in forms):
+                del self._missing_puts[put]
 
     def _read_record(self, kind: int, data: bytes) -> None:
+        """Processes a record. Raises Reached if it commits the snapshot's last entry."""
         super()._read_record(kind, data)
         is_past = kind == STATE and self._last_entry >= self._index
         if is_past and decode("HardState", data).get("commit", 0) >= self._index:
@@ -73,12 +90,13 @@ class OriginReader(LogReader):
 
 
 def has_put(request: bytes, put: StoredPut) -> bool:
-    """Returns whether an encoded request may have stored this record."""
-    return any(form in request for form in _encodings(put)[1])
+    """Returns whether an encoded Raft request may be the one that has stored this put."""
+    _key, forms = _encodings(put)
+    return any(form in request for form in forms)
 
 
 def _encodings(put: StoredPut) -> tuple[bytes, list[bytes]]:
-    """The encoded key, and the ways in which a request for this record can begin."""
+    """Returns a put's key as a protobuf field, and the bytes with which a request for this put can begin."""
     key = encode("KeyRequest", {"key": put.key})
     whole = encode("PutRequest", {"key": put.key, "value": put.value}) if put.value else key
     return key, [whole, *(key + tag for tag in _AFTER_KEY)]

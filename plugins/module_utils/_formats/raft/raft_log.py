@@ -19,8 +19,15 @@ from .crc32c import all_match, crc32c
 from .stored_members import InvalidMember, MemberChange, attribute_change, configuration_change, v2_attribute_change
 from .write_ahead_log import Torn, end_of_frame, frames
 
-_METADATA, ENTRY, STATE, _CHECKSUM, SNAPSHOT = 1, 2, 3, 4, 5
-_NORMAL_ENTRY, _CONFIGURATION_ENTRY = 0, 1
+_METADATA = 1
+ENTRY = 2
+STATE = 3
+_CHECKSUM = 4
+SNAPSHOT = 5
+_ENTRY_BYTE = bytes([ENTRY])
+_SNAPSHOT_BYTE = bytes([SNAPSHOT])
+_NORMAL_ENTRY = 0
+_CONFIGURATION_ENTRY = 1
 _SECTOR_BYTES = 512
 _BATCH_BYTES = 1 << 20
 _CHECKSUM_MASK = 0xFFFFFFFF
@@ -40,7 +47,7 @@ _MAX_MATCH_BYTES = 128
 
 
 class Damaged(ValueError):
-    """A segment cannot be read."""
+    """A WAL segment cannot be read."""
 
 
 class _TornRecord(Damaged):
@@ -83,6 +90,14 @@ class RaftLog:
     end: int = field(default=0, compare=False)
     skipped: int = field(default=0, compare=False)
 
+    @property
+    def snapshot_index(self) -> int:
+        """The index of the newest committed snapshot, or 0 if there is none."""
+        if not self.snapshots:
+            return 0
+        _term, index = self.snapshots[-1]
+        return index
+
 
 def read_wal(segments: t.Iterable[tuple[str, t.Iterable[bytes]]], reader: LogReader | None = None) -> RaftLog:
     """Parses consecutive WAL segments, each given as its name and its chunks. Raises Damaged.
@@ -90,7 +105,8 @@ def read_wal(segments: t.Iterable[tuple[str, t.Iterable[bytes]]], reader: LogRea
     The last segment may end in a partial record, if etcd is writing it or the host crashed.
     """
     reader = reader or LogReader()
-    name = problem = ""
+    name = ""
+    problem = ""
     try:
         for next_name, chunks in segments:
             if problem:
@@ -103,7 +119,7 @@ def read_wal(segments: t.Iterable[tuple[str, t.Iterable[bytes]]], reader: LogRea
 
 
 def synced_beyond(index: int, chunks: t.Iterable[bytes]) -> bool:
-    """Whether the unreadable rest of a segment shows that entries after `index` were synced to disk.
+    """Returns whether the unreadable rest of a segment shows that entries after `index` were synced to disk.
 
     A power failure can leave holes in the last write only. etcd ends a write with the HardState, and syncs entries
     before it writes again (wal.go Save). A HardState that commits later entries and is followed by another record
@@ -118,26 +134,34 @@ def synced_beyond(index: int, chunks: t.Iterable[bytes]) -> bool:
 
 
 def entry_span(chunks: t.Iterable[bytes]) -> tuple[list[tuple[int, int]], int]:
-    """The index of each snapshot in a segment with that of the entry before it, and the index of the last entry.
+    """Returns the snapshots in a WAL segment, and the index of its last entry.
 
-    0 means that there is no such entry. This is fast, because it parses no other record. Raises Malformed.
+    Each snapshot is a pair of its own index and that of the entry before its record. 0 means that there is no such
+    entry. This is fast, because it parses no other record. Raises Malformed.
     """
-    snapshots, entry = [], b""
+    snapshots = []
+    last_entry = b""
 
     def last_index() -> int:
-        return int(decode("Entry", _parse(entry)[2]).get("Index", 0))
+        _kind, _checksum, data = _parse_record(last_entry)
+        return int(decode("Entry", data).get("Index", 0))
 
     with contextlib.suppress(Torn):
         for _position, content in frames(chunks):
-            if content[1:2] == b"\x02":
-                entry = content
-            elif content[1:2] == b"\x05":
-                snapshots.append((decode("SnapshotRecord", _parse(content)[2]).get("index", 0), last_index()))
+            record_type = content[1:2]
+            if record_type == _ENTRY_BYTE:
+                last_entry = content
+            elif record_type == _SNAPSHOT_BYTE:
+                _kind, _checksum, data = _parse_record(content)
+                snapshots.append((decode("SnapshotRecord", data).get("index", 0), last_index()))
     return snapshots, last_index()
 
 
 def _batches(chunks: t.Iterable[bytes], offset: int) -> t.Iterator[list[tuple[int, bytes]]]:
-    """The frames of a segment, in groups whose checksums are verified together. Raises Torn after the last group."""
+    """Yields a segment's (offset, record) pairs, in groups whose checksums are verified together.
+
+    If the segment ends in a partial frame, raises Torn after the last group.
+    """
     batch: list[tuple[int, bytes]] = []
     try:
         for frame in frames(chunks, offset):
@@ -151,9 +175,10 @@ def _batches(chunks: t.Iterable[bytes], offset: int) -> t.Iterator[list[tuple[in
     yield batch
 
 
-def _parse(content: bytes) -> tuple[int, int, bytes]:
-    """Type, checksum and data of a record. The type is 0 if it is malformed."""
+def _parse_record(content: bytes) -> tuple[int, int, bytes]:
+    """Returns the type, checksum and data of a WAL record. The type is 0 if the record is malformed."""
     try:
+        # A fast path for the usual layout: the type, the checksum, and data that fills the rest.
         header = _RECORD_HEADER.match(content)
         if header and read_varint(header.group(3), 0)[0] == len(content) - header.end():
             return content[1], read_varint(header.group(2), 0)[0] & _CHECKSUM_MASK, content[header.end() :]
@@ -164,7 +189,7 @@ def _parse(content: bytes) -> tuple[int, int, bytes]:
 
 
 class LogReader:
-    """Accumulates state across WAL segments.
+    """A WAL parser that accumulates the Raft state across segments.
 
     `_checksum` is the running checksum. `_state` and `_entry` hold the data of the last record of each type.
     """
@@ -174,32 +199,36 @@ class LogReader:
         self._newest_snapshot = 0
         self._requests: list[V2Request] = []
         self._changes: list[MemberChange] = []
-        self._state = self._entry = self._metadata = b""
-        self._last_entry = self._skipped = 0
+        self._state = b""
+        self._entry = b""
+        self._metadata = b""
+        self._last_entry = 0
+        self._skipped = 0
         self._checksum = 0
         self._end = 0
 
     def result(self, torn: str = "") -> RaftLog:
-        """Raises Malformed."""
+        """Returns the log that was read so far. `torn` describes a partial last record. Raises Malformed."""
         state = decode("HardState", self._state)
         entry = decode("Entry", self._entry)
         commit = state.get("commit", 0)
         snapshots = tuple((term, index) for term, index in self._snapshots if index <= commit)
-        last = (entry.get("Index", 0), entry.get("Term", 0))
-        if snapshots and snapshots[-1][1] > last[0]:
-            last = (snapshots[-1][1], snapshots[-1][0])
+        last_index = entry.get("Index", 0)
+        last_term = entry.get("Term", 0)
+        if snapshots and snapshots[-1][1] > last_index:
+            last_term, last_index = snapshots[-1]
         return RaftLog(
             snapshots=snapshots,
             v2_requests=tuple(self._requests),
-            last_index=last[0],
-            last_term=last[1],
+            last_index=last_index,
+            last_term=last_term,
             term=state.get("term", 0),
             vote=state.get("vote", 0),
             commit=commit,
             changes=tuple(self._changes),
             torn=torn,
             end=self._end,
-            skipped=self._skipped if last[0] == self._last_entry else last[0],
+            skipped=self._skipped if last_index == self._last_entry else last_index,
         )
 
     def read(self, chunks: t.Iterable[bytes], offset: int = 0) -> str:
@@ -213,8 +242,10 @@ class LogReader:
         return ""
 
     def _read_batch(self, batch: list[tuple[int, bytes]]) -> None:
-        records = [_parse(content) for _position, content in batch]
-        previous = [self._checksum, *(record[1] for record in records)]
+        """Verifies the checksums of consecutive (offset, record) pairs, and processes each record. Raises Damaged."""
+        records = [_parse_record(content) for _position, content in batch]
+        previous = [self._checksum, *(checksum for _kind, checksum, _data in records)]
+        # Only if this fast check fails are the records verified one by one.
         is_verified = all_match(
             (data, before, checksum) for (kind, checksum, data), before in zip(records, previous) if kind != _CHECKSUM
         )
@@ -231,9 +262,11 @@ class LogReader:
                 self._read_record(kind, data)
             except Malformed as error:
                 raise Damaged(f"its record at byte {position} is malformed ({error})") from error
-            self._checksum, self._end = checksum, end_of_frame(position, content)
+            self._checksum = checksum
+            self._end = end_of_frame(position, content)
 
     def _read_record(self, kind: int, data: bytes) -> None:
+        """Updates the reader's state with a verified record of any type."""
         if kind == ENTRY:
             self._read_entry(data)
         elif kind == STATE:
@@ -249,8 +282,10 @@ class LogReader:
             self._metadata = data
 
     def _read_entry(self, data: bytes) -> None:
+        """Adds an encoded Raft entry to the log, and notes any membership change or v2 request in it."""
         header = _ENTRY_HEADER.match(data)
         if header and not header.group(2):
+            # The header rules out both, so only the index is decoded.
             self._append(read_varint(header.group(1), 0)[0], data)
             return
         entry = decode("Entry", data)
@@ -265,11 +300,13 @@ class LogReader:
             raise Damaged(f"entry {index} has the unknown type {kind}")
 
     def _read_request(self, index: int, data: bytes) -> None:
+        """Notes the v2 request or the published member attributes in a normal entry's data, if any."""
         if not data:
             return
         request = v2_request(data)
         if request is not None:
-            method, path = request.get("Method", ""), request.get("Path", "")
+            method = request.get("Method", "")
+            path = request.get("Path", "")
             is_conditional = bool(request.get("PrevValue") or request.get("PrevIndex"))
             self._requests.append(V2Request(index, method, path, is_conditional, bool(request.get("Recursive"))))
             self._changes.extend(v2_attribute_change(index, method, path, request.get("Val", "")))
@@ -277,6 +314,7 @@ class LogReader:
             self._changes.extend(attribute_change(index, data))
 
     def _append(self, index: int, data: bytes) -> None:
+        """Makes this entry the last of the log. Raises Damaged for a gap between entries that no snapshot covers."""
         last = self._last_entry
         # An entry from a later term overwrites the uncommitted entry at its index and all that follow.
         if index <= last:
@@ -290,14 +328,14 @@ class LogReader:
         self._entry = data
 
 
-def _drop_from(index: int, found: list[t.Any]) -> None:
+def _drop_from(index: int, logged: list[t.Any]) -> None:
     """Removes the items at or after a raft index from a sorted list."""
-    while found and found[-1].index >= index:
-        found.pop()
+    while logged and logged[-1].index >= index:
+        logged.pop()
 
 
 def v2_request(data: bytes) -> Fields | None:
-    """The v2 request in an entry, or None for a v3 request (3.0 and newer). Raises Malformed if it is neither.
+    """Returns the v2 request in an entry, or None for a v3 request (3.0 and newer). Raises Malformed if it is neither.
 
     A v2 request never decodes as v3, because all of its fields are always written and field 5 is a varint (etcd 3.5.34
     server/etcdserver/server.go applyEntryNormal).
@@ -309,15 +347,18 @@ def v2_request(data: bytes) -> Fields | None:
 
 
 def _record_error(position: int, content: bytes, problem: str) -> Damaged:
-    """The exception for an invalid record at a segment offset, distinguishing a torn write from corruption."""
-    sectors = _sectors(position, content)
-    kind = _TornRecord if any(not any(sector) for sector in sectors) else Damaged
-    return kind(f"its record at byte {position} {problem}")
+    """Returns the exception for an invalid record at a segment offset, telling a torn write from corruption."""
+    message = f"its record at byte {position} {problem}"
+    has_zeroed_sector = any(not any(sector) for sector in _sectors(position, content))
+    if has_zeroed_sector:
+        return _TornRecord(message)
+    return Damaged(message)
 
 
 def _sectors(position: int, content: bytes) -> t.Iterator[bytes]:
-    at = 0
-    while at < len(content):
-        end = at + _SECTOR_BYTES - (position + at) % _SECTOR_BYTES
-        yield content[at:end]
-        at = end
+    """Splits content that starts at the file offset `position` at the boundaries of disk sectors."""
+    start = 0
+    while start < len(content):
+        end = start + _SECTOR_BYTES - (position + start) % _SECTOR_BYTES
+        yield content[start:end]
+        start = end

@@ -27,7 +27,9 @@ class SnapshotFile:
 def named(name: str) -> tuple[int, int] | None:
     """Parses the term and index from a snapshot's file name; None for any other name."""
     parts = _NAME.fullmatch(name)
-    return (int(parts.group(1), 16), int(parts.group(2), 16)) if parts else None
+    if parts is None:
+        return None
+    return int(parts.group(1), 16), int(parts.group(2), 16)
 
 
 def read_snapshot(content: bytes) -> SnapshotFile:

@@ -16,7 +16,11 @@ from dataclasses import dataclass, replace
 
 from ..wire_format import Malformed, decode
 
-ADD, PROMOTE, REMOVE, UPDATE, ATTRIBUTES = "add", "promote", "remove", "update", "attributes"
+ADD = "add"
+PROMOTE = "promote"
+REMOVE = "remove"
+UPDATE = "update"
+ATTRIBUTES = "attributes"
 _ADD_NODE, _REMOVE_NODE, _UPDATE_NODE, _ADD_LEARNER_NODE = range(4)
 _HEXADECIMAL = re.compile("[0-9a-f]{1,16}")
 _ATTRIBUTES_PATH = re.compile("/0/members/([0-9a-f]{1,16})/attributes")
@@ -62,41 +66,47 @@ def id_of(text: str) -> int:
 
 def member_of(value: str | bytes, member_id: int) -> StoredMember:
     """Parses a JSON member record from the database or a ConfChange. Raises InvalidMember."""
-    fields = _json(value)
+    fields = _parse_json_object(value)
     if fields.get("id") != member_id:
         raise InvalidMember(f"the record of member {member_id:x} does not match that ID")
-    return _member(member_id, fields)
+    return _member_from_fields(member_id, fields)
 
 
-def _member(member_id: int, fields: t.Mapping[str, t.Any]) -> StoredMember:
-    name, is_learner = fields.get("name") or "", fields.get("isLearner") or False
-    urls = [fields.get(key) or [] for key in ("peerURLs", "clientURLs")]
-    is_valid = isinstance(name, str) and isinstance(is_learner, bool) and all(isinstance(each, list) for each in urls)
-    if not is_valid or not all(isinstance(url, str) for each in urls for url in each):
+def _member_from_fields(member_id: int, fields: t.Mapping[str, t.Any]) -> StoredMember:
+    """Builds a member from the fields of its JSON record. Raises InvalidMember if one has the wrong type."""
+    name = fields.get("name") or ""
+    is_learner = fields.get("isLearner") or False
+    peer_urls = fields.get("peerURLs") or []
+    client_urls = fields.get("clientURLs") or []
+    has_valid_urls = _is_string_list(peer_urls) and _is_string_list(client_urls)
+    if not (isinstance(name, str) and isinstance(is_learner, bool) and has_valid_urls):
         raise InvalidMember(f"the record of member {member_id:x} is malformed")
-    return StoredMember(member_id, name, tuple(urls[0]), tuple(urls[1]), is_learner)
+    return StoredMember(member_id, name, tuple(peer_urls), tuple(client_urls), is_learner)
+
+
+def _is_string_list(value: object) -> bool:
+    return isinstance(value, list) and all(isinstance(element, str) for element in value)
 
 
 def members_in_v2(store: bytes) -> Members | None:
-    """The members in the v2 store of a snapshot file; None if the store is empty. Raises InvalidMember."""
+    """Returns the members in the v2 store of a snapshot file, or None if the store is empty. Raises InvalidMember."""
     if not store:
         return None
     try:
         nodes = json.loads(store)["Root"]["Children"]["0"]["Children"]
         members = (nodes["members"].get("Children") or {}).items()
         removed = (nodes.get("removed_members") or {}).get("Children") or {}
-        values = {
-            id_of(name): {key: value["Value"] for key, value in node["Children"].items()} for name, node in members
+        records_by_id = {
+            id_of(name): {key: child["Value"] for key, child in node["Children"].items()} for name, node in members
         }
-        return Members(
-            {
-                member_id: _member(
-                    member_id, {**_json(value["raftAttributes"]), **_json(value.get("attributes", "{}"))}
-                )
-                for member_id, value in values.items()
-            },
-            frozenset(map(id_of, removed)),
-        )
+        present = {}
+        for member_id, records in records_by_id.items():
+            fields = {
+                **_parse_json_object(records["raftAttributes"]),
+                **_parse_json_object(records.get("attributes", "{}")),
+            }
+            present[member_id] = _member_from_fields(member_id, fields)
+        return Members(present, frozenset(map(id_of, removed)))
     except InvalidMember:
         raise
     except (ValueError, LookupError, TypeError, AttributeError, RecursionError) as error:
@@ -106,7 +116,8 @@ def members_in_v2(store: bytes) -> Members | None:
 def configuration_change(index: int, data: bytes) -> t.Iterator[MemberChange]:
     """Parses a ConfChange (etcd server/etcdserver/server.go applyConfChange). Raises InvalidMember and Malformed."""
     change = decode("ConfChange", data)
-    kind, member_id = change.get("type", _ADD_NODE), change.get("node_id", 0)
+    kind = change.get("type", _ADD_NODE)
+    member_id = change.get("node_id", 0)
     if kind == _REMOVE_NODE:
         yield MemberChange(index, REMOVE, StoredMember(member_id))
         return
@@ -116,12 +127,14 @@ def configuration_change(index: int, data: bytes) -> t.Iterator[MemberChange]:
     member = member_of(context, member_id)
     if kind == _UPDATE_NODE:
         yield MemberChange(index, UPDATE, member)
+    elif _parse_json_object(context).get("isPromote"):
+        yield MemberChange(index, PROMOTE, member)
     else:
-        yield MemberChange(index, PROMOTE if _json(context).get("isPromote") else ADD, member)
+        yield MemberChange(index, ADD, member)
 
 
 def attribute_change(index: int, data: bytes) -> t.Iterator[MemberChange]:
-    """The name and client URLs that a member publishes with this request, since 3.6. Raises Malformed."""
+    """Yields the name and client URLs if a member publishes them with this request, since 3.6. Raises Malformed."""
     request = decode("InternalRaftRequest", data).get("cluster_member_attr_set")
     if request:
         fields = request.get("member_attributes", {})
@@ -132,50 +145,59 @@ def attribute_change(index: int, data: bytes) -> t.Iterator[MemberChange]:
 
 
 def v2_attribute_change(index: int, method: str, path: str, value: str) -> t.Iterator[MemberChange]:
-    """The name and client URLs that a member publishes with a v2 request, up to 3.5. Raises InvalidMember."""
-    found = _ATTRIBUTES_PATH.fullmatch(path)
-    if found and method == "PUT":
-        yield MemberChange(index, ATTRIBUTES, _member(int(found.group(1), 16), _json(value)))
+    """Yields the name and client URLs if a member publishes them with this v2 request, up to 3.5.
+
+    Raises InvalidMember.
+    """
+    match = _ATTRIBUTES_PATH.fullmatch(path)
+    if match and method == "PUT":
+        yield MemberChange(index, ATTRIBUTES, _member_from_fields(int(match.group(1), 16), _parse_json_object(value)))
 
 
 def applied(members: Members, changes: t.Iterable[MemberChange]) -> Members:
-    """The members after applying the changes.
+    """Returns the members after applying the changes.
 
     Like etcd, this skips a change that is committed but invalid (etcd 3.7.3 server/etcdserver/api/membership/cluster.go
     ValidateConfigurationChange).
     """
-    present, removed = dict(members.present), set(members.removed)
-    owners = {url: member.member_id for member in present.values() for url in member.peer_urls}
+    present = dict(members.present)
+    removed = set(members.removed)
+    url_owners = {url: member.member_id for member in present.values() for url in member.peer_urls}
     for change in changes:
         member_id = change.member.member_id
         before = present.get(member_id)
-        if member_id in removed or not _is_valid_change(change, before, owners):
+        if member_id in removed or not _is_valid_change(change, before, url_owners):
             continue
         if before:
             for url in before.peer_urls:
-                owners.pop(url, None)
+                url_owners.pop(url, None)
         if change.kind == REMOVE:
             del present[member_id]
             removed.add(member_id)
         else:
             present[member_id] = _apply_change(before, change)
-            owners.update(dict.fromkeys(present[member_id].peer_urls, member_id))
+            url_owners.update(dict.fromkeys(present[member_id].peer_urls, member_id))
     return Members(present, frozenset(removed))
 
 
-def _is_valid_change(change: MemberChange, before: StoredMember | None, owners: t.Mapping[str, int]) -> bool:
-    """`owners` maps each peer URL to its member ID."""
+def _is_valid_change(change: MemberChange, before: StoredMember | None, url_owners: t.Mapping[str, int]) -> bool:
+    """Returns whether etcd accepts a change to the member `before`, which is None if the member does not exist.
+
+    `url_owners` maps each peer URL in the cluster to its member ID.
+    """
     member = change.member
-    if change.kind in (ADD, UPDATE) and any(
-        owners.get(url, member.member_id) != member.member_id for url in member.peer_urls
-    ):
+    has_url_conflict = any(url_owners.get(url, member.member_id) != member.member_id for url in member.peer_urls)
+    if change.kind in (ADD, UPDATE) and has_url_conflict:
         return False
     if change.kind == ADD:
         return before is None
-    return before is not None and (change.kind != PROMOTE or before.is_learner)
+    if before is None:
+        return False
+    return change.kind != PROMOTE or before.is_learner
 
 
 def _apply_change(before: StoredMember | None, change: MemberChange) -> StoredMember:
+    """Returns a member's record after a change other than a removal. `before` is None for an addition."""
     member = change.member
     if before is None:
         return member
@@ -186,7 +208,7 @@ def _apply_change(before: StoredMember | None, change: MemberChange) -> StoredMe
     return replace(before, name=member.name, client_urls=member.client_urls)
 
 
-def _json(value: str | bytes) -> t.Mapping[str, t.Any]:
+def _parse_json_object(value: str | bytes) -> t.Mapping[str, t.Any]:
     try:
         fields = json.loads(value)
     except (ValueError, RecursionError) as error:

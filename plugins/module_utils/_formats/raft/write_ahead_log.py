@@ -38,9 +38,9 @@ class Torn(ValueError):
 
 
 def identity_of(head: bytes) -> tuple[int, int]:
-    """The member ID and cluster ID from the first HEAD_BYTES of a segment. Raises InvalidWalHeader."""
+    """Returns the member ID and cluster ID from the first HEAD_BYTES of a segment. Raises InvalidWalHeader."""
     try:
-        for _number, (_position, content) in zip(range(_RECORDS_BEFORE_METADATA), frames((head,))):
+        for _position, content in itertools.islice(frames((head,)), _RECORDS_BEFORE_METADATA):
             record = decode("Record", content)
             if record.get("type") == _METADATA:
                 metadata = decode("Metadata", record.get("data", b""))
@@ -55,12 +55,15 @@ def identity_of(head: bytes) -> tuple[int, int]:
 def framed(record: bytes) -> bytes:
     """Encodes a record as a frame, padded to a multiple of eight bytes (encoder.go encodeFrameSize)."""
     padding = -len(record) % LENGTH_BYTES
-    length = len(record) | (0x80 | padding) << 56 if padding else len(record)
+    length = len(record)
+    if padding:
+        # The top byte has a flag and the number of padding bytes.
+        length |= (0x80 | padding) << 56
     return _LENGTH.pack(length) + record + bytes(padding)
 
 
 def end_of_frame(position: int, record: bytes) -> int:
-    """The end offset of the frame whose record starts at `position`."""
+    """Returns the end offset, after the padding, of the WAL frame whose record starts at `position`."""
     return position + len(record) + -len(record) % LENGTH_BYTES
 
 
@@ -70,27 +73,31 @@ def frames(chunks: t.Iterable[bytes], position: int = 0) -> t.Iterator[tuple[int
     Buffers at most one chunk and one frame. Raises Torn, also if data follows the zeros: parts of the last write can
     reach the disk out of order. `position` is the offset of the first chunk.
     """
-    rest = b""
+    buffer = b""
     chunks = iter(chunks)
     for chunk in chunks:
-        rest += chunk
-        at = 0
-        while len(rest) - at >= LENGTH_BYTES:
-            (length,) = _LENGTH.unpack_from(rest, at)
+        buffer += chunk
+        offset = 0
+        while len(buffer) - offset >= LENGTH_BYTES:
+            (length,) = _LENGTH.unpack_from(buffer, offset)
             if not length:
                 # A comparison is a hundred times faster than searching for a non-zero byte.
-                if all(one == bytes(len(one)) for one in itertools.chain((rest[at:],), chunks)):
+                if all(part == bytes(len(part)) for part in itertools.chain((buffer[offset:],), chunks)):
                     return
-                raise Torn(f"it has data after the zero padding at byte {position + at}")
-            start = at + LENGTH_BYTES
+                raise Torn(f"it has data after the zero padding at byte {position + offset}")
+            start = offset + LENGTH_BYTES
             end = start + (length & _LENGTH_MASK)
             if end - start > _MAX_RECORD_BYTES:
-                raise Torn(f"the frame at byte {position + at} is too large")
-            next_frame = end + ((length >> 56) & 0x7 if length >> 63 else 0)
-            if next_frame > len(rest):
+                raise Torn(f"the frame at byte {position + offset} is too large")
+            next_frame = end
+            if length >> 63:
+                # The top byte has a flag and the number of padding bytes.
+                next_frame += (length >> 56) & 0x7
+            if next_frame > len(buffer):
                 break
-            yield position + start, rest[start:end]
-            at = next_frame
-        rest, position = rest[at:], position + at
-    if rest:
+            yield position + start, buffer[start:end]
+            offset = next_frame
+        buffer = buffer[offset:]
+        position += offset
+    if buffer:
         raise Torn(f"it ends in the middle of the frame at byte {position}")
