@@ -20,29 +20,36 @@ _RESTORED_TERM = 1
 
 
 def digest_data(data_dir: str, compacted: int, revisions: t.Sequence[int]) -> Digests:
-    """A revision that the database lacks has no digest. Neither has any if the file cannot be opened."""
+    """Returns a digest of a member's keys at each revision, as if compacted at `compacted`, and any damage found.
+
+    A revision that the database lacks has no digest. There are no digests at all if the file cannot be opened, or
+    was compacted beyond `compacted`.
+    """
     before = read_database(data_dir)
     if before and before.revision is None:
         return {"digests": {}, "damage": "; ".join(before.problems)}
-    known = [one for one in revisions if before and compacted <= one <= (before.revision or 0)]
+    available = [revision for revision in revisions if before and compacted <= revision <= (before.revision or 0)]
     try:
         with open(database_path(data_dir), "rb") as file:
-            found = key_digests(lambda at, size: os.pread(file.fileno(), size, at), compacted, known)
+            digests = key_digests(lambda position, size: os.pread(file.fileno(), size, position), compacted, available)
     except (FileNotFoundError, InvalidDatabase, DamagedPage) as error:
         return {"digests": {}, "damage": f"{database_path(data_dir)}: {getattr(error, 'strerror', error)}"}
     except (OSError, Changing):
-        found = {}
+        digests = {}
     after = read_database(data_dir)
-    is_complete = after and after.compacted_revision is not None and after.compacted_revision <= compacted
-    return {"digests": {str(revision): one for revision, one in found.items() if is_complete}, "damage": ""}
+    if after is None or after.compacted_revision is None or after.compacted_revision > compacted:
+        return {"digests": {}, "damage": ""}
+    return {"digests": {str(revision): digest for revision, digest in digests.items()}, "damage": ""}
 
 
 def was_copied(data_dir: str, wal_dir: str) -> bool | None:
-    """Whether the member has received its database from a leader. None if the WAL no longer shows that."""
+    """Returns whether the member has received its database from a leader, or None if the WAL no longer shows that."""
     try:
         raft = read_raft(data_dir, wal_dir)
     except Unreadable:
         return None
     if any(index == raft.log.skipped and term > _RESTORED_TERM for term, index in raft.log.snapshots):
         return True
-    return False if raft.is_unpurged else None
+    if raft.is_unpurged:
+        return False
+    return None

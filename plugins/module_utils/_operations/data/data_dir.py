@@ -25,39 +25,40 @@ FENCE = "replace-unfinished.wal"
 
 
 def inspect_data_dir(data_dir: str, wal_dir: str = "") -> DataDir:
-    """The state of a data directory. `wal_dir` is the separate WAL directory, if any."""
-    log = wal_directory(data_dir, wal_dir)
+    """Returns the state of a data directory. `wal_dir` is the separate WAL directory, if any."""
+    wal_path = wal_directory(data_dir, wal_dir)
     try:
-        segments = _names(log, ".wal")
-        snap = os.path.join(data_dir, "member", "snap")
-        has_database = os.path.exists(os.path.join(snap, "db"))
-        staged = [] if segments and has_database else _staged(data_dir, wal_dir)
-        if staged:
-            return DataDir(STAGED, reason=f"an interrupted restore left its data in {' and '.join(staged)}")
+        segments = _file_names(wal_path, ".wal")
+        snap_dir = os.path.join(data_dir, "member", "snap")
+        has_database = os.path.exists(os.path.join(snap_dir, "db"))
+        if not (segments and has_database):
+            staged = _staged_directories(data_dir, wal_dir)
+            if staged:
+                return DataDir(STAGED, reason=f"an interrupted restore left its data in {' and '.join(staged)}")
         if segments == [FENCE]:
-            return DataDir(INCOMPLETE, reason=f"there is no WAL in {log}, and the member's rebuild is unfinished")
+            return DataDir(INCOMPLETE, reason=f"there is no WAL in {wal_path}, and the member's rebuild is unfinished")
         # etcd creates the database first (server/etcdserver/bootstrap.go), so only a WAL on a separate disk can exist
         # without it.
         if segments and wal_dir and not has_database:
-            return DataDir(INCOMPLETE, reason=f"the WAL is in {log}, but there is no database in {data_dir}")
+            return DataDir(INCOMPLETE, reason=f"the WAL is in {wal_path}, but there is no database in {data_dir}")
         if segments:
-            return _read_identity(log, segments)
-        leftover = _leftover(snap)
+            return _read_identity(wal_path, segments)
+        leftover = _describe_leftover(snap_dir)
         if leftover:
-            return DataDir(INCOMPLETE, reason=f"{data_dir} contains {leftover}, but there is no WAL in {log}")
+            return DataDir(INCOMPLETE, reason=f"{data_dir} contains {leftover}, but there is no WAL in {wal_path}")
         return DataDir(EMPTY if os.path.isdir(data_dir) else ABSENT)
     except OSError as error:
         return DataDir(UNREADABLE, reason=f"{error.filename or data_dir} cannot be read: {error.strerror}")
 
 
 def has_stored_keys(data_dir: str) -> bool:
-    """Whether a client has ever written to the database in this directory, as far as the current user can see."""
+    """Returns whether a client has ever written to the directory's database, as far as the current user can see."""
     database = os.path.join(data_dir, "member", "snap", "db")
     return os.access(database, os.R_OK) and _has_data(database)
 
 
 def is_locked(database: str) -> bool:
-    """Whether an etcd process has the database open (bbolt 1.5.0 bolt_unix.go flock)."""
+    """Returns whether an etcd process has the database open (bbolt 1.5.0 bolt_unix.go flock)."""
     try:
         with open(database, "rb") as file:
             fcntl.flock(file.fileno(), fcntl.LOCK_SH | fcntl.LOCK_NB)
@@ -73,68 +74,76 @@ def is_in_use(data_dir: str) -> bool:
 
 
 def has_wal(wal_dir: str) -> bool:
-    return bool(_names(wal_dir, ".wal"))
+    return bool(_file_names(wal_dir, ".wal"))
 
 
 def wal_cluster_id(wal_dir: str) -> int:
-    """0 if the WAL cannot be read."""
+    """Returns the cluster ID in a WAL, or 0 if the WAL cannot be read."""
     try:
-        return _read_identity(wal_dir, _names(wal_dir, ".wal")).cluster_id
+        return _read_identity(wal_dir, _file_names(wal_dir, ".wal")).cluster_id
     except OSError:
         return 0
 
 
 def wal_directory(data_dir: str, wal_dir: str = "") -> str:
-    """The WAL directory that results from `--data-dir` and `--wal-dir`."""
+    """Returns the WAL directory that results from `--data-dir` and `--wal-dir`."""
     return os.path.normpath(wal_dir or os.path.join(data_dir, "member", "wal"))
 
 
 def real_directories(data_dir: str, wal_dir: str) -> tuple[str, str]:
-    """The member directory and the WAL directory, with symbolic links resolved."""
+    """Returns the member directory and the WAL directory, with symbolic links resolved."""
     member = os.path.realpath(os.path.join(data_dir, "member"))
     default = os.path.join(member, "wal")
     wal = os.path.realpath(wal_dir or default)
     # Between the renames of a restore, a link at member/wal exists only in the staged directory.
     link = os.path.join(member + STAGED_SUFFIX, "wal")
-    return member, os.path.realpath(link) if wal == default and os.path.islink(link) else wal
+    if wal == default and os.path.islink(link):
+        return member, os.path.realpath(link)
+    return member, wal
 
 
 def set_aside(data_dir: str, wal_dir: str) -> list[str]:
-    """The directories in which restores have kept the previous data."""
-    prefixes = (glob.escape(path + KEPT_INFIX) for path in real_directories(data_dir, wal_dir))
-    return [path for prefix in prefixes for path in sorted(glob.glob(f"{prefix}*"))]
+    """Returns the directories in which restores have kept the previous data."""
+    kept = []
+    for directory in real_directories(data_dir, wal_dir):
+        prefix = glob.escape(directory + KEPT_INFIX)
+        kept += sorted(glob.glob(f"{prefix}*"))
+    return kept
 
 
-def _staged(data_dir: str, wal_dir: str) -> list[str]:
-    """The directories that a restore has written and not yet moved into place."""
+def _staged_directories(data_dir: str, wal_dir: str) -> list[str]:
+    """Returns the directories that a restore has written and not yet moved into place."""
     paths = (path + STAGED_SUFFIX for path in real_directories(data_dir, wal_dir))
     return [path for path in paths if os.path.isdir(path)]
 
 
-def _read_identity(log: str, segments: list[str]) -> DataDir:
+def _read_identity(wal_dir: str, segments: list[str]) -> DataDir:
+    """Returns the member ID and cluster ID from the first valid WAL segment, or the state UNREADABLE."""
     # All segments contain the same IDs, but the newest may be incomplete.
     problem = ""
     for name in segments:
         try:
-            with open(os.path.join(log, name), "rb") as segment:
+            with open(os.path.join(wal_dir, name), "rb") as segment:
                 member_id, cluster_id = identity_of(segment.read(HEAD_BYTES))
             return DataDir(DATA, member_id, cluster_id)
         except InvalidWalHeader as error:
-            problem = problem or f"{os.path.join(log, name)} is not a WAL segment: {error}"
+            problem = problem or f"{os.path.join(wal_dir, name)} is not a WAL segment: {error}"
     return DataDir(UNREADABLE, reason=problem)
 
 
-def _leftover(snap: str) -> str:
+def _describe_leftover(snap_dir: str) -> str:
     """Describes the first file worth keeping in a snap directory that has no WAL; empty if there is none."""
-    database = os.path.join(snap, "db")
+    database = os.path.join(snap_dir, "db")
     if os.path.exists(database) and _has_data(database):
         return "a database"
-    snapshots = _names(snap, ".snap")
-    return f"the snapshot {snapshots[0]}" if snapshots else ""
+    snapshots = _file_names(snap_dir, ".snap")
+    if snapshots:
+        return f"the snapshot {snapshots[0]}"
+    return ""
 
 
 def _has_data(database: str) -> bool:
-    """Whether the database contains more than a failed join leaves behind."""
+    """Returns whether the database contains more than a failed join leaves behind."""
     with open(database, "rb") as file:
 
         def read_at(position: int, size: int) -> bytes:
@@ -148,7 +157,8 @@ def _has_data(database: str) -> bool:
             return allocated > _FRESH_DATABASE_PAGES * os.sysconf("SC_PAGE_SIZE")
 
 
-def _names(directory: str, suffix: str) -> list[str]:
+def _file_names(directory: str, suffix: str) -> list[str]:
+    """Returns the sorted file names with this suffix; empty if the directory does not exist."""
     try:
         return sorted(name for name in os.listdir(directory) if name.endswith(suffix))
     except (FileNotFoundError, NotADirectoryError):

@@ -18,11 +18,12 @@ _ATTEMPTS = 5
 
 
 def read_database(data_dir: str) -> DatabaseContent | None:
-    """The content of a member's database, or None if it is unreadable."""
+    """Returns the metadata in a member's database, or None if it is unreadable."""
     return read_database_file(database_path(data_dir))
 
 
 def read_database_file(path: str) -> DatabaseContent | None:
+    """Returns the metadata in a database or snapshot file, or None if it is unreadable."""
     try:
         with open_database(path) as (read_at, _size, in_use):
             return stable_content(read_at, in_use)
@@ -31,7 +32,7 @@ def read_database_file(path: str) -> DatabaseContent | None:
 
 
 def raft_index_of(path: str) -> int | None:
-    """The last entry that the database or snapshot has applied."""
+    """Returns the index of the last Raft entry that a database or snapshot has applied, or None if it is unknown."""
     content = read_database_file(path)
     return content.consistent_index if content else None
 
@@ -42,7 +43,10 @@ def database_path(data_dir: str) -> str:
 
 @contextmanager
 def etcd_locked_out(data_dir: str) -> t.Iterator[None]:
-    """Delays the next attempt of a restart loop, which would write to the database. A running etcd is not affected."""
+    """Keeps a starting etcd from opening the database during the block. A running etcd is not affected.
+
+    This delays the next attempt of a restart loop, which would write to the database.
+    """
     with ExitStack() as stack:
         with suppress(OSError):
             stack.enter_context(open_database(database_path(data_dir)))
@@ -66,7 +70,7 @@ def open_database(path: str) -> t.Iterator[tuple[ReadAt, int, bool]]:
 
 
 def stable_content(read_at: ReadAt, in_use: bool) -> DatabaseContent:
-    """Reads the content as of a single transaction.
+    """Reads a database's metadata as of a single transaction. Raises InvalidDatabase if etcd keeps changing it.
 
     A transaction's pages are not reused before the next one commits (bbolt 1.5.0 tx.go Commit).
     """

@@ -19,13 +19,19 @@ _SECONDS = 30.0
 
 
 def usage_reader(data_dir: str | None) -> t.Callable[[], KeyUsage] | None:
-    """A function that reads the file at its first call."""
-    return functools.lru_cache(functools.partial(read_key_usage, data_dir)) if data_dir else None
+    """Returns a function that measures a member's keys at its first call only; None without a data directory."""
+    if not data_dir:
+        return None
+    return functools.lru_cache(functools.partial(read_key_usage, data_dir))
 
 
 def read_key_usage(data_dir: str, seconds: float = _SECONDS) -> KeyUsage:
-    """Takes no lock. The result is incomplete if time runs out or the file cannot be read to its end."""
-    usage, deadline = KeyUsage(), time.monotonic() + seconds
+    """Measures the space that the keys occupy in a member's database, without locking it.
+
+    The result is incomplete if time runs out or the file cannot be read to its end.
+    """
+    usage = KeyUsage()
+    deadline = time.monotonic() + seconds
     path = os.path.join(data_dir, "member", "snap", "db")
     with contextlib.suppress(OSError, ValueError, InvalidDatabase), open(path, "rb") as file:
 

@@ -22,64 +22,80 @@ from .raft_files import read_v2_keys
 
 
 def describe_data(data_dir: str, wal_dir: str) -> dict[str, t.Any]:
-    """etcd may be running. Values that cannot be read are None."""
-    found, content = inspect_data_dir(data_dir, wal_dir), read_database(data_dir)
-    reads_v2 = not found.is_vacant and may_have_v2_keys(content.cluster_version if content else None)
-    keys = read_v2_keys(data_dir, wal_dir) if reads_v2 else ()
+    """Describes a member's data as JSON, with None for values that cannot be read. etcd may be running."""
+    directory = inspect_data_dir(data_dir, wal_dir)
+    content = read_database(data_dir)
+    cluster_version = content.cluster_version if content else None
+    members = content.members if content else None
+    v2_keys: tuple[str, ...] | None = ()
+    if not directory.is_vacant and may_have_v2_keys(cluster_version):
+        v2_keys = read_v2_keys(data_dir, wal_dir)
     database = database_path(data_dir)
     return {
-        "directories": [] if found.is_vacant else _directories(data_dir, wal_dir),
-        "cluster_id": hex_id(found.cluster_id) if found.cluster_id else None,
-        "member_id": hex_id(found.member_id) if found.member_id else None,
-        "member_ids": [hex_id(one.member_id) for one in (content.members if content else None) or ()],
+        "directories": [] if directory.is_vacant else _existing_directories(data_dir, wal_dir),
+        "cluster_id": hex_id(directory.cluster_id) if directory.cluster_id else None,
+        "member_id": hex_id(directory.member_id) if directory.member_id else None,
+        "member_ids": [hex_id(member.member_id) for member in members or ()],
         "revision": content.revision if content else None,
         "compacted_revision": content.compacted_revision if content else None,
         "raft_index": content.consistent_index if content else None,
         "authentication": content.auth_enabled if content else None,
         "modified": os.path.getmtime(database) if os.path.exists(database) else None,
         "size": os.path.getsize(database) if os.path.exists(database) else None,
-        "v2_keys": None if keys is None else list(keys),
+        "v2_keys": None if v2_keys is None else list(v2_keys),
     }
 
 
 def stored_key_count(database: str) -> int | None:
-    """None if the database is damaged, or etcd is changing it."""
+    """Returns the number of keys in a database file, or None if it is damaged or etcd has it open."""
     try:
         with open(database, "rb") as file:
-            return None if is_locked(database) else count_keys(lambda at, size: os.pread(file.fileno(), size, at))
+            if is_locked(database):
+                return None
+            return count_keys(lambda position, size: os.pread(file.fileno(), size, position))
     except (OSError, InvalidDatabase, DamagedPage):
         return None
 
 
 def revisions_set_aside(data_dir: str) -> list[int]:
-    member = real_directories(data_dir, "")[0]
+    """Returns the revision of each readable database that earlier runs have kept beside the member directory."""
+    member, _wal = real_directories(data_dir, "")
     contents = map(read_database_file, glob.glob(f"{glob.escape(member)}-before-*/snap/db"))
     return [content.revision for content in contents if content and content.revision]
 
 
 def keep_data(data_dir: str, wal_dir: str, suffix: str, check: bool = False) -> list[str]:
-    """Gives the data a second name, so that it survives its deletion. Returns the new paths. Raises OSError.
+    """Keeps a member's data as hard links in directories with this suffix, so that it survives its deletion.
+
+    Returns the new paths. With `check`, changes nothing. Raises OSError.
 
     Unlike renames, hard links never leave a member with half of its data, or without a WAL and able to bootstrap.
     """
-    due = [path for path in _directories(data_dir, wal_dir) if not os.path.lexists(path + suffix)]
+    directories = [path for path in _existing_directories(data_dir, wal_dir) if not os.path.lexists(path + suffix)]
     if not check:
-        for path in due:
+        for path in directories:
             partial = f"{path}.partial"
             shutil.rmtree(partial, ignore_errors=True)
             _link_tree(path, partial, real_directories(data_dir, wal_dir)[1])
             flush_tree(partial)
             rename(partial, path + suffix)
-    return [path + suffix for path in due]
+    return [path + suffix for path in directories]
 
 
-def _directories(data_dir: str, wal_dir: str) -> list[str]:
+def _existing_directories(data_dir: str, wal_dir: str) -> list[str]:
+    """Returns the member directory and a separate WAL directory, as far as they exist."""
     member, wal = real_directories(data_dir, wal_dir)
-    return list(filter(os.path.isdir, [member] if wal == os.path.join(member, "wal") else [member, wal]))
+    directories = [member]
+    if wal != os.path.join(member, "wal"):
+        directories.append(wal)
+    return list(filter(os.path.isdir, directories))
 
 
 def _link_tree(source: str, target: str, wal: str) -> None:
-    """Omits a link to the separate `wal`, which is kept on its own disk."""
+    """Recreates a directory tree at `target`, with hard links to its files.
+
+    Omits a symbolic link to the separate `wal` directory, which is kept on its own disk.
+    """
     os.mkdir(target, 0o700)
     if os.geteuid() == 0:
         owner = os.stat(source)

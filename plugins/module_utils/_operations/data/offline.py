@@ -32,15 +32,16 @@ def read_data_directory(data_dir: str, wal_dir: str = "", counts_keys: bool = Fa
 
     `counts_keys` verifies every page and record, and fills in `database_keys` and `database_in_use`.
     """
-    found = inspect_data_dir(data_dir, wal_dir)
+    state = inspect_data_dir(data_dir, wal_dir)
     content, directory = inspect_database(database_path(data_dir), counts_keys)
     directory = replace(
         directory,
-        cluster_id=found.cluster_id or None,
-        member_id=found.member_id or None,
+        cluster_id=state.cluster_id or None,
+        member_id=state.member_id or None,
         database_readable=not directory.damaged,
-        damaged=(found.reason, *directory.damaged) if found.reason else directory.damaged,
     )
+    if state.reason:
+        directory = replace(directory, damaged=(state.reason, *directory.damaged))
     try:
         raft = read_raft(data_dir, wal_dir)
         # A follower can apply committed entries while it is still writing them to its log.
@@ -48,35 +49,47 @@ def read_data_directory(data_dir: str, wal_dir: str = "", counts_keys: bool = Fa
             time.sleep(_LOG_WRITE_SECONDS)
             raft = read_raft(data_dir, wal_dir)
     except Unreadable as error:
-        return directory if str(error) in directory.damaged else _damaged(directory, str(error))
-    missing = _why_incomplete(raft, directory) or _gap(data_dir, raft, directory)
-    return _with_log(_damaged(directory, missing) if missing else directory, raft, content)
+        if str(error) in directory.damaged:
+            return directory
+        return _with_damage(directory, str(error))
+    missing = _why_incomplete(raft, directory) or _why_database_is_behind(data_dir, raft, directory)
+    if missing:
+        directory = _with_damage(directory, missing)
+    return _with_log(directory, raft, content)
 
 
 def _why_incomplete(raft: Raft, directory: DataDirectory) -> str:
-    """Why a log whose records are all valid is incomplete. Empty if it is complete."""
+    """Returns why a WAL whose records are all valid is incomplete, or an empty string if it is complete."""
     committed = known_commit(raft.log.commit, directory.consistent_index) or 0
     if raft.log.last_index < committed:
         return f"the WAL ends with entry {raft.log.last_index}, but entry {committed} was committed"
-    is_covered = raft.log.skipped <= raft.snapshot.index if raft.snapshot else raft.is_unpurged and not raft.log.skipped
-    if not is_covered and _reads_snap_files(directory):
+    if raft.snapshot:
+        has_earlier_entries = raft.log.skipped <= raft.snapshot.index
+    else:
+        has_earlier_entries = raft.is_unpurged and not raft.log.skipped
+    if not has_earlier_entries and _reads_snap_files(directory):
         return "the .snap file from which the WAL continues is missing or damaged"
     return ""
 
 
 def _reads_snap_files(directory: DataDirectory) -> bool:
-    """From 3.7 on, etcd starts from the newest snapshot that the WAL records."""
+    """Returns whether the cluster's etcd version starts from a .snap file; False if the version is unknown."""
     minor = versions.minor_of(directory.cluster_version or "")
+    # From 3.7 on, etcd starts from the newest snapshot that the WAL records.
     return minor is not None and minor < (3, 7)
 
 
-def _gap(data_dir: str, raft: Raft, directory: DataDirectory) -> str:
-    """Why etcd cannot continue from the database to the log (server/storage/backend.go RecoverSnapshotBackend)."""
-    applied_index, start = directory.consistent_index or 0, raft.snapshot.index if raft.snapshot else 0
+def _why_database_is_behind(data_dir: str, raft: Raft, directory: DataDirectory) -> str:
+    """Returns why etcd cannot continue from the database to the WAL, or an empty string if it can.
+
+    See server/storage/backend.go RecoverSnapshotBackend.
+    """
+    applied_index = directory.consistent_index or 0
+    start = raft.snapshot.index if raft.snapshot else 0
     if raft.log.snapshots and not _reads_snap_files(directory):
-        start = raft.log.snapshots[-1][1]
-    received = os.path.join(data_dir, "member", "snap", f"{start:016x}.snap.db")
-    if applied_index >= start or not directory.database_readable or os.path.exists(received):
+        start = raft.log.snapshot_index
+    received_database = os.path.join(data_dir, "member", "snap", f"{start:016x}.snap.db")
+    if applied_index >= start or not directory.database_readable or os.path.exists(received_database):
         return ""
     # A running member may have taken the snapshot after its database was read.
     current = read_database(data_dir)
@@ -86,6 +99,10 @@ def _gap(data_dir: str, raft: Raft, directory: DataDirectory) -> str:
 
 
 def inspect_database(path: str, counts_keys: bool) -> tuple[DatabaseContent | None, DataDirectory]:
+    """Returns a database's metadata, None if it is unreadable, and a DataDirectory with that data and any damage.
+
+    `counts_keys` also verifies every page and record.
+    """
     directory = DataDirectory()
     try:
         with open_database(path) as (read_at, size, in_use):
@@ -93,30 +110,38 @@ def inspect_database(path: str, counts_keys: bool) -> tuple[DatabaseContent | No
             content = stable_content(read_at, in_use)
             directory = _with_content(directory, content)
             if content.size > size:
-                directory = _damaged(directory, f"{path} has {size} bytes, but its pages require {content.size}")
-            return content, _with_counts(directory, path, read_at, content) if counts_keys else directory
+                directory = _with_damage(directory, f"{path} has {size} bytes, but its pages require {content.size}")
+            if counts_keys:
+                return content, _with_counts(directory, path, read_at, content)
+            return content, directory
     except OSError as error:
-        return None, _damaged(directory, f"{path} cannot be read: {error.strerror}")
+        return None, _with_damage(directory, f"{path} cannot be read: {error.strerror}")
     except InvalidDatabase as error:
-        return None, _damaged(directory, f"{path} is not a database: {error}")
+        return None, _with_damage(directory, f"{path} is not a database: {error}")
 
 
 def _with_counts(directory: DataDirectory, path: str, read_at: ReadAt, content: DatabaseContent) -> DataDirectory:
-    """An etcd in a restart loop has the database open at times, but does not change it."""
+    """Verifies every page, and returns the directory with the damage found, or with its key count and used size.
+
+    A database that etcd has open gets no counts.
+    """
     # Imported lazily: its patterns are slow to compile.
     from ..._formats.bbolt.database_records import verify_database  # pylint: disable=import-outside-toplevel
 
     try:
-        count = verify_database(read_at)
+        summary = verify_database(read_at)
     except DamagedPage as error:
-        has_changed = newest_meta(read_at).transaction != content.transaction
-        return directory if has_changed else _damaged(directory, f"the keys in {path} cannot be counted: {error}")
+        # Only a change excuses the error: an etcd in a restart loop has the database open at times, but does not write.
+        if newest_meta(read_at).transaction != content.transaction:
+            return directory
+        return _with_damage(directory, f"the keys in {path} cannot be counted: {error}")
     if directory.in_use:
         return directory
-    return replace(directory, database_keys=count.keys, database_in_use=count.pages * content.page_size)
+    return replace(directory, database_keys=summary.keys, database_in_use=summary.pages * content.page_size)
 
 
 def _with_content(directory: DataDirectory, content: DatabaseContent) -> DataDirectory:
+    """Returns the directory with the fields that come from its database."""
     return replace(
         directory,
         consistent_index=content.consistent_index,
@@ -138,6 +163,7 @@ def _with_content(directory: DataDirectory, content: DatabaseContent) -> DataDir
 
 
 def _with_log(directory: DataDirectory, raft: Raft, content: DatabaseContent | None) -> DataDirectory:
+    """Returns the directory with the Raft state in its WAL, and with the members after the WAL's changes."""
     log = raft.log
     directory = replace(
         directory,
@@ -146,31 +172,36 @@ def _with_log(directory: DataDirectory, raft: Raft, content: DatabaseContent | N
         commit_index=log.commit,
         last_index=log.last_index,
         last_term=log.last_term,
-        snapshot_index=log.snapshots[-1][1] if log.snapshots else 0,
+        snapshot_index=log.snapshot_index,
         torn=log.torn,
         v2_keys=raft.v2_keys,
     )
     try:
-        start, before = _members_before(raft, content)
+        start, initial_members = _initial_members(raft, content)
     except InvalidMember as error:
-        return _damaged(directory, f"the members cannot be read: {error}")
+        return _with_damage(directory, f"the members cannot be read: {error}")
     changes = [change for change in log.changes if change.index > start]
     commit = known_commit(log.commit, directory.consistent_index) or 0
-    known = applied(before, (change for change in changes if change.index <= commit))
+    committed_members = applied(initial_members, (change for change in changes if change.index <= commit))
     return replace(
         directory,
-        members=to_members(known.present.values()),
-        removed=tuple(sorted(known.removed)),
-        members_at_last_index=to_members(applied(before, changes).present.values()),
+        members=to_members(committed_members.present.values()),
+        removed=tuple(sorted(committed_members.removed)),
+        members_at_last_index=to_members(applied(initial_members, changes).present.values()),
     )
 
 
-def _members_before(raft: Raft, content: DatabaseContent | None) -> tuple[int, Members]:
-    """The index from which to replay membership changes, and the members at that index. Raises InvalidMember."""
-    kept = members_in_v2(raft.snapshot.v2_store) if raft.snapshot else None
-    if raft.snapshot and kept:
-        return raft.snapshot.index, kept
-    if raft.is_unpurged and not raft.log.snapshots[1:]:
+def _initial_members(raft: Raft, content: DatabaseContent | None) -> tuple[int, Members]:
+    """Returns the index from which to replay membership changes, and the members at that index.
+
+    Raises InvalidMember.
+    """
+    if raft.snapshot:
+        snapshot_members = members_in_v2(raft.snapshot.v2_store)
+        if snapshot_members:
+            return raft.snapshot.index, snapshot_members
+    # Every WAL begins with an empty snapshot record.
+    if raft.is_unpurged and len(raft.log.snapshots) <= 1:
         return 0, Members({}, frozenset())
     # Only 3.7 starts without its newest snapshot file. It then reads the members from the database.
     if content is None or content.consistent_index is None or content.known_members is None:
@@ -179,6 +210,7 @@ def _members_before(raft: Raft, content: DatabaseContent | None) -> tuple[int, M
 
 
 def to_members(members: t.Iterable[StoredMember] | None) -> tuple[Member, ...] | None:
+    """Converts stored member records to members, sorted by ID. None, for unknown members, stays None."""
     if members is None:
         return None
     ordered = sorted(members, key=lambda member: member.member_id)
@@ -188,5 +220,5 @@ def to_members(members: t.Iterable[StoredMember] | None) -> tuple[Member, ...] |
     )
 
 
-def _damaged(directory: DataDirectory, problem: str) -> DataDirectory:
+def _with_damage(directory: DataDirectory, problem: str) -> DataDirectory:
     return replace(directory, damaged=(*directory.damaged, problem))

@@ -21,13 +21,15 @@ def promoted_in_wal(data_dir: str, wal_dir: str) -> set[int] | None:
         members = members_in_v2(snapshot.v2_store)
     except (Unreadable, InvalidMember):
         return None
-    rejected = {member.member_id for member in members.present.values() if not member.is_learner} if members else set()
+    recorded_as_voters: set[int] = set()
+    if members:
+        recorded_as_voters = {member.member_id for member in members.present.values() if not member.is_learner}
     promoted = set()
     for change in raft.log.changes:
         if change.index <= snapshot.index:
             continue
         if change.kind == UPDATE:
-            rejected.add(change.member.member_id)
-        elif change.kind == PROMOTE and change.member.member_id not in rejected:
+            recorded_as_voters.add(change.member.member_id)
+        elif change.kind == PROMOTE and change.member.member_id not in recorded_as_voters:
             promoted.add(change.member.member_id)
     return promoted

@@ -17,20 +17,26 @@ from ..._formats.wire_format import Malformed
 
 
 class RaftVotes(t.NamedTuple):
-    """`snapshot_voters` is None if a file is unreadable. `lost` then has only the database as its evidence."""
+    """The IDs of the voting members that Raft treats as learners (`lost`), and of the voters in its newest snapshot.
+
+    `snapshot_voters` is None if a file is unreadable. `lost` then has only the database as its evidence.
+    """
 
     lost: tuple[int, ...]
     snapshot_voters: tuple[int, ...] | None
 
 
 def read_votes(data_dir: str, wal_dir: str, suspects: t.Sequence[int]) -> RaftVotes:
-    """Returns the `suspects` that Raft's files do not clear. Read the database, which names them, first."""
+    """Returns which `suspects` are neither voters in the newest raft snapshot nor promoted in the WAL after it.
+
+    `suspects` are the IDs of voting members that the database lists as Raft learners. Read the database first.
+    """
     voters = _snapshot_voters(os.path.join(data_dir, "member", "snap"))
     # A voter never becomes a learner again.
     remaining = tuple(member_id for member_id in suspects if member_id not in (voters or ()))
     if not remaining or voters is None:
         return RaftVotes(remaining, voters)
-    # Only a member with a suspect needs it.
+    # Imported lazily: only a member with a suspect needs to read its WAL.
     from .promotions import promoted_in_wal  # pylint: disable=import-outside-toplevel
 
     promoted = promoted_in_wal(data_dir, wal_dir)
