@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs the program age."""
+"""Encrypts and decrypts files with the program age."""
 
 from __future__ import annotations
 
@@ -35,11 +35,11 @@ _DAMAGED = re.compile(
 
 
 class WrongIdentity(Exception):
-    """The message never has a part of the key."""
+    """An identity file cannot decrypt a backup. The message never has a part of the key."""
 
 
 def is_encrypted(path: str) -> bool:
-    """False if the file cannot be read."""
+    """Returns whether the file has an age header; False if it cannot be read."""
     if not (os.path.isfile(path) and os.access(path, os.R_OK)):
         return False
     with open(path, "rb") as file:
@@ -47,7 +47,7 @@ def is_encrypted(path: str) -> bool:
 
 
 def check_recipients(recipients: t.Sequence[str], machine: str = _CONTROLLER) -> None:
-    """Raises Refused unless age can encrypt for all of them. `machine` is what the user calls this machine."""
+    """Raises Refused unless age can encrypt for every recipient. `machine` is what the user calls this machine."""
     encrypt(os.devnull, os.devnull, recipients, machine)
 
 
@@ -65,11 +65,12 @@ def encrypt(source: str, target: str, recipients: t.Sequence[str], machine: str 
 
 
 def _encrypt_for(keys: t.Sequence[str], machine: str, source: str = os.devnull, target: str = os.devnull) -> str:
+    """Encrypts a file for these public keys, and returns age's error or an empty string."""
     return _convert(["--encrypt", *(f"--recipient={key}" for key in keys)], source, target, machine)
 
 
 def _recipient_refusal(keys: t.Sequence[str], machine: str) -> Refusal | None:
-    """Finds the key that has made an encryption fail, by trying each alone."""
+    """Returns a refusal for the key that has made an encryption fail, by trying each alone; None if no key has."""
     too_old = None
     for position, key in enumerate(keys, 1):
         problem = _encrypt_for([key], machine)
@@ -119,7 +120,7 @@ def decrypt(source: str, target: str, identity: str) -> None:
 
 
 def _file_refusal(source: str, problem: str) -> Refusal:
-    """Calls the file damaged only if age's error shows that."""
+    """Returns the refusal for a failed decryption. It calls the file damaged only if age's error shows that."""
     if _DAMAGED.match(problem):
         return snapshot_refusals.damaged(source, f"it is truncated or was changed (age: {problem})")
     return snapshot_refusals.unusable_path(source, f"age has failed on {_CONTROLLER}: {problem}")
@@ -135,26 +136,26 @@ def _require_support_for(source: str) -> None:
 
 
 def _version(machine: str) -> str:
-    ended = _run(["--version"], subprocess.PIPE, backup_seconds(0), machine)
-    return ended.stdout.decode("utf-8", "replace").strip()
+    process = _run(["--version"], subprocess.PIPE, backup_seconds(0), machine)
+    return process.stdout.decode("utf-8", "replace").strip()
 
 
 def _convert(options: t.Sequence[str], source: str, target: str, machine: str, identity: str = "") -> str:
     """Runs age on a file, and returns its error or an empty string. Raises Refused if it cannot read or write."""
     seconds = backup_seconds(os.path.getsize(source))
     with open(target, "wb", opener=lambda path, flags: os.open(path, flags, 0o600)) as output:
-        ended = _run([*options, os.path.abspath(source)], output.fileno(), seconds, machine, identity)
-    if not ended.returncode:
+        process = _run([*options, os.path.abspath(source)], output.fileno(), seconds, machine, identity)
+    if not process.returncode:
         return ""
-    if ended.returncode < 0:
-        raise Refused(snapshot_refusals.unusable_path(target, f"age got signal {-ended.returncode}"))
-    problem = _error_in(ended.stderr.decode("utf-8", "replace")) or f"it exited with code {ended.returncode}"
-    shown = encryption.without_keys(problem)
+    if process.returncode < 0:
+        raise Refused(snapshot_refusals.unusable_path(target, f"age got signal {-process.returncode}"))
+    problem = _error_in(process.stderr.decode("utf-8", "replace")) or f"it exited with code {process.returncode}"
+    redacted = encryption.without_keys(problem)
     if _WRITE_FAILED.search(problem):
-        raise Refused(snapshot_refusals.unusable_path(target, shown))
+        raise Refused(snapshot_refusals.unusable_path(target, redacted))
     if f" {os.path.abspath(source)}: " in problem:
-        raise Refused(snapshot_refusals.unusable_path(source, shown))
-    return shown
+        raise Refused(snapshot_refusals.unusable_path(source, redacted))
+    return redacted
 
 
 def _error_in(stderr: str) -> str:
@@ -162,12 +163,16 @@ def _error_in(stderr: str) -> str:
     marked = re.search("^(?:age: )?[Ee]rror: (.+)", stderr, re.MULTILINE)
     if marked:
         return marked[1]
-    return next((line for line in stderr.splitlines() if line and not _NOT_THE_ERROR.match(line)), "")
+    for line in stderr.splitlines():
+        if line and not _NOT_THE_ERROR.match(line):
+            return line
+    return ""
 
 
 def _run(
     arguments: t.Sequence[str], stdout: int, seconds: float, machine: str, stdin: str = ""
 ) -> subprocess.CompletedProcess[bytes]:
+    """Runs age, whatever its exit code. Raises Refused if it cannot be started or exceeds `seconds`."""
     try:
         return subprocess.run(
             ["age", *arguments],

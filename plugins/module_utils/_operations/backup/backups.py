@@ -62,7 +62,7 @@ def staging_file(directory: str, size: int) -> t.Iterator[str]:
 
 @contextlib.contextmanager
 def replacement(path: str) -> t.Iterator[str]:
-    """A temporary path whose file replaces `path` if the block succeeds. Raises Refused."""
+    """Yields a temporary path whose file replaces `path` if the block succeeds. Raises Refused."""
     require_replaceable(path)
     directory = os.path.dirname(path)
     if os.path.isdir(path) or not os.path.isdir(directory):
@@ -84,7 +84,10 @@ def remove_leftovers(pattern: str) -> None:
 
 
 def staging_path(directory: str) -> str:
-    """Where a scheduled backup is written first. Avoids files that an interrupted run of a newer release has left."""
+    """Returns the path to which a scheduled backup is written before it gets its timestamped name.
+
+    Avoids files that an interrupted run of a newer release has left.
+    """
     for number in itertools.count(1):
         path = os.path.join(directory, STAGING_NAME if number == 1 else f"{STAGING_NAME}.{number}")
         with contextlib.suppress(Refused):
@@ -132,13 +135,18 @@ def _reserve_path(directory: str, taken_at: str, extension: str) -> str:
 
 
 def rehearsal_status(path: str, error: str | None) -> dict[str, t.Any]:
-    """The fields of the status file for a rehearsal that has just ended. A failure keeps the last success."""
+    """Returns the fields of the status file for a trial restore that has just ended.
+
+    A failure leaves the field with the last success as it is.
+    """
     if error:
         return {"rehearsal_error": f"{path}: {error}"}
     return {"rehearsal_error": None, "rehearsed": {"at": time_text(time.time()), "path": path}}
 
 
 class Pruned(t.NamedTuple):
+    """The result of applying retention: the paths of the removed files, and warnings about unusable records."""
+
     removed: list[str]
     warnings: list[str]
 
@@ -146,50 +154,58 @@ class Pruned(t.NamedTuple):
 def remove_outdated(
     path: str, cluster_id: str | None, revision: int | None, retention: Retention, check_mode: bool = False
 ) -> Pruned:
-    """Applies retention in the directory of a verified snapshot, which stays. Raises Refused."""
+    """Deletes the expired backups and abandoned partial files beside the verified snapshot at `path`, which stays.
+
+    Does nothing if `retention` sets no limit. Raises Refused.
+    """
     if retention == Retention():
         return Pruned([], [])
     newest = StoredSnapshot(path, cluster_id or "", 0, revision)
     try:
-        expired, replaced = _expired(newest, retention)
+        expired, mismatched = _find_expired(newest, retention)
         paths = [*expired, *list_abandoned(path)]
         if not check_mode:
             for outdated in paths:
                 remove_snapshot(outdated)
-        others = (other for other in catalog.recorded_files(os.path.dirname(path)) if other != path)
-        return Pruned(paths, [*map(mismatch_warning, replaced), *record_warnings(*others)])
+        other_files = (recorded for recorded in catalog.recorded_files(os.path.dirname(path)) if recorded != path)
+        return Pruned(paths, [*map(mismatch_warning, mismatched), *record_warnings(*other_files)])
     except OSError as error:
         raise path_error(path, error) from error
 
 
-def _expired(newest: StoredSnapshot, retention: Retention) -> tuple[tuple[str, ...], list[str]]:
-    """The snapshots to remove, and those that were left out because they differ from their records.
+def _find_expired(newest: StoredSnapshot, retention: Retention) -> tuple[tuple[str, ...], list[str]]:
+    """Returns the snapshots to remove, and those that were left out because they differ from their records.
 
-    Only files that the result depends on are hashed: those to be removed, and those that indicate a rebuild.
+    Only files that the result depends on are hashed: those to be removed, and those that indicate a rebuilt cluster.
     """
     now = time.time()
-    kept = [
+    stored = [
         StoredSnapshot(path, record.cluster_id or "", now - taken, record.revision, written)
         for path, record, taken, written in catalog.taken_backups(os.path.dirname(newest.path))
     ]
-    differs = functools.lru_cache(maxsize=None)(differs_from_record)
-    replaced: list[str] = []
-    evidence: list[str] = []
+    is_mismatched = functools.lru_cache(maxsize=None)(differs_from_record)
+    mismatched: list[str] = []
+    rebuild_evidence: list[str] = []
 
-    def diverged(older: str, newer: str) -> bool:
-        found = _diverged(older, newer)
-        evidence.extend((older, newer) if found else ())
-        return found
+    def note_divergence(older: str, newer: str) -> bool:
+        if not _have_diverged(older, newer):
+            return False
+        rebuild_evidence.extend((older, newer))
+        return True
 
+    # Leaving a file out can change which others expire, so repeat until no further file is left out.
     while True:
-        expired = expired_snapshots([one for one in kept if one.path not in replaced], newest, retention, diverged)
-        more = sorted(filter(differs, {*expired, *evidence} - {newest.path, *replaced}))
-        if not more:
-            return expired, replaced
-        replaced += more
+        candidates = [snapshot for snapshot in stored if snapshot.path not in mismatched]
+        expired = expired_snapshots(candidates, newest, retention, note_divergence)
+        to_verify = {*expired, *rebuild_evidence} - {newest.path, *mismatched}
+        newly_mismatched = sorted(filter(is_mismatched, to_verify))
+        if not newly_mismatched:
+            return expired, mismatched
+        mismatched += newly_mismatched
 
 
-def _diverged(older: str, newer: str) -> bool:
+def _have_diverged(older: str, newer: str) -> bool:
+    """Returns whether two snapshot files have different histories, as after a rebuild; False if one is encrypted."""
     if is_encrypted(older) or is_encrypted(newer):
         return False
     try:

@@ -30,7 +30,10 @@ _CHECKSUM_CHARS = 8
 
 
 class Backup(t.NamedTuple):
-    """Both times are Unix times. `written` is that of the file, and orders the backups of the same second."""
+    """A snapshot file with its record, and the Unix times at which it was taken and written.
+
+    `written` is the file's modification time, and orders the backups of the same second.
+    """
 
     path: str
     record: Record
@@ -39,7 +42,10 @@ class Backup(t.NamedTuple):
 
 
 def replay_extension(origin: ReplayOrigin, sha256: str) -> str:
-    """Returns the end of a replay result's name, which no backup or other result has on any host."""
+    """Returns the file name suffix for the result of a point-in-time replay.
+
+    No backup or other result has the same suffix on any host.
+    """
     # Some file systems do not allow the colons of a time.
     until = origin["until"].replace(":", "-")
     return f".until-{until}.{sha256[:_CHECKSUM_CHARS]}{PLAIN_EXTENSION}"
@@ -66,12 +72,15 @@ def all_backups(directory: str) -> list[Backup]:
 
 
 def taken_backups(directory: str) -> list[Backup]:
-    """Like `all_backups`, without replay results: they have the time of one backup, and later data."""
+    """Returns the backups in a directory that were taken from a member, the newest first.
+
+    Omits the results of point-in-time replays, which have the time of their backup, but later data.
+    """
     return [backup for backup in all_backups(directory) if not backup.record.replay]
 
 
 def saved_replays(directory: str) -> list[SavedReplay]:
-    """Returns the replay results, including those of which only the record is left. Raises OSError."""
+    """Returns the results of point-in-time replays in a directory, even if only a record is left. Raises OSError."""
     saved: list[SavedReplay] = []
     for path in _paths_of_records(directory):
         record = read_record(path)
@@ -86,7 +95,7 @@ def recorded_files(directory: str) -> list[str]:
 
 
 def _paths_of_records(directory: str) -> list[str]:
-    """Returns the path that each record belongs to. A directory that is unset or does not exist has none."""
+    """Returns the snapshot path for each backup record in a directory; empty if the directory is unset or missing."""
     try:
         names = sorted(os.listdir(directory))
     except FileNotFoundError:
@@ -96,16 +105,17 @@ def _paths_of_records(directory: str) -> list[str]:
 
 def listing(directory: str, path: str = "", counts_keys: bool = False) -> Listing:
     """Describes the backups in the directory and the file at `path`, and reports what cannot be read."""
-    found: Listing = {"backups": [], "file": None, "problem": ""}
+    result: Listing = {"backups": [], "file": None, "problem": ""}
     try:
-        found["file"] = _describe_file(path)
-        found["backups"] = describe_backups(directory, counts_keys)
+        result["file"] = _describe_file(path)
+        result["backups"] = describe_backups(directory, counts_keys)
     except OSError as error:
-        found["problem"] = f"{error.filename} cannot be read: {error.strerror}"
-    return found
+        result["problem"] = f"{error.filename} cannot be read: {error.strerror}"
+    return result
 
 
 def _describe_file(path: str) -> FoundFile | None:
+    """Describes a file that the user has named as a backup. Returns None unless it is a regular file."""
     try:
         status = os.stat(path)
     except (FileNotFoundError, NotADirectoryError):
@@ -122,20 +132,28 @@ def _describe_file(path: str) -> FoundFile | None:
 
 
 def is_replayed(path: str) -> bool:
+    """Returns whether the file is the result of a point-in-time replay, according to its record."""
     backup = identify(path)
     return bool(backup and backup.record.replay)
 
 
 def describe_backups(directory: str, counts_keys: bool = False) -> list[ListedBackup]:
-    """Returns `all_backups` as JSON. Raises OSError."""
+    """Describes the backups and replay results in a directory as JSON data, the newest first. Raises OSError."""
     deadline = time.monotonic() + _COUNT_SECONDS
-    return [_describe(backup, counts_keys and time.monotonic() < deadline) for backup in all_backups(directory)]
+    return [_describe_backup(backup, counts_keys and time.monotonic() < deadline) for backup in all_backups(directory)]
 
 
-def _describe(backup: Backup, counts_keys: bool) -> ListedBackup:
+def _describe_backup(backup: Backup, counts_keys: bool) -> ListedBackup:
+    """Describes a backup as JSON data. For an encrypted file, all values come from its record."""
     record = backup.record
     is_encrypted = bool(record.recipients)
     members = record.members or ()
+    raft_index = record.raft_index
+    key_count = record.key_count
+    if not is_encrypted:
+        raft_index = raft_index_of(backup.path)
+        if counts_keys:
+            key_count = stored_key_count(backup.path)
     return {
         "path": backup.path,
         "size": record.size,
@@ -143,8 +161,8 @@ def _describe(backup: Backup, counts_keys: bool) -> ListedBackup:
         "taken_at": record.taken_at or "",
         "cluster_id": record.cluster_id,
         "revision": record.revision,
-        "raft_index": record.raft_index if is_encrypted else raft_index_of(backup.path),
-        "key_count": stored_key_count(backup.path) if counts_keys and not is_encrypted else record.key_count,
+        "raft_index": raft_index,
+        "key_count": key_count,
         "members": [{"id": hex_id(member.member_id), "peer_urls": list(member.peer_urls)} for member in members],
         "is_encrypted": is_encrypted,
         "replay": record.replay,

@@ -30,7 +30,10 @@ class Identity(t.NamedTuple):
 
 
 def store_encrypted(snapshot: Snapshot, directory: str, recipients: t.Sequence[str]) -> Snapshot:
-    """Adds a verified snapshot to a backup directory, and leaves the plain file. Raises Refused and OSError."""
+    """Adds an encrypted copy of a verified snapshot to a backup directory, and returns that copy.
+
+    The plain file stays. Raises Refused and OSError.
+    """
     with staging_file(directory, snapshot.size) as path, ThreadPoolExecutor(1) as worker:
         encrypting = worker.submit(_encrypt, snapshot.path, path, recipients)
         details = {
@@ -44,6 +47,7 @@ def store_encrypted(snapshot: Snapshot, directory: str, recipients: t.Sequence[s
 
 
 def _encrypt(source: str, target: str, recipients: t.Sequence[str]) -> str:
+    """Encrypts a file, flushes the result to disk, and returns its SHA-256."""
     age.encrypt(source, target, recipients)
     # The flush in `store_snapshot` then has nothing to wait for.
     with ThreadPoolExecutor(1) as worker:
@@ -54,7 +58,10 @@ def _encrypt(source: str, target: str, recipients: t.Sequence[str]) -> str:
 
 
 def plain_backup_warnings(directory: str) -> list[str]:
-    """Retention deletes those of the current cluster, but no others."""
+    """Returns a warning if the directory has unencrypted backups.
+
+    Retention deletes those of the current cluster, but no others.
+    """
     plain = [path for path in catalog.recorded_files(directory) if not age.is_encrypted(path)]
     if not plain:
         return []
@@ -62,17 +69,21 @@ def plain_backup_warnings(directory: str) -> list[str]:
 
 
 def decrypted(path: str, directory: str, identity: Identity) -> str:
-    """The path of a decrypted copy in `directory`, with a record and the time of the file. Raises Refused, OSError."""
-    plain, found = os.path.join(directory, "decrypted.db"), os.stat(path)
-    require_disk_space(plain, found.st_size)
+    """Decrypts a backup into `directory`, and returns the path of the copy.
+
+    The copy gets the backup's record and modification time. Raises Refused and OSError.
+    """
+    plain = os.path.join(directory, "decrypted.db")
+    status = os.stat(path)
+    require_disk_space(plain, status.st_size)
     decrypt(path, plain, identity)
-    os.utime(plain, (found.st_atime, found.st_mtime))
+    os.utime(plain, (status.st_atime, status.st_mtime))
     copy_record(path, plain)
     return plain
 
 
 def decrypt(path: str, target: str, identity: Identity) -> None:
-    """Raises Refused and OSError."""
+    """Decrypts a file to `target`. Raises Refused, also for a missing or wrong identity, and OSError."""
     record = read_record(path)
     recipients = record.recipients if record else ()
     if not identity.path:

@@ -18,7 +18,10 @@ if t.TYPE_CHECKING:
 
 
 def copy_offsite(command: t.Sequence[str], snapshot: Snapshot, timeout: float, context: str = PLAYBOOK) -> str | None:
-    """Returns why the command failed, or None. The text omits the arguments, which may contain secrets."""
+    """Runs the user's off-site command for a snapshot. Returns why the command failed, or None.
+
+    The text omits the arguments, which may contain secrets.
+    """
     return copy_file_offsite(command, snapshot.path, snapshot.size, timeout, context)
 
 
@@ -30,12 +33,15 @@ def keeps_copies(command: t.Sequence[str]) -> bool:
 def copy_file_offsite(
     command: t.Sequence[str], path: str, size: int, timeout: float, context: str = PLAYBOOK
 ) -> str | None:
-    """Like `copy_offsite`, for any file."""
+    """Runs the user's off-site command, if any, with `{path}`, `{directory}` and `{name}` filled in for this file.
+
+    Returns why the command failed, or None.
+    """
     if not command:
         return None
     directory, name = os.path.split(path)
-    values = {"path": path, "directory": directory, "name": name}
-    arguments = [re.sub(r"\{(path|directory|name)\}", lambda match: values[match[1]], one) for one in command]
+    placeholders = {"path": path, "directory": directory, "name": name}
+    arguments = [re.sub(r"\{(path|directory|name)\}", lambda match: placeholders[match[1]], word) for word in command]
     seconds = offsite_seconds(size, timeout)
     option = wording(Advice("offsite_timeout", "etcd_cluster_backup_offsite_timeout"), context)
     return run_user_command(arguments, seconds, f"Check the destination, or raise {option}")

@@ -11,8 +11,9 @@ from .catalog import all_backups
 
 
 def past_revisions(backup_dir: str | None, revision_file: str | None) -> list[int]:
-    """Those of the backups, and the one at which the last restore started. Damaged files must not block a restore."""
+    """Returns the revisions of the backups, and the revision at which the last restore started."""
     revisions: list[int | None] = []
+    # Damaged files must not block a restore.
     with contextlib.suppress(OSError):
         revisions += [backup.record.revision for backup in all_backups(backup_dir or "")]
     revisions.append(restored_revision(revision_file or ""))

@@ -72,7 +72,7 @@ def take_snapshot(pool: EndpointPool, path: str, idle_timeout: float, check_mode
         if check_mode:
             return SnapshotResult(cluster, None)
         with partial_file(path + PARTIAL_SUFFIX) as descriptor:
-            taken = _take(pool, cluster, sources, _Target(path, descriptor, idle_timeout))
+            taken = _take_from_any_member(pool, cluster, sources, _Target(path, descriptor, idle_timeout))
             # Write the record before the rename, so that a killed run never leaves a snapshot without one.
             write_record(t.cast(Snapshot, taken.snapshot))
             rename(path + PARTIAL_SUFFIX, path)
@@ -82,28 +82,31 @@ def take_snapshot(pool: EndpointPool, path: str, idle_timeout: float, check_mode
 
 
 class _Target(t.NamedTuple):
-    """The final path, the open partial file and the stream's idle timeout in seconds."""
+    """The destination of a snapshot stream: the final path, the open partial file and the idle timeout in seconds."""
 
     path: str
     descriptor: int
     idle_timeout: float
 
 
-def _take(pool: EndpointPool, cluster: Cluster, sources: t.Sequence[Source], target: _Target) -> SnapshotResult:
+def _take_from_any_member(
+    pool: EndpointPool, cluster: Cluster, sources: t.Sequence[Source], target: _Target
+) -> SnapshotResult:
     """Tries each member in turn until one provides an intact snapshot."""
     failures: list[EtcdError] = []
     damaged: list[Member] = []
     warnings: list[str] = []
     for source in sources:
         endpoint = t.cast("Endpoint", pool.member(source.member.member_id))
-        began, taken_at = time.monotonic(), time_text(time.time())
+        began = time.monotonic()
+        taken_at = time_text(time.time())
         try:
             if cluster.has_quorum:
                 # Blocks until this member has applied all previously acknowledged writes.
                 endpoint.member_list(linearizable=True)
             checksum = _receive(endpoint, target)
             seconds = time.monotonic() - began
-            found = _sync_and_verify(target, checksum)
+            verified = _sync_and_verify(target, checksum)
         except DamagedDatabase as error:
             damaged.append(source.member)
             warnings.append(f"{source.member.label} has a damaged database ({error.problem})")
@@ -117,26 +120,33 @@ def _take(pool: EndpointPool, cluster: Cluster, sources: t.Sequence[Source], tar
             f"{member.label} and replace that member (quorum.etcd.replace); it may not survive a restart."
             for member in damaged
         ]
-        snapshot = found._replace(
+        snapshot = verified._replace(
             hash=None, cluster_id=hex_id(cluster.cluster_id), member=source.member.name, taken_at=taken_at
         )
         # Only after verification: HashKV crashes a member whose database is damaged.
-        try:
-            snapshot = snapshot._replace(hash=_hash(endpoint, snapshot))
-        except EtcdError as error:
-            if error.code not in _HASH_UNAVAILABLE:
-                warnings.append(
-                    f"The snapshot is verified but has no hash, because HashKV failed on {source.member.label} "
-                    f"({error.code}): {error}. Check that member's health and log."
-                )
-        warnings += filter(None, (source.warning, _v2_warning(pool, cluster, endpoint)))
+        snapshot, hash_warning = _with_hash(endpoint, source.member, snapshot)
+        warnings += filter(None, (hash_warning, source.warning, _v2_warning(pool, cluster, endpoint)))
         return SnapshotResult(cluster, snapshot, seconds, tuple(warnings), tuple(member.name for member in damaged))
     if damaged:
         raise Refused(no_intact_copy("; ".join(warnings)))
     raise failures[0]
 
 
+def _with_hash(endpoint: Endpoint, member: Member, snapshot: Snapshot) -> tuple[Snapshot, str]:
+    """Returns the snapshot with etcd's hash of its keys, if available, and a warning or an empty string."""
+    try:
+        return snapshot._replace(hash=_query_hash(endpoint, snapshot)), ""
+    except EtcdError as error:
+        if error.code in _HASH_UNAVAILABLE:
+            return snapshot, ""
+        return snapshot, (
+            f"The snapshot is verified but has no hash, because HashKV failed on {member.label} "
+            f"({error.code}): {error}. Check that member's health and log."
+        )
+
+
 def _v2_warning(pool: EndpointPool, cluster: Cluster, endpoint: Endpoint) -> str:
+    """Returns a warning if the cluster has v2 keys, which no snapshot includes, or else an empty string."""
     # The port may serve only gRPC.
     with contextlib.suppress(EtcdError):
         is_old = any(map(may_have_v2_keys, cluster.versions))
@@ -146,7 +156,7 @@ def _v2_warning(pool: EndpointPool, cluster: Cluster, endpoint: Endpoint) -> str
 
 
 def _sync_and_verify(target: _Target, checksum: str) -> Snapshot:
-    """Verifies the file while it is flushed to disk."""
+    """Verifies the received snapshot file while it is flushed to disk, and returns its description."""
     with ThreadPoolExecutor(1) as worker:
         syncing = worker.submit(os.fsync, target.descriptor)
         try:
@@ -157,10 +167,16 @@ def _sync_and_verify(target: _Target, checksum: str) -> Snapshot:
 
 
 def _receive(endpoint: Endpoint, target: _Target) -> str:
-    """Writes the stream to the file and returns its SHA-256. Raises EtcdError if it is incomplete or corrupt."""
+    """Writes a member's snapshot stream to the partial file, and returns the SHA-256 of that file.
+
+    Raises EtcdError if the stream is incomplete or corrupt.
+    """
     os.ftruncate(target.descriptor, 0)
     os.lseek(target.descriptor, 0, os.SEEK_SET)
-    checksum, size, received, trailer = hashlib.sha256(), 0, 0, b""
+    checksum = hashlib.sha256()
+    size = 0
+    received = 0
+    trailer = b""
     with _ChunkWriter(target.descriptor, checksum) as writer:
         for blob in endpoint.snapshot(target.idle_timeout):
             if not received:
@@ -177,13 +193,13 @@ def _receive(endpoint: Endpoint, target: _Target) -> str:
         raise _stream_error(endpoint, f"the stream ended after {received} of {size} bytes")
     if checksum.digest() != trailer:
         raise _stream_error(endpoint, "the received data does not match its checksum")
-    _write(target.descriptor, trailer)
+    _write_all(target.descriptor, trailer)
     checksum.update(trailer)
     return checksum.hexdigest()
 
 
 class _ChunkWriter:
-    """Writes and hashes one chunk while the next is received."""
+    """A buffered writer that writes and hashes one chunk in a thread while the next is received."""
 
     def __init__(self, descriptor: int, checksum: t.Any) -> None:
         self._descriptor = descriptor
@@ -197,20 +213,22 @@ class _ChunkWriter:
         return self
 
     def add(self, data: bytes) -> None:
-        """Raises OSError, possibly for an earlier chunk."""
+        """Queues data for writing. Raises OSError, possibly for an earlier chunk."""
         self._parts.append(data)
         self._size += len(data)
         if self._size >= _CHUNK_BYTES:
             self._submit()
 
     def _submit(self) -> None:
+        """Hands the buffered data to the thread, after the previous chunk is written."""
         self._wait()
         self._pending = self._worker.submit(self._write_chunk, b"".join(self._parts))
-        self._parts, self._size = [], 0
+        self._parts = []
+        self._size = 0
 
     def _write_chunk(self, chunk: bytes) -> None:
         self._checksum.update(chunk)
-        _write(self._descriptor, chunk)
+        _write_all(self._descriptor, chunk)
 
     def _wait(self) -> None:
         if self._pending is not None:
@@ -229,19 +247,24 @@ def _stream_error(endpoint: Endpoint, why: str) -> EtcdError:
     return failure(errors.SERVER_ERROR, rpcs.SNAPSHOT, endpoint.url, why)
 
 
-def _write(descriptor: int, content: bytes) -> None:
+def _write_all(descriptor: int, content: bytes) -> None:
     written = os.write(descriptor, content)
     while written < len(content):
         written += os.write(descriptor, content[written:])
 
 
-def _hash(endpoint: Endpoint, snapshot: Snapshot) -> int | None:
-    """etcd's hash of the keys; None if the database is large or was compacted meanwhile. Raises EtcdError."""
+def _query_hash(endpoint: Endpoint, snapshot: Snapshot) -> int | None:
+    """Returns etcd's hash of the keys at the snapshot's revision.
+
+    Returns None if the database is large or was compacted meanwhile. Raises EtcdError.
+    """
     if snapshot.size > _MAX_HASHED_BYTES or (snapshot.keys or 0) > _MAX_HASHED_KEYS:
         return None
-    found = endpoint.hash_kv(snapshot.revision or 0)
+    response = endpoint.hash_kv(snapshot.revision or 0)
     # etcd reports -1 before the first compaction.
-    return found.hash if max(found.compact_revision, 0) == snapshot.compacted_revision else None
+    if max(response.compact_revision, 0) != snapshot.compacted_revision:
+        return None
+    return response.hash
 
 
 def _require_writable(path: str) -> None:
@@ -256,8 +279,8 @@ def _require_writable(path: str) -> None:
 def require_disk_space(path: str, needed: int) -> None:
     """Requires `needed` free bytes in the path's directory. Raises Refused, OSError."""
     directory = os.path.dirname(path)
-    found = os.statvfs(directory)
-    refusal = check_disk_space(directory, needed, found.f_bavail * found.f_frsize)
+    disk = os.statvfs(directory)
+    refusal = check_disk_space(directory, needed, disk.f_bavail * disk.f_frsize)
     if refusal:
         raise Refused(refusal)
 
@@ -275,6 +298,7 @@ def partial_file(path: str) -> t.Iterator[int]:
 
 
 def _open_locked(path: str) -> int:
+    """Opens or creates a private file, locks it and returns its descriptor. Raises Refused if another task has it."""
     descriptor = os.open(path, os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW | os.O_CLOEXEC, 0o600)
     try:
         fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)

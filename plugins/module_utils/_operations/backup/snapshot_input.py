@@ -54,7 +54,7 @@ def open_snapshot(
 
 @contextlib.contextmanager
 def shown_as(copy: str, name: str) -> t.Iterator[None]:
-    """A refusal names the user's file instead of a temporary copy."""
+    """Replaces the path of a temporary `copy` with the `name` of the user's file in a refusal that the block raises."""
     try:
         yield
     except Refused as error:
@@ -74,13 +74,17 @@ def append_checksum(path: str) -> str:
 
 
 def is_plain(path: str) -> bool:
-    """Whether the file can be used as it is: a database that is followed by a checksum. Raises OSError."""
+    """Returns whether the file can be used as it is: a database that is followed by a checksum. Raises OSError."""
     with open(path, "rb") as file:
         kind = archives.format_of(file.read(archives.HEAD_BYTES))
     return kind == "database" and os.path.getsize(path) % _BLOCK_BYTES != 0
 
 
 def _needs_conversion(path: str, skip_hash_check: bool) -> bool:
+    """Returns whether the file must be unpacked or given a checksum to be a snapshot.
+
+    Raises Refused if it is unusable.
+    """
     if not os.path.exists(path):
         return False
     if not os.path.isfile(path):
@@ -89,11 +93,16 @@ def _needs_conversion(path: str, skip_hash_check: bool) -> bool:
         raise Refused(encryption.needs_identity(path))
     with open(path, "rb") as file:
         kind = archives.format_of(file.read(archives.HEAD_BYTES))
-    return _lacks_checksum(path, path, skip_hash_check) if kind == "database" else kind is not None
+    if kind == "database":
+        return _lacks_checksum(path, path, skip_hash_check)
+    return kind is not None
 
 
 def _lacks_checksum(database: str, source: str, skip_hash_check: bool) -> bool:
-    """Raises Refused if it lacks one and may not be used."""
+    """Returns whether a database lacks the trailing checksum of a snapshot.
+
+    Refuses such a database without `skip_hash_check`, or if etcd has it open. The refusal names the file `source`.
+    """
     if os.path.getsize(database) % _BLOCK_BYTES:
         return False
     if not skip_hash_check:
@@ -104,18 +113,22 @@ def _lacks_checksum(database: str, source: str, skip_hash_check: bool) -> bool:
 
 
 def _temporary_parent() -> str:
-    """The unpacked size is unknown, so the directory with the most free space is used."""
+    """Returns the temporary directory with the most free space, because an archive's unpacked size is unknown."""
     candidates = [path for path in (tempfile.gettempdir(), "/var/tmp") if os.access(path, os.W_OK)]  # noqa: S108
     return max(candidates, key=lambda path: shutil.disk_usage(path).free)
 
 
 def _unpack(path: str, target: str, limit: int) -> None:
+    """Extracts the database in an archive to `target`.
+
+    Raises Refused unless the archive is intact and has exactly one database, of at most `limit` bytes.
+    """
     names: list[str] = []
     try:
         with open(path, "rb") as file:
             for entry in archives.databases(file, limit):
                 if not names:
-                    _write(entry.chunks, target)
+                    _write_chunks(entry.chunks, target)
                 names.append(entry.name)
     except archives.TooLarge as error:
         raise Refused(restore_checks.too_large(path, limit)) from error
@@ -124,11 +137,12 @@ def _unpack(path: str, target: str, limit: int) -> None:
     except archives.DAMAGE as error:
         raise Refused(snapshot_refusals.damaged(path, f"it cannot be unpacked: {error}")) from error
     if len(names) != 1:
-        found = f"{len(names)} databases ({', '.join(names)})" if names else "no etcd database"
-        raise Refused(restore_checks.unusable_archive(path, f"contains {found}"))
+        contents = f"{len(names)} databases ({', '.join(names)})" if names else "no etcd database"
+        raise Refused(restore_checks.unusable_archive(path, f"contains {contents}"))
 
 
-def _write(chunks: t.Iterable[bytes], target: str) -> None:
+def _write_chunks(chunks: t.Iterable[bytes], target: str) -> None:
+    """Writes the chunks to a new private file. Raises NoSpace before they would fill the disk."""
     with open(target, "xb") as file:
         os.fchmod(file.fileno(), 0o600)
         for chunk in chunks:

@@ -25,7 +25,7 @@ from ..host.stored_format import Fields, StoredFormat, field, warning_text
 SUFFIX = ".json"
 # The suffix of a snapshot that is still being written.
 PARTIAL_SUFFIX = ".partial"
-_TIME = "%Y-%m-%dT%H:%M:%SZ"
+_TIME_FORMAT = "%Y-%m-%dT%H:%M:%SZ"
 _FORMAT = StoredFormat(
     "backup record",
     version=1,
@@ -58,7 +58,7 @@ class Record(t.NamedTuple):
     replay: ReplayOrigin | None = None
 
     def apply_to(self, snapshot: Snapshot) -> Snapshot:
-        """Adds this metadata to the snapshot if the checksums match."""
+        """Returns the snapshot with this record's metadata, or unchanged if their checksums differ."""
         if self.sha256 != snapshot.sha256:
             return snapshot
         return snapshot._replace(
@@ -72,50 +72,49 @@ class Record(t.NamedTuple):
 
 def snapshot_data(snapshot: Snapshot) -> dict[str, t.Any]:
     """Serializes a snapshot for the module result and the record."""
-    members = snapshot.members
-    return {
-        **snapshot._asdict(),
-        "members": None
-        if members is None
-        else [
+    members = None
+    if snapshot.members is not None:
+        members = [
             {
                 "id": hex_id(member.member_id),
                 "name": member.name,
                 "peer_urls": list(member.peer_urls),
                 "is_learner": member.is_learner,
             }
-            for member in members
-        ],
-    }
+            for member in snapshot.members
+        ]
+    return {**snapshot._asdict(), "members": members}
 
 
 def time_text(seconds: float) -> str:
     """Formats a Unix time as ISO 8601 in UTC."""
-    return time.strftime(_TIME, time.gmtime(seconds))
+    return time.strftime(_TIME_FORMAT, time.gmtime(seconds))
 
 
 def parse_time(text: str) -> int:
-    return calendar.timegm(time.strptime(text, _TIME))
+    """Converts an ISO 8601 time in UTC to a Unix time. Raises ValueError."""
+    return calendar.timegm(time.strptime(text, _TIME_FORMAT))
 
 
 def read_record(path: str) -> Record | None:
-    """The record of a snapshot, or None if it is missing or unusable. `record_warnings` reports the latter."""
+    """Returns a snapshot's record, or None if it is missing or unusable. `record_warnings` reports the latter."""
     try:
-        return _FORMAT.read(path + SUFFIX, _parse)
+        return _FORMAT.read(path + SUFFIX, _parse_record)
     except Refused:
         return None
 
 
 def record_warnings(*snapshots: Snapshot | str) -> list[str]:
-    """One warning for each snapshot whose record is unreadable, has a newer format or describes another file.
+    """Returns a warning for each snapshot whose record is unreadable, has a newer format or describes another file.
 
     For a path, only the size is compared with the record. For a verified snapshot, the checksum is compared too.
     """
-    checksums = {one.path: one.sha256 for one in snapshots if not isinstance(one, str)}
+    checksums = {snapshot.path: snapshot.sha256 for snapshot in snapshots if not isinstance(snapshot, str)}
+    unverified_paths = [path for path in snapshots if isinstance(path, str)]
     warnings = []
-    for path in sorted({*checksums, *(one for one in snapshots if isinstance(one, str))}):
+    for path in sorted({*checksums, *unverified_paths}):
         try:
-            record = _FORMAT.read(path + SUFFIX, _parse)
+            record = _FORMAT.read(path + SUFFIX, _parse_record)
             if record and (record.size, record.sha256) != (os.path.getsize(path), checksums.get(path, record.sha256)):
                 warnings.append(mismatch_warning(path))
         except Refused as refused:
@@ -132,7 +131,10 @@ def mismatch_warning(path: str) -> str:
 
 
 def differs_from_record(path: str) -> bool:
-    """Whether the file's checksum differs from its record. Reads the whole file. Raises OSError."""
+    """Returns whether a snapshot's checksum differs from its record; False if either is missing.
+
+    Reads the whole file. Raises OSError.
+    """
     record = read_record(path)
     try:
         checksum = file_digest(path)
@@ -141,7 +143,7 @@ def differs_from_record(path: str) -> bool:
     return record is not None and record.sha256 != checksum
 
 
-def _parse(fields: Fields) -> Record:
+def _parse_record(fields: Fields) -> Record:
     record = Record(
         sha256=field(fields, "sha256", str),
         size=field(fields, "size", int),
@@ -151,30 +153,37 @@ def _parse(fields: Fields) -> Record:
         member=field(fields, "member", str, nullable=True),
         taken_at=field(fields, "taken_at", str, nullable=True),
         members=parse_members(field(fields, "members", list, nullable=True)),
-        recipients=tuple(map(str, _optional(fields, "recipients", list) or ())),
-        raft_index=_optional(fields, "raft_index", int),
-        key_count=_optional(fields, "key_count", int),
-        replay=parse_replay(_optional(fields, "replay", dict)),
+        recipients=tuple(map(str, _optional_field(fields, "recipients", list) or ())),
+        raft_index=_optional_field(fields, "raft_index", int),
+        key_count=_optional_field(fields, "key_count", int),
+        replay=parse_replay(_optional_field(fields, "replay", dict)),
     )
     if record.taken_at is not None:
         parse_time(record.taken_at)  # Raises ValueError if retention could not use it.
     return record
 
 
-def _optional(fields: Fields, name: str, kind: type) -> t.Any:
-    return field(fields, name, kind, nullable=True) if name in fields else None
+def _optional_field(fields: Fields, name: str, kind: type) -> t.Any:
+    """Returns a field after checking its type, or None if it is absent or null."""
+    if name not in fields:
+        return None
+    return field(fields, name, kind, nullable=True)
 
 
-def parse_replay(found: Fields | None) -> ReplayOrigin | None:
-    return None if found is None else {"sha256": field(found, "sha256", str), "until": field(found, "until", str)}
+def parse_replay(fields: Fields | None) -> ReplayOrigin | None:
+    """Parses the origin of a point-in-time replay, if there is one: its backup's checksum and its target."""
+    if fields is None:
+        return None
+    return {"sha256": field(fields, "sha256", str), "until": field(fields, "until", str)}
 
 
-def parse_members(found: t.Sequence[t.Mapping[str, t.Any]] | None) -> tuple[Member, ...] | None:
+def parse_members(members: t.Sequence[t.Mapping[str, t.Any]] | None) -> tuple[Member, ...] | None:
     """Parses the members that `snapshot_data` serialized."""
-    if found is None:
+    if members is None:
         return None
     return tuple(
-        Member(int(one["id"], 16), one["name"], tuple(one["peer_urls"]), is_learner=one["is_learner"]) for one in found
+        Member(int(member["id"], 16), member["name"], tuple(member["peer_urls"]), is_learner=member["is_learner"])
+        for member in members
     )
 
 
@@ -184,26 +193,29 @@ def require_replaceable(path: str) -> None:
 
 
 def write_record(snapshot: Snapshot, **details: t.Any) -> None:
-    """`details` are the optional fields. Raises Refused, OSError."""
+    """Writes the record next to a snapshot, with `details` as its optional fields. Raises Refused and OSError."""
     _FORMAT.write(snapshot.path + SUFFIX, {**snapshot_data(snapshot), **details}, 0o600)
 
 
 def copy_record(encrypted: str, plain: str) -> None:
     """Gives a decrypted copy the record of its backup, if that is usable. Raises OSError."""
     with contextlib.suppress(Refused):
-        fields = _FORMAT.read(encrypted + SUFFIX, lambda found: {**found, **field(found, "plain", dict)})
+        fields = _FORMAT.read(encrypted + SUFFIX, lambda stored: {**stored, **field(stored, "plain", dict)})
         if fields:
             _FORMAT.write(plain + SUFFIX, fields, 0o600)
 
 
 def list_abandoned(path: str) -> list[str]:
-    """The unlocked partial snapshots that killed tasks left in the path's directory. Raises OSError."""
+    """Returns the unlocked partial snapshots that killed tasks left in the path's directory. Raises OSError."""
     directory = os.path.dirname(path)
-    names = (name for name in sorted(os.listdir(directory)) if name.endswith(PARTIAL_SUFFIX))
-    return [found for found in (os.path.join(directory, name) for name in names) if _is_abandoned(found)]
+    partial_files = [
+        os.path.join(directory, name) for name in sorted(os.listdir(directory)) if name.endswith(PARTIAL_SUFFIX)
+    ]
+    return [file for file in partial_files if _is_abandoned(file)]
 
 
 def _is_abandoned(path: str) -> bool:
+    """Returns whether a partial file begins like a database, and no task has locked it."""
     with contextlib.suppress(OSError, InvalidDatabase), open(path, "rb") as file:
         fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
         return newest_meta(lambda position, size: os.pread(file.fileno(), size, position)) is not None
@@ -211,5 +223,6 @@ def _is_abandoned(path: str) -> bool:
 
 
 def remove_snapshot(path: str) -> None:
-    """Removes the snapshot before its record, because one without a record is never pruned. Raises OSError."""
+    """Deletes a snapshot and its record. Raises OSError."""
+    # The record goes last, because a snapshot without one is never pruned.
     remove(path, path + SUFFIX)

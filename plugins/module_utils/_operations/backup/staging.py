@@ -13,19 +13,19 @@ from fnmatch import fnmatch
 from .backups import STAGING_NAME, remove_leftovers
 from .snapshot import require_disk_space
 
-# Their parent directory may be shared with other programs, as /tmp is.
+# The pattern of Ansible's temporary directories. Their parent may be shared with other programs, as /tmp is.
 _ANSIBLE_TMP_DIRS = "ansible-tmp-*"
 # For the next two WAL segments of a member on the same disk.
 _RESERVE_BYTES = 128_000_000
 
 
 def remove_abandoned(staging: str) -> None:
-    """Removes what killed tasks have left beside the directory of this file."""
+    """Deletes the temporary directories with snapshots that killed tasks have left beside that of `staging`."""
     remove_leftovers(os.path.join(os.path.dirname(os.path.dirname(staging)), _ANSIBLE_TMP_DIRS))
 
 
 def make_room(staging: str, size: int) -> None:
-    """Requires the disk space for a file of this size. Raises Refused and OSError."""
+    """Deletes the leftovers of killed tasks, and requires disk space for `size` bytes. Raises Refused and OSError."""
     remove_abandoned(staging)
     require_room(staging, size)
 
@@ -36,9 +36,10 @@ def require_room(path: str, size: int) -> None:
 
 
 def copy_privately(source: str, target: str, may_link: bool = False) -> None:
-    """Creates `target`. A link shares the owner and the mode, so only a temporary source may get one.
+    """Copies a file so that only its owner can read the copy. Raises Refused and OSError.
 
-    Raises Refused and OSError.
+    `may_link` allows a hard link instead. A link shares the owner and the mode, so allow it only for a temporary
+    source.
     """
     if may_link:
         with contextlib.suppress(OSError):
@@ -60,7 +61,10 @@ def discard(staging: str) -> None:
 
 
 def give_to_owner(path: str, directory: str) -> None:
-    """Ansible fetches a file as the owner of its directory, and not as root. Raises OSError."""
+    """Gives a file to the owner of `directory`, because Ansible fetches it as that user, not as root.
+
+    Raises OSError.
+    """
     if os.geteuid() == 0:
         owner = os.stat(directory)
         os.chown(path, owner.st_uid, owner.st_gid)

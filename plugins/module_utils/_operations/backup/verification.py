@@ -31,7 +31,7 @@ _CHUNK_BYTES = 8 * 1024 * 1024
 
 
 class DamagedDatabase(Refused):
-    """The checksum is correct, but the database is damaged. `problem` says where."""
+    """The refusal of a snapshot whose checksum is correct, but whose database is damaged. `problem` says where."""
 
     def __init__(self, path: str, problem: str) -> None:
         why = f"its checksum is correct, so the source member has a damaged database: {problem}"
@@ -44,10 +44,10 @@ def read_snapshot(path: str) -> Snapshot:
     try:
         with open(path, "rb") as file, ThreadPoolExecutor(1) as worker:
             size = os.fstat(file.fileno()).st_size
-            _require_checksum(path, size, _meta(path, file.fileno(), size))
+            _require_checksum(path, size, _read_meta(path, file.fileno(), size))
             hashing = worker.submit(_verify_checksum, path, file, size)
             try:
-                snapshot = _inspect(path, file.fileno())
+                snapshot = _verify_and_describe(path, file.fileno())
             finally:
                 # A wrong checksum takes precedence: then the file was damaged later, and the member is not at fault.
                 checksum = hashing.result()
@@ -60,10 +60,11 @@ def read_snapshot(path: str) -> Snapshot:
 
 def verify_contents(path: str, descriptor: int, checksum: str) -> Snapshot:
     """Verifies every page and record of a snapshot whose checksum is known to be correct. Raises Refused."""
-    return _with_record(_inspect(path, descriptor)._replace(sha256=checksum))
+    return _with_record(_verify_and_describe(path, descriptor)._replace(sha256=checksum))
 
 
-def _inspect(path: str, descriptor: int) -> Snapshot:
+def _verify_and_describe(path: str, descriptor: int) -> Snapshot:
+    """Verifies the database in an open snapshot file, and describes it without a SHA-256. Raises DamagedDatabase."""
     try:
         keys = verify_database(_reader(descriptor)).keys
         content = read_content(_reader(descriptor))
@@ -86,20 +87,25 @@ def _inspect(path: str, descriptor: int) -> Snapshot:
 
 
 def _with_record(snapshot: Snapshot) -> Snapshot:
+    """Returns the snapshot with the metadata from the record next to it, if that record matches."""
     record = read_record(snapshot.path)
-    return record.apply_to(snapshot) if record else snapshot
+    if not record:
+        return snapshot
+    return record.apply_to(snapshot)
 
 
 def path_error(path: str, error: OSError) -> Refused:
+    """Converts an OSError to a refusal that names the error's file, or else `path`."""
     return Refused(snapshot_refusals.unusable_path(error.filename or path, error.strerror or str(error)))
 
 
 def damaged_at_source(path: str, problem: str) -> Refused:
-    """The error for a snapshot whose database was already damaged on the member."""
+    """Returns the error for a snapshot whose database was already damaged on the member."""
     return DamagedDatabase(path, problem)
 
 
-def _meta(path: str, descriptor: int, size: int) -> Meta:
+def _read_meta(path: str, descriptor: int, size: int) -> Meta:
+    """Returns the newest bbolt meta page of a file. Raises Refused if the file is not a database."""
     if not size:
         raise Refused(snapshot_refusals.not_a_snapshot(path, "it is empty"))
     try:
@@ -109,10 +115,12 @@ def _meta(path: str, descriptor: int, size: int) -> Meta:
 
 
 def _reader(descriptor: int) -> t.Callable[[int, int], bytes]:
+    """Returns a function that reads `size` bytes at a `position` of the open file."""
     return lambda position, size: os.pread(descriptor, size, position)
 
 
 def _require_checksum(path: str, size: int, meta: Meta) -> None:
+    """Raises Refused unless the file's size is that of all its pages followed by a checksum."""
     needed = meta.pages * meta.page_size
     if size < needed:
         why = f"it is truncated: it has {size} bytes, but its pages require {needed}"
@@ -126,23 +134,24 @@ def _require_checksum(path: str, size: int, meta: Meta) -> None:
 def _verify_checksum(path: str, file: io.BufferedReader, size: int) -> str:
     """Verifies the trailing checksum, and returns the SHA-256 of the whole file."""
     checksum = hashlib.sha256()
-    left = size - CHECKSUM_BYTES
-    buffer = memoryview(bytearray(min(left, _CHUNK_BYTES)))
-    while left:
-        chunk = buffer[: file.readinto(buffer[:left])]
+    remaining = size - CHECKSUM_BYTES
+    buffer = memoryview(bytearray(min(remaining, _CHUNK_BYTES)))
+    while remaining:
+        chunk = buffer[: file.readinto(buffer[:remaining])]
         if not chunk:
             raise Refused(snapshot_refusals.damaged(path, "it was truncated while being read"))
         checksum.update(chunk)
-        left -= len(chunk)
-    expected, found = file.read(CHECKSUM_BYTES), checksum.digest()
-    if expected != found:
-        why = f"its SHA-256 should be {expected.hex()}, but is {found.hex()}"
+        remaining -= len(chunk)
+    expected = file.read(CHECKSUM_BYTES)
+    actual = checksum.digest()
+    if expected != actual:
+        why = f"its SHA-256 should be {expected.hex()}, but is {actual.hex()}"
         raise Refused(snapshot_refusals.damaged(path, why))
     checksum.update(expected)
     return checksum.hexdigest()
 
 
 def require_unchanged(path: str, sha256: str, name: str) -> None:
-    """Requires the content that the run has verified as the file `name`. Raises Refused and OSError."""
+    """Refuses a file whose SHA-256 has changed since it was verified, calling it `name`. Raises Refused and OSError."""
     if file_digest(path) != sha256:
         raise Refused(snapshot_refusals.damaged(name, "it has changed since this run verified it"))
