@@ -23,7 +23,7 @@ _MIN_BATCH_BYTES = 32 * 2**20
 
 
 class Batch(t.NamedTuple):
-    """The index and the term of the last entry, and the position of the record after it."""
+    """The end of a batch in its WAL: the index and term of its last entry, and the position of the next record."""
 
     last_index: int
     term: int
@@ -31,12 +31,16 @@ class Batch(t.NamedTuple):
 
 
 def batch_bytes(database_size: int) -> int:
+    """Returns how many bytes of archived writes etcd gets to apply in one start."""
     # Each start of etcd also reads the whole database, so a larger one gets larger batches.
     return max(_MIN_BATCH_BYTES, database_size // 4)
 
 
 def write_batch(copy: str, cluster: NewCluster, writes: t.Iterator[Fields]) -> Batch:
-    """Gives a data directory a WAL with the next writes, renumbered without gaps. Raises Refused and OSError."""
+    """Creates a WAL in the data directory `copy` with the next batch of `writes`, renumbered without gaps.
+
+    The remaining writes stay in the iterator. Raises Refused and OSError.
+    """
     limit = batch_bytes(os.path.getsize(database_path(copy)))
     # The writes need space once in the WAL, and twice in database pages that may be half empty.
     require_room(copy, 3 * limit + WAL_SEGMENT_BYTES)
@@ -59,12 +63,16 @@ def write_batch(copy: str, cluster: NewCluster, writes: t.Iterator[Fields]) -> B
 
 
 def require_unexpired_leases(copy: str, batch: Batch) -> None:
-    """Raises EtcdError if etcd has revoked a lease before it was stopped. Later writes with that lease would fail."""
-    added: list[Fields] = []
-    reader = CommittedReader(batch.last_index, added.append)
+    """Raises EtcdError if the temporary etcd has revoked a lease after it applied the batch.
+
+    Later writes with that lease would fail.
+    """
+    later_entries: list[Fields] = []
+    reader = CommittedReader(batch.last_index, later_entries.append)
     read_from(wal_directory(copy), batch.end, reader)
-    reader.release(reader.end(is_whole=True)[1])
-    if any("lease_revoke" in (data_request(entry) or {}) for entry in added):
+    _term, last_index = reader.end(is_whole=True)
+    reader.release(last_index)
+    if any("lease_revoke" in (data_request(entry) or {}) for entry in later_entries):
         raise EtcdError(
             SERVER_ERROR,
             "a lease has expired during the replay, because the temporary etcd was not stopped in time",

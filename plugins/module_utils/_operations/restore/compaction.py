@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Has a temporary etcd compact and defragment a database to which a WAL was applied.
+"""Uses a temporary etcd to compact and defragment a database to which a WAL was applied.
 
 etcd applies a log faster than it performs the compactions in it, so the database grows by every replayed write. It can
 reach many times the size that it ever had on a member, and the quota counts free pages too.
@@ -28,20 +28,21 @@ from .isolated_member import RequestFailed, await_read, isolated_environment, lo
 from .writer import WAL_SEGMENT_BYTES
 
 _NAME = "compaction"
-_HIDDEN = b"hidden-"
+_HIDDEN_PREFIX = b"hidden-"
 _SCHEDULED = b"scheduledCompactRev"
 _FINISHED = b"finishedCompactRev"
 
 
 def compact_database(path: str, revision: int, program: str, seconds: float) -> list[str]:
-    """Drops the history before `revision` and the free pages, and changes nothing else. Raises OSError.
+    """Drops a database's history before `revision` and its free pages, using the etcd binary `program`.
 
-    The database stays valid if etcd fails, and may be the only way out of an outage, so that gives only a warning.
+    Changes nothing else. If etcd fails, returns a warning instead of raising: the database stays valid, and may be the
+    only way out of an outage. Raises OSError.
     """
     try:
         # A defragmentation writes a second file, and a member may use the same disk.
         require_disk_space(path, os.path.getsize(path) + 2 * WAL_SEGMENT_BYTES)
-        with _only_keys(path), _as_member(path) as data_dir:
+        with _other_buckets_hidden(path), _in_temporary_data_dir(path) as data_dir:
             _run_etcd(program, data_dir, revision, time.monotonic() + seconds)
     except Refused as refused:
         cause = refused.refusal.message
@@ -53,13 +54,17 @@ def compact_database(path: str, revision: int, program: str, seconds: float) -> 
 
 
 @contextlib.contextmanager
-def _only_keys(path: str) -> t.Iterator[None]:
-    """Hides the other buckets, so that no lease expires, and no alarm or authentication rejects a request."""
+def _other_buckets_hidden(path: str) -> t.Iterator[None]:
+    """Hides all buckets of a database except `key` and `meta` during the block.
+
+    Then no lease expires, and no alarm or authentication rejects a request. On exit, `meta` gets its original content
+    back, apart from the progress of the compaction.
+    """
     with editing(path) as database:
         meta = database.values(b"meta")
         hidden = [name for name in database.names() if name not in (b"key", b"meta")]
         for name in hidden:
-            database.rename(name, _HIDDEN + name)
+            database.rename(name, _HIDDEN_PREFIX + name)
         # etcd would resume a compaction in the background, and reject a request for the same revision.
         database.replace(b"meta", {key: value for key, value in meta.items() if key != _SCHEDULED})
     try:
@@ -67,14 +72,14 @@ def _only_keys(path: str) -> t.Iterator[None]:
     finally:
         with editing(path) as database:
             for name in hidden:
-                database.rename(_HIDDEN + name, name)
+                database.rename(_HIDDEN_PREFIX + name, name)
             progress = {key: value for key, value in database.values(b"meta").items() if key in (_SCHEDULED, _FINISHED)}
             database.replace(b"meta", {**meta, **progress})
 
 
 @contextlib.contextmanager
-def _as_member(path: str) -> t.Iterator[str]:
-    """Moves the database into the data directory of a new cluster, and back."""
+def _in_temporary_data_dir(path: str) -> t.Iterator[str]:
+    """Moves a database into a new cluster's data directory, yields that directory, and moves the database back."""
     work = f"{path}.{_NAME}"
     data_dir = os.path.join(work, "data")
     cluster = new_cluster({_NAME: [UNREACHABLE_URL]}, _NAME)
@@ -91,7 +96,7 @@ def _as_member(path: str) -> t.Iterator[str]:
 
 
 def _run_etcd(program: str, data_dir: str, revision: int, deadline: float) -> None:
-    """Raises NotStarted and NotReady. A defragmentation commits the database, so etcd needs no clean stop."""
+    """Starts etcd on the data directory, compacts up to `revision` and defragments. Raises NotStarted and NotReady."""
     work = os.path.dirname(data_dir)
     content = read_database(data_dir)
     is_compacted = content is not None and (content.compacted_revision or 0) >= revision
@@ -100,6 +105,7 @@ def _run_etcd(program: str, data_dir: str, revision: int, deadline: float) -> No
             await_read(etcd, work, revision, deadline)
             if not is_compacted:
                 request(work, rpcs.COMPACT, {"revision": revision, "physical": True}, deadline)
+            # A defragmentation commits the database, so etcd needs no clean stop.
             request(work, rpcs.DEFRAGMENT, {}, deadline)
         except (NotReady, RequestFailed) as error:
             raise NotReady(f"{error}; its log: {logged_cause(etcd)}") from error

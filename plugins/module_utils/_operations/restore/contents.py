@@ -16,7 +16,11 @@ from .root_password import stored_hash
 
 
 class Contents(t.TypedDict):
-    """`root_hash` is in hexadecimal, and None without authentication. It must not become a task's result."""
+    """The facts about a snapshot that the plan of a restore needs.
+
+    `root_hash` is the hash of the root password in hexadecimal, or None without authentication. It must not become a
+    task's result.
+    """
 
     modified: str
     raft_index: int
@@ -26,7 +30,7 @@ class Contents(t.TypedDict):
 
 
 def read_contents(file: str, unpacked: str) -> Contents:
-    """Raises OSError."""
+    """Describes the snapshot `unpacked`, with the modification time of the original `file`. Raises OSError."""
     with open_database(unpacked) as (read_at, _size, _in_use):
         database = read_content(read_at)
     root_hash = stored_hash(unpacked)

@@ -27,7 +27,7 @@ from ..data.database_file import database_path
 from ..data.raft_files import Unreadable, read_entries
 from .writer import WAL_SEGMENT_BYTES
 
-# Once in the WAL, and once in database pages that may be half empty.
+# An entry needs space once in the WAL, and once in database pages that may be half empty.
 _BYTES_PER_ENTRY_BYTE = 3
 _CHUNK_BYTES = 1 << 20
 # Linux's FICLONE creates a copy-on-write clone if the file system supports it.
@@ -35,13 +35,19 @@ _CLONE = 0x40049409
 
 
 def max_copy_size(replay: Replay) -> int:
-    """The size of the copy in bytes after the replay. etcd preallocates the next WAL segment."""
-    log = WAL_SEGMENT_BYTES + _BYTES_PER_ENTRY_BYTE * replay.size if replay.size or replay.is_complete else 0
-    return (os.path.getsize(replay.database) if replay.database else 0) + log
+    """Returns the most bytes that a copy of the data directory needs after the replay."""
+    size = os.path.getsize(replay.database) if replay.database else 0
+    if replay.size or replay.is_complete:
+        # etcd preallocates the next WAL segment.
+        size += WAL_SEGMENT_BYTES + _BYTES_PER_ENTRY_BYTE * replay.size
+    return size
 
 
 def copy_database(path: str | None, copy: str) -> None:
-    """Creates the data directory `copy` with this database, or an empty one. Raises OSError and InvalidDatabase."""
+    """Creates the data directory `copy` with the database at `path`, or with an empty database if `path` is None.
+
+    Raises OSError and InvalidDatabase.
+    """
     os.makedirs(os.path.dirname(database_path(copy)), 0o700)
     with open(database_path(copy), "x+b") as target:
         os.fchmod(target.fileno(), 0o600)
@@ -60,17 +66,25 @@ def copy_database(path: str | None, copy: str) -> None:
 
 
 class CopiedLog(t.NamedTuple):
-    """`has_requests` means that an entry concerns the data. `term_at` takes the index of an entry."""
+    """A summary of the entries that were copied to a new WAL.
+
+    `has_requests` means that an entry concerns keys, leases, alarms or authentication. `term_at` returns the term of
+    the entry at an index.
+    """
 
     has_requests: bool
     term_at: t.Callable[[int], int]
 
 
 def copy_entries(data_dir: str, wal_dir: str, copy: str, replay: Replay, cluster: NewCluster) -> CopiedLog:
-    """Raises OSError, and Unreadable if the WAL lacks one."""
+    """Copies the entries to replay from a member's WAL to a new WAL in the data directory `copy`.
+
+    Raises OSError, and Unreadable if the member's WAL lacks one of these entries.
+    """
     os.mkdir(wal_directory(copy), 0o700)
     with open(os.path.join(wal_directory(copy), WAL_NAME), "xb") as file:
-        writer, problem = ReplayWriter(file.write, cluster), ""
+        writer = ReplayWriter(file.write, cluster)
+        problem = ""
 
         def add(entry: Fields) -> None:
             if entry["Index"] <= replay.last_index:
@@ -83,22 +97,25 @@ def copy_entries(data_dir: str, wal_dir: str, copy: str, replay: Replay, cluster
             if replay.is_complete:
                 raise
             problem = str(error)
-        last = reader.end(is_whole=not problem)[1]
-        if last < replay.last_index:
-            raise Unreadable(problem or f"the WAL has no entry after {last}")
+        _term, last_index = reader.end(is_whole=not problem)
+        if last_index < replay.last_index:
+            raise Unreadable(problem or f"the WAL has no entry after {last_index}")
         writer.commit(replay.last_index)
     return CopiedLog(writer.has_requests, reader.term_at)
 
 
 def discard_log(copy: str) -> None:
-    """Leaves only the database, so that the copy can get another WAL. Raises OSError."""
+    """Deletes the WAL and the raft snapshots of a data directory, so that it can get another WAL. Raises OSError."""
     shutil.rmtree(wal_directory(copy))
     for path in glob.glob(os.path.join(glob.escape(os.path.dirname(database_path(copy))), "*.snap")):
         os.unlink(path)
 
 
 def assign_cluster(copy: str, cluster: NewCluster) -> None:
-    """Unlike a restore, this keeps the alarms, which decide whether etcd rejects a write. Raises OSError."""
+    """Gives the data directory `copy` the members, the raft state and the first raft snapshot of a new cluster.
+
+    Unlike a restore, this keeps the alarms, which decide whether etcd rejects a write. Raises OSError.
+    """
     with editing(database_path(copy)) as database:
         database.replace(b"members", members_bucket(cluster))
         database.replace(b"members_removed", {})
@@ -110,7 +127,10 @@ def assign_cluster(copy: str, cluster: NewCluster) -> None:
 
 @contextlib.contextmanager
 def editing(path: str) -> t.Iterator[Transaction]:
-    """Commits the transaction on exit, and drops the space after the last page. Raises OSError."""
+    """Yields a transaction on a database file, and commits it on exit.
+
+    Also drops the space after the last page. Raises OSError.
+    """
     with open(path, "r+b") as file:
 
         def read_at(position: int, size: int) -> bytes:

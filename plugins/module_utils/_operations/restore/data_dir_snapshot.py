@@ -41,7 +41,7 @@ from .isolated_member import apply_log
 from .rehearsal import rehearse
 
 # Inside the data directory, the only location that is certain to be on the same file system.
-_WORK = "snapshot.work"
+_WORK_DIRECTORY = "snapshot.work"
 _CHUNK_BYTES = 1 << 20
 _COPY_ATTEMPTS = 3
 
@@ -56,41 +56,51 @@ class StoppedMember(t.NamedTuple):
 
 
 class _Source(t.NamedTuple):
+    """The content of a member's data directory, and the part of it that etcd can replay."""
+
     found: DataDirectory
     replay: Replay
 
     @property
-    def local(self) -> Member | None:
-        return next((one for one in self.found.newest_members if one.member_id == self.found.member_id), None)
+    def local_member(self) -> Member | None:
+        """The member that owns the data directory, or None if the directory's member list lacks it."""
+        for member in self.found.newest_members:
+            if member.member_id == self.found.member_id:
+                return member
+        return None
 
     @property
     def cluster(self) -> NewCluster:
-        """That of the temporary etcd."""
-        local = self.local or Member(1, "replay", (UNREACHABLE_URL,), ())
+        """The single-member cluster of the temporary etcd that replays the WAL."""
+        local = self.local_member or Member(1, "replay", (UNREACHABLE_URL,), ())
         member = InitialMember(local.member_id, local.name, local.peer_urls)
         return NewCluster(self.found.cluster_id or 1, (member,), self.replay.start_index)
 
     @property
     def warnings(self) -> list[str]:
-        return [] if self.replay.is_complete else [database_loss(replace(self.found, replay=self.replay))]
+        """A warning about lost writes, unless the whole WAL can be replayed."""
+        if self.replay.is_complete:
+            return []
+        return [database_loss(replace(self.found, replay=self.replay))]
 
 
 def save_stopped_member(
     member: StoppedMember, path: str, seconds: float, check: bool = False, rehearse_with: str | None = None
 ) -> tuple[Snapshot | None, list[str]]:
-    """Writes the snapshot to `path`, replacing any existing file. With `check`, changes nothing.
+    """Writes a snapshot of a stopped member's data to `path`, replacing any existing file.
 
-    With the etcd binary `rehearse_with`, the snapshot must pass a rehearsal, and the member may still be running.
-    Also returns warnings about lost writes. Raises Refused and EtcdError.
+    Returns the snapshot and warnings about lost writes. With `check`, changes nothing, and the snapshot is None.
+    `seconds` limits each run of etcd on the copy. With the etcd binary `rehearse_with`, the snapshot must pass a trial
+    restore, and the member may still be running. Raises Refused and EtcdError.
     """
     require_replaceable(path)
-    work = os.path.join(member.data_dir, _WORK)
+    work = os.path.join(member.data_dir, _WORK_DIRECTORY)
     copy = os.path.join(work, "data")
     try:
         if check:
-            return None, _inspect(member, path, bool(rehearse_with)).warnings
-        source, warnings = _replayed_copy(member, path, copy, bool(rehearse_with), seconds)
-        snapshot = _as_snapshot(database_path(copy), source)
+            return None, _require_source(member, path, may_be_running=bool(rehearse_with)).warnings
+        source, warnings = _copy_and_replay(member, path, copy, may_be_running=bool(rehearse_with), seconds=seconds)
+        snapshot = _convert_to_snapshot(database_path(copy), source)
         if (snapshot.revision or 0) < (source.found.revision or 0):
             warnings.append(
                 f"The snapshot ends at revision {snapshot.revision}, but the unusable database had reached "
@@ -110,23 +120,32 @@ def save_stopped_member(
                 remove_tree(work)
 
 
-def _inspect(member: StoppedMember, path: str, may_run: bool) -> _Source:
-    """Verifies every page, because etcd can crash or hang on a damaged one. Raises Refused if no copy can be made."""
-    found = read_with_replay(member.data_dir, member.wal_dir, counts_keys=True, always=True)
-    if found.in_use and not may_run:
+def _require_source(member: StoppedMember, path: str, may_be_running: bool) -> _Source:
+    """Reads a member's data directory. Raises Refused if it is in use or unusable, or if a copy would not fit."""
+    # Counting the keys verifies every page. etcd can crash or hang on a damaged one.
+    directory = read_with_replay(member.data_dir, member.wal_dir, counts_keys=True, always=True)
+    if directory.in_use and not may_be_running:
         raise Refused(data_in_use(member.data_dir))
-    source = _Source(found, found.replay) if found.replay else None
-    if source is None or not (member.database_only or (found.is_recoverable and source.local)):
-        raise Refused(unusable_directory(member.data_dir, found))
-    for destination in (os.path.join(member.data_dir, _WORK), path):
+    source = _Source(directory, directory.replay) if directory.replay else None
+    if source is None or not (member.database_only or (directory.is_recoverable and source.local_member)):
+        raise Refused(unusable_directory(member.data_dir, directory))
+    for destination in (os.path.join(member.data_dir, _WORK_DIRECTORY), path):
         require_disk_space(destination, max_copy_size(source.replay))
     return source
 
 
-def _replayed_copy(
-    member: StoppedMember, path: str, copy: str, may_run: bool, seconds: float
+def _copy_and_replay(
+    member: StoppedMember, path: str, copy: str, may_be_running: bool, seconds: float
 ) -> tuple[_Source, list[str]]:
-    source, needs_etcd = _consistent_copy(member, copy, lambda: _inspect(member, path, may_run))
+    """Copies a member's data to the directory `copy`, and applies the WAL there. Returns what was copied, and warnings.
+
+    If etcd fails to apply the WAL, `database_only` falls back to a copy without the WAL's entries.
+    """
+
+    def inspect() -> _Source:
+        return _require_source(member, path, may_be_running)
+
+    source, needs_etcd = _copy_consistently(member, copy, inspect)
     if not needs_etcd:
         return source, source.warnings
     assign_cluster(copy, source.cluster)
@@ -136,13 +155,16 @@ def _replayed_copy(
     except EtcdError as error:
         if not (member.database_only and source.replay.start_index):
             raise
-        source = _consistent_copy(member, copy, lambda: _without_entries(_inspect(member, path, may_run)))[0]
+        source, _needs_etcd = _copy_consistently(member, copy, lambda: _without_entries(inspect()))
         return source, [f"The WAL was not replayed: {error.message}", *source.warnings]
     return source, [*source.warnings, *_finish_compactions(member, copy, before, seconds)]
 
 
 def _finish_compactions(member: StoppedMember, copy: str, before: DatabaseContent | None, seconds: float) -> list[str]:
-    """Frees the space of the history that the replayed entries have compacted. Later history is kept."""
+    """Frees the space of the history that the replayed entries have compacted, and returns warnings.
+
+    Later history is kept. `before` describes the database before the replay.
+    """
     after = read_database(copy)
     compacted_before = (before.compacted_revision or 0) if before else 0
     if after is None or not after.compacted_revision or after.compacted_revision <= compacted_before:
@@ -151,43 +173,51 @@ def _finish_compactions(member: StoppedMember, copy: str, before: DatabaseConten
 
 
 def _without_entries(source: _Source) -> _Source:
+    """Returns the source with a replay that ends at its database, and so applies no WAL entry."""
     return source._replace(replay=replace(source.replay, last_index=source.replay.start_index, is_complete=False))
 
 
-def _consistent_copy(member: StoppedMember, copy: str, inspect: t.Callable[[], _Source]) -> tuple[_Source, bool]:
-    """Copies the data between two database transactions. Also returns whether etcd must run on it."""
+def _copy_consistently(member: StoppedMember, copy: str, inspect: t.Callable[[], _Source]) -> tuple[_Source, bool]:
+    """Copies a member's database and WAL between two database transactions. Raises Refused if they keep changing.
+
+    Returns the result of `inspect` for the copied data, and whether etcd must still apply the WAL to the copy.
+    """
     work = os.path.dirname(copy)
     for _attempt in range(_COPY_ATTEMPTS):
         # A run that was killed may have left it behind.
         shutil.rmtree(work, ignore_errors=True)
         # These errors mean that a running member has changed its files since the inspection.
         with etcd_locked_out(member.data_dir), contextlib.suppress(InvalidDatabase, Unreadable):
-            before, source = read_database(member.data_dir), inspect()
+            before = read_database(member.data_dir)
+            source = inspect()
             replay = source.replay
             os.mkdir(work, 0o700)
             copy_database(replay.database, copy)
             has_requests = copy_entries(member.data_dir, member.wal_dir, copy, replay, source.cluster).has_requests
-            is_final = replay.database and not (has_requests and replay.last_index > replay.start_index)
+            has_unapplied_requests = has_requests and replay.last_index > replay.start_index
+            is_up_to_date = replay.database and not has_unapplied_requests
             if read_database(member.data_dir) == before:
-                return source, not (member.database_only and is_final)
+                return source, not (member.database_only and is_up_to_date)
     raise Refused(data_in_use(member.data_dir))
 
 
-def _as_snapshot(database: str, source: _Source) -> Snapshot:
-    """The copy lists only the local member."""
-    found, local = source.found, source.local
+def _convert_to_snapshot(database: str, source: _Source) -> Snapshot:
+    """Appends a checksum to the copied database, verifies it, and describes it as a snapshot of the source cluster."""
+    directory = source.found
+    local_member = source.local_member
     checksum = append_checksum(database)
     with open(database, "rb") as file:
         return verify_contents(database, file.fileno(), checksum)._replace(
-            cluster_id=hex_id(found.cluster_id) if found.cluster_id else None,
-            member=local.name if local else None,
-            members=found.newest_members,
+            cluster_id=hex_id(directory.cluster_id) if directory.cluster_id else None,
+            member=local_member.name if local_member else None,
+            # The copy itself lists only the local member.
+            members=directory.newest_members,
             taken_at=time_text(time.time()),
         )
 
 
 def move(file: str, path: str) -> None:
-    """Renames a file, or copies it to another file system first."""
+    """Renames `file` to `path`. Across file systems, copies it atomically and leaves the original."""
     try:
         rename(file, path)
     except OSError as error:

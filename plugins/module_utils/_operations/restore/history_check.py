@@ -21,12 +21,12 @@ _SAMPLED_PUTS = 8
 _ATTEMPTS = 20
 
 
-class _Changed(Exception):
-    """etcd has committed a transaction, and may reuse the pages of the previous one."""
+class _DatabaseChanged(Exception):
+    """Raised when etcd has committed a transaction during a read, and so may reuse the pages being read."""
 
 
 class Ending(t.NamedTuple):
-    """The last entry of a snapshot, and its last puts."""
+    """The end of a snapshot's history: the index and term of its last Raft entry, its revision and its last puts."""
 
     raft_index: int
     term: int
@@ -42,7 +42,7 @@ class Ending(t.NamedTuple):
 
 
 def read_ending(snapshot: str) -> Ending:
-    """Raises OSError."""
+    """Returns the last Raft entry, the revision and the last puts of a snapshot file. Raises OSError."""
     with open_database(snapshot) as (read_at, _size, _in_use):
         content = read_content(read_at)
         revision = content.revision or 0
@@ -54,7 +54,10 @@ def read_ending(snapshot: str) -> Ending:
 
 
 def log_difference(ending: Ending, paths: Paths) -> str:
-    """Compares a snapshot with the entries that led to it, which needs no database."""
+    """Returns how a member's WAL contradicts the end of a snapshot, or an empty string if it does not.
+
+    Reads only the entries that led to the snapshot, so it needs no database.
+    """
     reader = OriginReader(ending.raft_index, ending.puts)
     with contextlib.suppress(Reached, Unreadable):
         read_entries(*paths, 0, reader)
@@ -62,12 +65,15 @@ def log_difference(ending: Ending, paths: Paths) -> str:
 
 
 def sample_database(paths: Paths, revision: int) -> HistorySample:
-    """Samples the member's writes up to this revision. A damaged database has none. etcd may be running."""
+    """Returns a sample of a member's writes up to `revision`; empty if its database is damaged or keeps changing.
+
+    etcd may be running.
+    """
     for _attempt in range(_ATTEMPTS):
         try:
             with open_database(database_path(paths.data_dir)) as (read_at, _size, _in_use):
-                return sample_history(_unchanged(read_at), revision)
-        except _Changed:
+                return sample_history(_single_transaction_reader(read_at), revision)
+        except _DatabaseChanged:
             continue
         except (OSError, InvalidDatabase, ValueError):
             break
@@ -75,7 +81,10 @@ def sample_database(paths: Paths, revision: int) -> HistorySample:
 
 
 def sample_difference(snapshot: str, sample: HistorySample) -> str:
-    """Compares a snapshot with a sample, which may come from another machine. Raises OSError."""
+    """Returns how a sample of a member's writes contradicts a snapshot, or an empty string if it does not.
+
+    The sample may come from another machine. Raises OSError.
+    """
     with open_database(snapshot) as (read_at, _size, _in_use), contextlib.suppress(ValueError):
         if lacks_sample(read_at, sample):
             return "its database has other writes at the same revisions"
@@ -83,17 +92,18 @@ def sample_difference(snapshot: str, sample: HistorySample) -> str:
 
 
 def database_difference(snapshot: str, paths: Paths) -> str:
-    """Compares a snapshot with the member's database. Raises OSError."""
+    """Returns how a member's database contradicts a snapshot, or an empty string if it does not. Raises OSError."""
     return sample_difference(snapshot, sample_database(paths, read_ending(snapshot).revision))
 
 
-def _unchanged(read_at: ReadAt) -> ReadAt:
+def _single_transaction_reader(read_at: ReadAt) -> ReadAt:
+    """Wraps a read function so that it raises _DatabaseChanged once etcd has committed another transaction."""
     transaction = newest_meta(read_at).transaction
 
     def read(position: int, size: int) -> bytes:
         content = read_at(position, size)
         if newest_meta(read_at).transaction != transaction:
-            raise _Changed
+            raise _DatabaseChanged
         return content
 
     return read

@@ -22,14 +22,15 @@ from ..._formats.prometheus_text import samples
 from ..data.database_file import read_database
 from ..host.throwaway import UNREACHABLE_URL, NotReady, NotStarted, Throwaway, running
 
-_APPLIED = "etcd_server_proposals_applied_total"
+_APPLIED_METRIC = "etcd_server_proposals_applied_total"
 _MAX_METRICS_BYTES = 16 * 1024 * 1024
 _REQUEST_SECONDS = 5.0
 _STOP_SECONDS = 60.0
 _LOG_TAIL_CHARS = 500
 # Unix sockets in the working directory are private and need no port. etcd 3.4 requires a colon in each name.
-_CLIENTS, _PEERS = "clients:0", "peers:0"
-# A zero byte for no compression, then the length in four bytes.
+_CLIENT_SOCKET = "clients:0"
+_PEER_SOCKET = "peers:0"
+# The prefix of a gRPC message: a zero byte for no compression, then the length in four bytes.
 _PREFIX_BYTES = 5
 _FIRST_KEY = {"key": b"\0", "range_end": b"\0", "limit": 1, "keys_only": True}
 
@@ -47,18 +48,19 @@ def apply_log(binary: str, directory: str, data_dir: str, last_index: int, secon
     settings = {"ETCD_FORCE_NEW_CLUSTER": "true", "ETCD_SNAPSHOT_COUNT": "1"}
     try:
         with running([binary], directory, {**isolated_environment(data_dir), **settings}) as etcd:
-            _apply(etcd, directory, last_index, time.monotonic() + seconds)
+            _stop_when_applied(etcd, directory, last_index, time.monotonic() + seconds)
     except NotStarted as error:
         raise EtcdError(
             errors.SERVER_ERROR, str(error), next_step="Install the etcd version that the member ran at that path."
         ) from error
     content = read_database(data_dir)
-    stored = (content.consistent_index if content else None) or 0
-    if stored < last_index:
-        raise _replay_failed(f"its database ends with entry {stored} of {last_index}")
+    stored_index = (content.consistent_index or 0) if content else 0
+    if stored_index < last_index:
+        raise _replay_failed(f"its database ends with entry {stored_index} of {last_index}")
 
 
-def _apply(etcd: Throwaway, directory: str, last_index: int, deadline: float) -> None:
+def _stop_when_applied(etcd: Throwaway, directory: str, last_index: int, deadline: float) -> None:
+    """Waits until etcd has applied the entry `last_index`, and then stops it cleanly. Raises EtcdError."""
     try:
         etcd.wait_until(lambda: _pending(directory, last_index), deadline)
         etcd.process.terminate()
@@ -78,11 +80,12 @@ def _replay_failed(cause: str) -> EtcdError:
 
 
 def isolated_environment(data_dir: str) -> dict[str, str]:
-    """Uses environment variables because etcd ignores unknown ones, but rejects unknown flags."""
+    """Returns the environment for an etcd that listens only on Unix sockets in its working directory."""
+    # These are not flags, because etcd ignores unknown variables but rejects unknown flags.
     return {
         "ETCD_DATA_DIR": data_dir,
-        "ETCD_LISTEN_CLIENT_URLS": f"unix://{_CLIENTS}",
-        "ETCD_LISTEN_PEER_URLS": f"unix://{_PEERS}",
+        "ETCD_LISTEN_CLIENT_URLS": f"unix://{_CLIENT_SOCKET}",
+        "ETCD_LISTEN_PEER_URLS": f"unix://{_PEER_SOCKET}",
         "ETCD_ADVERTISE_CLIENT_URLS": UNREACHABLE_URL,
         "ETCD_HEARTBEAT_INTERVAL": "10",
         "ETCD_ELECTION_TIMEOUT": "100",
@@ -96,19 +99,23 @@ def isolated_environment(data_dir: str) -> dict[str, str]:
 
 
 def _pending(directory: str, last_index: int) -> str:
+    """Returns why the temporary etcd is not yet known to have applied `last_index`, or an empty string once it has."""
     try:
         applied = _applied_index(directory)
     except (OSError, NotHttp):
         return "it did not respond"
-    return "" if applied >= last_index else f"it applied {applied} of {last_index} entries"
+    if applied >= last_index:
+        return ""
+    return f"it applied {applied} of {last_index} entries"
 
 
 def _applied_index(directory: str) -> int:
-    """Raises OSError and NotHttp."""
+    """Returns the applied index from the metrics of the etcd in `directory`, or 0. Raises OSError and NotHttp."""
     with client_socket(directory) as sock:
         connection = HttpConnection(sock, "localhost", time.monotonic() + _REQUEST_SECONDS)
         page = connection.exchange("GET", "/metrics", {"Accept": "*/*"}).read(_MAX_METRICS_BYTES)
-    return next((int(sample.value) for sample in samples(page, (_APPLIED,))), 0)
+    applied = samples(page, (_APPLIED_METRIC,))
+    return int(applied[0].value) if applied else 0
 
 
 def request(directory: str, rpc: rpcs.Rpc, fields: wire_format.Fields, deadline: float) -> wire_format.Fields:
@@ -140,34 +147,34 @@ def request(directory: str, rpc: rpcs.Rpc, fields: wire_format.Fields, deadline:
 def await_read(etcd: Throwaway, directory: str, revision: int, deadline: float) -> None:
     """Waits until etcd serves a linearizable read at this revision or a later one. Raises NotReady."""
 
-    def pending() -> str:
+    def why_not_ready() -> str:
         try:
-            served = request(directory, rpcs.RANGE, _FIRST_KEY, deadline)["header"]["revision"]
+            served_revision = request(directory, rpcs.RANGE, _FIRST_KEY, deadline)["header"]["revision"]
         except (RequestFailed, KeyError):
             return "it did not respond to a read"
         # Expiring leases can raise the revision.
-        if served < revision:
-            raise NotReady(f"it is at revision {served} instead of {revision}")
+        if served_revision < revision:
+            raise NotReady(f"it is at revision {served_revision} instead of {revision}")
         return ""
 
-    etcd.wait_until(pending, deadline)
+    etcd.wait_until(why_not_ready, deadline)
 
 
 def logged_cause(etcd: Throwaway) -> str:
-    """The fatal or panic line of the process, or else the end of its output."""
+    """Returns the fatal or panic line in etcd's output, or else the end of that output."""
     output = etcd.output()
     return failure_cause(output.splitlines()) or output[-_LOG_TAIL_CHARS:] or "none"
 
 
 @contextlib.contextmanager
 def client_socket(directory: str) -> t.Iterator[socket.socket]:
-    """A connection to the etcd that runs in `directory`. Raises OSError."""
+    """Yields a connection to the etcd that runs in `directory`. Raises OSError."""
     descriptor = os.open(directory, os.O_RDONLY)
     try:
         with socket.socket(socket.AF_UNIX) as sock:
             sock.settimeout(_REQUEST_SECONDS)
             # Socket paths are limited to about 100 bytes.
-            sock.connect(f"/proc/self/fd/{descriptor}/{_CLIENTS}")
+            sock.connect(f"/proc/self/fd/{descriptor}/{_CLIENT_SOCKET}")
             yield sock
     finally:
         os.close(descriptor)

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The WALs on a host: that of its member, and those that restores have set aside."""
+"""Describes the WALs on a host: its member's current WAL, and those that restores have set aside."""
 
 from __future__ import annotations
 
@@ -24,40 +24,51 @@ class Paths(t.NamedTuple):
 
 
 def describe_logs(data_dir: str, wal_dir: str, with_earlier: bool) -> list[LogData]:
-    """Raises OSError."""
-    kept = set_aside(data_dir, wal_dir) if with_earlier else []
-    suffixes = ["", *sorted({path[path.rindex(KEPT_INFIX) :] for path in kept}, reverse=True)]
-    return [found for suffix in suffixes for found in _describe(data_dir, wal_dir, suffix)]
+    """Describes a member's WAL and, `with_earlier`, those that restores have set aside, the newest first.
+
+    Raises OSError.
+    """
+    suffixes = [""]
+    if with_earlier:
+        earlier_suffixes = {path[path.rindex(KEPT_INFIX) :] for path in set_aside(data_dir, wal_dir)}
+        suffixes += sorted(earlier_suffixes, reverse=True)
+    logs = [_describe_log(data_dir, wal_dir, suffix) for suffix in suffixes]
+    return [log for log in logs if log is not None]
 
 
-def _describe(data_dir: str, wal_dir: str, suffix: str) -> list[LogData]:
+def _describe_log(data_dir: str, wal_dir: str, suffix: str) -> LogData | None:
+    """Describes the WAL whose directory has this suffix, or returns None if there is no such WAL."""
     with opened(data_dir, wal_dir, suffix) as paths:
         if not has_wal(paths.wal_dir):
-            return []
-        found = read_data_directory(*paths)
+            return None
+        directory = read_data_directory(*paths)
     # A membership change may be uncommitted, so a majority of neither list is certain to be a quorum.
-    members = found.members if found.members == found.members_at_last_index else None
-    log: LogData = {
+    members = directory.members if directory.members == directory.members_at_last_index else None
+    return {
         "directory": paths.wal_dir,
         "suffix": suffix,
-        "cluster_id": hex_id(found.cluster_id) if found.cluster_id else None,
-        "member_id": hex_id(found.member_id) if found.member_id else None,
-        "voters": [hex_id(one.member_id) for one in members or () if one.is_voter],
-        "last_term": found.last_term or 0,
-        "last_index": found.last_index or 0,
-        "commit": found.known_commit or 0,
-        "in_use": found.in_use,
+        "cluster_id": hex_id(directory.cluster_id) if directory.cluster_id else None,
+        "member_id": hex_id(directory.member_id) if directory.member_id else None,
+        "voters": [hex_id(member.member_id) for member in members or () if member.is_voter],
+        "last_term": directory.last_term or 0,
+        "last_index": directory.last_index or 0,
+        "commit": directory.known_commit or 0,
+        "in_use": directory.in_use,
     }
-    return [log]
 
 
 @contextlib.contextmanager
 def opened(data_dir: str, wal_dir: str, suffix: str) -> t.Iterator[Paths]:
-    """Data that was set aside gets a temporary data directory with a link to it."""
+    """Yields the paths of the data that a restore has set aside with `suffix`, or of the current data without one.
+
+    Data that was set aside gets a temporary data directory with a link to it.
+    """
     member, wal = (path + suffix for path in real_directories(data_dir, wal_dir))
     if not suffix:
         yield Paths(data_dir, wal)
         return
     with tempfile.TemporaryDirectory() as directory:
         os.symlink(member, os.path.join(directory, "member"))
-        yield Paths(directory, wal if os.path.isdir(wal) else os.path.join(member, "wal"))
+        if not os.path.isdir(wal):
+            wal = os.path.join(member, "wal")
+        yield Paths(directory, wal)

@@ -15,11 +15,16 @@ from ..._core.refusals.refusal import PATH_UNUSABLE, Refusal
 from ..cluster.exceptions import Refused
 from ..data.data_dir import STAGED_SUFFIX, has_wal, real_directories
 
-_DATA_DIR, _WAL_DIR = terms.option("data_dir"), terms.option("wal_dir")
+_DATA_DIR = terms.option("data_dir")
+_WAL_DIR = terms.option("wal_dir")
 
 
 class Layout(t.NamedTuple):
-    """`data_dir` and `wal_dir` are as given. `member` and `wal` have symbolic links resolved."""
+    """The directories of a member.
+
+    `data_dir` and `wal_dir` are as the user gave them. `member` and `wal` are the member directory and the WAL
+    directory, with symbolic links resolved.
+    """
 
     data_dir: str
     wal_dir: str
@@ -33,17 +38,23 @@ class Layout(t.NamedTuple):
     @property
     def has_linked_wal(self) -> bool:
         """Whether etcd finds the WAL through a symbolic link at member/wal."""
-        given = os.path.split(self.wal_dir or os.path.join(self.member, "wal"))
-        return self.has_separate_wal and (os.path.realpath(given[0]), given[1]) == (self.member, "wal")
+        parent, name = os.path.split(self.wal_dir or os.path.join(self.member, "wal"))
+        return self.has_separate_wal and os.path.realpath(parent) == self.member and name == "wal"
 
     @property
     def replaced(self) -> tuple[str, ...]:
-        """The WAL comes last, because the role's unit does not start etcd without it."""
-        return (self.member, self.wal) if self.has_separate_wal else (self.member,)
+        """The directories that a restore replaces, in the order of their replacement."""
+        if self.has_separate_wal:
+            # The WAL comes last, because the role's unit does not start etcd without it.
+            return (self.member, self.wal)
+        return (self.member,)
 
     @property
     def staged_wal(self) -> str:
-        return self.wal + STAGED_SUFFIX if self.has_separate_wal else os.path.join(self.member + STAGED_SUFFIX, "wal")
+        """The directory in which a restore writes the new WAL before moving it into place."""
+        if self.has_separate_wal:
+            return self.wal + STAGED_SUFFIX
+        return os.path.join(self.member + STAGED_SUFFIX, "wal")
 
     @property
     def database(self) -> str:
@@ -55,13 +66,15 @@ def resolve_layout(data_dir: str, wal_dir: str) -> Layout:
 
 
 def require_replaceable(layout: Layout, snapshot: str) -> None:
-    """Raises Refused and OSError."""
-    for problem, next_step in (*_path_problems(layout, snapshot), *_rename_problems(layout)):
+    """Refuses directories that a restore of this snapshot file cannot safely replace. Raises Refused and OSError."""
+    problems = [*_path_problems(layout, snapshot), *_rename_problems(layout)]
+    if problems:
+        problem, next_step = problems[0]
         raise Refused(Refusal(PATH_UNUSABLE, problem, next_step))
 
 
 def nearest_existing(path: str) -> str:
-    """The path, or its closest ancestor that exists."""
+    """Returns the resolved path if it exists, or else its closest ancestor that does."""
     path = os.path.realpath(path)
     while not os.path.lexists(path):
         path = os.path.dirname(path)
@@ -69,24 +82,26 @@ def nearest_existing(path: str) -> str:
 
 
 def _path_problems(layout: Layout, snapshot: str) -> t.Iterator[tuple[str, Text]]:
+    """Yields a problem and its next step for each path that is broken, or whose replacement would take other files."""
     if os.path.islink(layout.data_dir) and not os.path.exists(layout.data_dir):
         yield f"{layout.data_dir} is a broken symbolic link", "Mount the disk, or create the target of the link."
     if os.path.realpath(snapshot) == layout.database:
         yield f"{snapshot} is the database that the restore replaces", "Copy it elsewhere, and restore the copy."
     if layout.has_separate_wal:
-        own = advise("Set {} to a directory that holds only the WAL.", _WAL_DIR)
+        use_own_directory = advise("Set {} to a directory that holds only the WAL.", _WAL_DIR)
         if _contains(layout.member, layout.wal):
             yield (
                 f"{layout.wal} is in {layout.member}, which is replaced as a whole",
                 advise("Set {} to a directory outside it.", _WAL_DIR),
             )
         if _contains(layout.wal, layout.member):
-            yield f"the WAL directory {layout.wal} contains the data directory", own
+            yield f"the WAL directory {layout.wal} contains the data directory", use_own_directory
         if _has_only_other_files(layout.wal):
-            yield f"{layout.wal} contains other files and no WAL", own
+            yield f"{layout.wal} contains other files and no WAL", use_own_directory
 
 
 def _rename_problems(layout: Layout) -> t.Iterator[tuple[str, Text]]:
+    """Yields a problem and its next step for each directory that cannot be replaced by renaming it."""
     for directory in layout.replaced:
         existing = nearest_existing(directory)
         if not os.path.isdir(existing):
@@ -104,8 +119,10 @@ def _rename_problems(layout: Layout) -> t.Iterator[tuple[str, Text]]:
 
 
 def _has_only_other_files(wal: str) -> bool:
-    names = os.listdir(wal) if os.path.isdir(wal) and not has_wal(wal) else []
-    return any(not name.endswith((".tmp", ".broken")) for name in names)
+    """Returns whether a supposed WAL directory has no WAL, but has files that etcd has not left there."""
+    if not os.path.isdir(wal) or has_wal(wal):
+        return False
+    return any(not name.endswith((".tmp", ".broken")) for name in os.listdir(wal))
 
 
 def _contains(directory: str, path: str) -> bool:
@@ -113,7 +130,8 @@ def _contains(directory: str, path: str) -> bool:
 
 
 def _mount_points() -> list[str]:
-    """Includes bind mounts, which os.path.ismount misses."""
+    """Returns all mount points, including bind mounts, which os.path.ismount misses."""
     with open("/proc/self/mounts", "rb") as mounts:
         paths = [line.split(b" ")[1] for line in mounts]
+    # The kernel writes characters such as a space as octal escapes.
     return [os.fsdecode(re.sub(rb"\\([0-7]{3})", lambda code: bytes([int(code[1], 8)]), path)) for path in paths]

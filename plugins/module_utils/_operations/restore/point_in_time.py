@@ -1,7 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Has a temporary etcd apply increments and a member's WAL to a copy of a backup. The member may be running."""
+"""Applies archived writes and a member's WAL to a copy of a backup, with a temporary etcd.
+
+The member may be running.
+"""
 
 from __future__ import annotations
 
@@ -32,12 +35,15 @@ from .member_logs import Paths
 from .replay_source import Archived, Source, archive_difference
 
 _MEMBER = InitialMember(1, "replay", (UNREACHABLE_URL,))
-_MEMBERSHIP = (b"members", b"members_removed")
+_MEMBERSHIP_BUCKETS = (b"members", b"members_removed")
 _NUMBER = struct.Struct(">Q")
 
 
 class Request(t.NamedTuple):
-    """With `only_keys`, nothing but keys will be read from the result, so it needs no compaction and no checksum."""
+    """A replay to perform: the source of the entries, the last entry to apply, and the etcd binary.
+
+    With `only_keys`, nothing but keys will be read from the result, so it needs no compaction and no checksum.
+    """
 
     source: Source
     last_index: int
@@ -72,7 +78,8 @@ def replay_backup(path: str, request: Request) -> list[str]:
             append_checksum(database_path(copy))
         os.rename(database_path(copy), path)
     except Unreadable as error:
-        start = archived.last_index if archived else start
+        if archived:
+            start = archived.last_index
         raise Refused(point_in_time.incomplete(start, request.last_index, str(error))) from error
     finally:
         shutil.rmtree(work, ignore_errors=True)
@@ -80,19 +87,21 @@ def replay_backup(path: str, request: Request) -> list[str]:
 
 
 def _require_same_history(paths: Paths, difference: str) -> None:
+    """Raises Refused if a comparison has found a `difference` between a member's history and the backup's."""
     if difference:
         raise Refused(point_in_time.other_history(paths.wal_dir, difference))
 
 
 def _apply_archive(request: Request, archived: Archived, copy: str, start: int) -> int:
-    """Applies the archived writes in batches, and returns the last entry that the copy then has."""
+    """Applies the archived writes after entry `start` to the data directory `copy`. Returns its new last index."""
     last_index = min(request.last_index, archived.last_index)
     writes = archived_writes(archived.path, start, last_index)
     cluster = NewCluster(1, (_MEMBER,), start)
     term = 0
+    # Each batch consumes further writes from the same iterator.
     for first in writes:
         batch = write_batch(copy, cluster, itertools.chain([first], writes))
-        _apply(request, copy, cluster, batch.last_index)
+        _apply_copied_log(request, copy, cluster, batch.last_index)
         require_unexpired_leases(copy, batch)
         discard_log(copy)
         term = batch.term
@@ -101,18 +110,30 @@ def _apply_archive(request: Request, archived: Archived, copy: str, start: int) 
 
 
 def _apply_wal(request: Request, paths: Paths, copy: str, start: int) -> None:
-    replay = Replay(None, start, None, request.last_index, 0, False, size_after(*paths, start))
+    """Applies a member's WAL entries after `start` to the data directory `copy`.
+
+    Raises Refused if the result contradicts the member's database.
+    """
+    replay = Replay(
+        database=None,
+        start_index=start,
+        revision=None,
+        last_index=request.last_index,
+        last_term=0,
+        is_complete=False,
+        size=size_after(*paths, start),
+    )
     require_disk_space(copy, max_copy_size(replay))
     cluster = NewCluster(1, (_MEMBER,), start)
     log = copy_entries(*paths, copy, replay, cluster)
-    _apply(request, copy, cluster, request.last_index)
+    _apply_copied_log(request, copy, cluster, request.last_index)
     discard_log(copy)
     _set_last_entry(copy, request.last_index, log.term_at(request.last_index))
     _require_same_history(paths, database_difference(database_path(copy), paths))
 
 
 def _set_last_entry(copy: str, index: int, term: int) -> None:
-    """Stores the position of the database in the original log. A `term` of 0 keeps the stored one."""
+    """Stores in the copy's database which entry of the original log it ends with. A `term` of 0 is not stored."""
     state = {b"consistent_index": _NUMBER.pack(index)}
     if term:
         state[b"term"] = _NUMBER.pack(term)
@@ -120,11 +141,14 @@ def _set_last_entry(copy: str, index: int, term: int) -> None:
         database.replace(b"meta", {**database.values(b"meta"), **state})
 
 
-def _apply(request: Request, copy: str, cluster: NewCluster, last_index: int) -> None:
-    """Applies the copy's WAL, and removes the traces of the temporary member, so that it can be replayed further."""
+def _apply_copied_log(request: Request, copy: str, cluster: NewCluster, last_index: int) -> None:
+    """Runs etcd on the data directory `copy` until it has applied its WAL up to `last_index`.
+
+    Then removes the traces of the temporary member, so that more entries can be applied to the database.
+    """
     path = database_path(copy)
     with editing(path) as database:
-        membership = {name: database.values(name) for name in _MEMBERSHIP}
+        membership = {name: database.values(name) for name in _MEMBERSHIP_BUCKETS}
         meta = database.values(b"meta")
     assign_cluster(copy, cluster)
     apply_log(request.program, os.path.dirname(copy), copy, last_index, backup_seconds(os.path.getsize(path)))
@@ -136,7 +160,7 @@ def _apply(request: Request, copy: str, cluster: NewCluster, last_index: int) ->
 
 
 def _compact(request: Request, copy: str) -> list[str]:
-    """Drops all history, as the restored cluster would at its start."""
+    """Drops all key history from the copy's database, as the restored cluster would at its start. Returns warnings."""
     path = database_path(copy)
     with open_database(path) as (read_at, size, _in_use):
         revision = read_content(read_at).revision or 0

@@ -22,7 +22,7 @@ from ..cluster.exceptions import Refused
 from ..cluster.observe import observe
 from ..cluster.waiting import ELECTION_WAIT_SECONDS, Clock
 
-_PAUSE = 0.5
+_PAUSE_SECONDS = 0.5
 # These mean that no member responds. Any other error may hide a running cluster.
 _NO_RESPONSE = (errors.CONNECTION_REFUSED, errors.TIMEOUT)
 
@@ -37,9 +37,11 @@ def decide(
     """Returns the recovery plan and its report. Raises Refused, EtcdError, InvalidEndpoint."""
     verdict = recover(_observe_after_election(pool, clock), hosts, consent)
     text = recovery_text(hosts, unreachable, consent.survivor)
-    if isinstance(verdict, Refusal):
-        raise Refused(verdict, text="" if verdict.code == codes.QUORUM_ALIVE else text)
-    return verdict, text
+    if not isinstance(verdict, Refusal):
+        return verdict, text
+    if verdict.code == codes.QUORUM_ALIVE:
+        raise Refused(verdict, text="")
+    raise Refused(verdict, text=text)
 
 
 def _observe_after_election(pool: EndpointPool, clock: Clock) -> Cluster | None:
@@ -49,16 +51,17 @@ def _observe_after_election(pool: EndpointPool, clock: Clock) -> Cluster | None:
         cluster = _try_observe(pool)
         if cluster is None or cluster.has_quorum or not _can_elect(cluster) or clock.monotonic() > deadline:
             return cluster
-        clock.sleep(_PAUSE)
+        clock.sleep(_PAUSE_SECONDS)
 
 
 def _can_elect(cluster: Cluster) -> bool:
-    """Whether enough voting members respond to elect a leader."""
+    """Returns whether enough voting members respond to elect a leader."""
     responding = sum(1 for voter in cluster.voters if cluster.status_of(voter.member_id))
     return Quorum(len(cluster.voters), responding).holds
 
 
 def _try_observe(pool: EndpointPool) -> Cluster | None:
+    """Observes the cluster. Returns None if no voting member responds, or if the login fails for lack of quorum."""
     try:
         return observe(pool)
     except Refused as refused:
@@ -72,12 +75,12 @@ def _try_observe(pool: EndpointPool) -> Cluster | None:
 
 
 def _only_learners_remain(pool: EndpointPool) -> bool:
-    """Whether only leaderless learners respond, which can neither form nor reach a quorum.
+    """Returns whether only leaderless learners respond, which can neither form nor reach a quorum.
 
     A voting member that returns an error, such as a failed TLS handshake, counts as running.
     """
     endpoints = [pool.at(url) for url in pool.known]
     responses = query_each(endpoints, lambda endpoint: endpoint.status(), pool.connection.request_timeout)
-    found = [response.value for response in responses if response.value is not None]
+    statuses = [response.value for response in responses if response.value is not None]
     others_down = all(response.error is None or response.error.code in _NO_RESPONSE for response in responses)
-    return others_down and bool(found) and all(status.is_learner and not status.leader_id for status in found)
+    return others_down and bool(statuses) and all(status.is_learner and not status.leader_id for status in statuses)

@@ -26,8 +26,9 @@ _SECONDS_PER_GIB = 240
 
 
 def rehearse(snapshot: Snapshot, binary: str, directory: str | None = None, member_paths: t.Iterable[str] = ()) -> None:
-    """Restores a verified snapshot below `directory`, or in a temporary directory, and reads it with the etcd binary
-    `binary`. Leaves nothing behind. Raises Refused.
+    """Restores a verified snapshot on trial, and requires that the etcd `binary` serves a read from it.
+
+    Works below `directory`, or in a temporary directory, and leaves nothing behind. Raises Refused.
     """
     refusal = check_snapshot_version(snapshot.path, snapshot.storage_version or snapshot.cluster_version, None)
     if refusal:
@@ -48,6 +49,7 @@ def rehearse(snapshot: Snapshot, binary: str, directory: str | None = None, memb
 
 
 def _start_and_read(member: NewMember, binary: str, work: str) -> None:
+    """Writes the restored member below `work`, and starts etcd on it. Raises Refused unless etcd serves a read."""
     data_dir = os.path.join(work, "data")
     write_member(member, os.path.join(data_dir, "member"), os.path.join(data_dir, "member", "wal"))
     deadline = time.monotonic() + _BASE_SECONDS + _SECONDS_PER_GIB * member.snapshot.size / 1024**3

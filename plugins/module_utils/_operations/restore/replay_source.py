@@ -24,24 +24,27 @@ class Archived(t.NamedTuple):
 
 
 class Source(t.NamedTuple):
-    """With neither, nothing follows the backup."""
+    """The source of the entries after a backup: a member's WAL, archived increments, both, or neither."""
 
     paths: Paths | None
     archived: Archived | None = None
 
 
 def archive_difference(source: Source) -> str:
-    """Compares the archive's last write with the same entry of a WAL. Raises Unreadable if that lacks the entry."""
+    """Returns how a member's WAL contradicts the archive's last write, or an empty string if it does not.
+
+    Raises Unreadable if the WAL lacks the entry of that write.
+    """
     paths, archived = source
     if paths is None or archived is None:
         return ""
     digests = []
 
-    def note(entry: Fields) -> None:
+    def digest_first_entry(entry: Fields) -> None:
         digests.append(entry_digest(entry))
         raise Reached
 
-    reader = CommittedReader(archived.last_index - 1, note)
+    reader = CommittedReader(archived.last_index - 1, digest_first_entry)
     with contextlib.suppress(Reached):
         read_entries(*paths, reader.start, reader)
         reader.release(archived.last_index)

@@ -29,20 +29,26 @@ from .writer import WAL_SEGMENT_BYTES, NewMember, write_member
 
 
 class RestoreRequest(t.NamedTuple):
-    """`may_replace` allows existing data to be renamed. `rehearse_with` is an etcd binary."""
+    """A member to restore, and the directories to restore it into.
+
+    `may_replace` allows existing data to be renamed. `rehearse_with` is the etcd binary for a trial restore.
+    """
 
     member: NewMember
     layout: Layout
     may_replace: bool = False
     rehearse_with: str | None = None
 
-    def is_in(self, found: DataDir) -> bool:
-        """Whether the data directory already contains the restored member."""
-        return found.state == DATA and (found.member_id, found.cluster_id) == self.member.identity
+    def is_in(self, existing: DataDir) -> bool:
+        """Returns whether the data directory already contains the restored member."""
+        return existing.state == DATA and (existing.member_id, existing.cluster_id) == self.member.identity
 
 
 class RestoreResult(t.NamedTuple):
-    """`kept` lists the new paths of the old data. `was_in_place` means that the member was already restored."""
+    """The outcome of staging or restoring a member, with the state of its data directory `before`.
+
+    `kept` lists the new paths of the old data. `was_in_place` means that the member was already restored.
+    """
 
     before: DataDir
     changed: bool
@@ -51,79 +57,92 @@ class RestoreResult(t.NamedTuple):
     rehearsed: bool = False
 
 
-def stage(wanted: RestoreRequest, check: bool = False) -> RestoreResult:
-    """Rehearses and stages the new data, unless it is staged or in place. etcd may run. Raises Refused, OSError."""
-    layout = wanted.layout
-    found = inspect_data_dir(layout.data_dir, layout.wal_dir)
-    if wanted.is_in(found) or _is_staged(wanted):
-        return RestoreResult(found, False, was_in_place=wanted.is_in(found))
-    if not wanted.may_replace and not found.is_vacant and any(map(os.path.exists, layout.replaced)):
-        detail = f"it belongs to cluster {hex_id(found.cluster_id)}" if found.state == DATA else found.reason
+def stage(request: RestoreRequest, check: bool = False) -> RestoreResult:
+    """Writes the restored data next to the old data, unless it is already staged or in place.
+
+    Rehearses the restore first if requested. etcd may be running. Raises Refused and OSError.
+    """
+    layout = request.layout
+    existing = inspect_data_dir(layout.data_dir, layout.wal_dir)
+    if request.is_in(existing) or _is_staged(request):
+        return RestoreResult(existing, changed=False, was_in_place=request.is_in(existing))
+    if not request.may_replace and not existing.is_vacant and any(map(os.path.exists, layout.replaced)):
+        detail = existing.reason
+        if existing.state == DATA:
+            detail = f"it belongs to cluster {hex_id(existing.cluster_id)}"
         raise Refused(data_dir_not_empty(layout.data_dir, detail))
     if not check:
         _remove_staged(layout)
-    _require_disk_space(wanted)
+    _require_disk_space(request)
     if check:
-        return RestoreResult(found, True)
+        return RestoreResult(existing, changed=True)
     # Before staging, so that both use the same disk space in turn.
-    if wanted.rehearse_with:
-        rehearse(wanted.member.snapshot, wanted.rehearse_with, nearest_existing(os.path.dirname(layout.member)))
-    _write_staged(wanted)
-    return RestoreResult(found, True, rehearsed=bool(wanted.rehearse_with))
+    if request.rehearse_with:
+        rehearse(request.member.snapshot, request.rehearse_with, nearest_existing(os.path.dirname(layout.member)))
+    _write_staged(request)
+    return RestoreResult(existing, changed=True, rehearsed=bool(request.rehearse_with))
 
 
-def restore(wanted: RestoreRequest, check: bool = False) -> RestoreResult:
+def restore(request: RestoreRequest, check: bool = False) -> RestoreResult:
     """Stages the new data and moves it into place, unless it is there. Raises Refused, OSError."""
-    layout = wanted.layout
-    found = inspect_data_dir(layout.data_dir, layout.wal_dir)
-    if wanted.is_in(found):
+    layout = request.layout
+    existing = inspect_data_dir(layout.data_dir, layout.wal_dir)
+    if request.is_in(existing):
         if not check:
             # A run may have been killed right after its last rename.
             flush(*layout.replaced)
-        return RestoreResult(found, False, was_in_place=True)
+        return RestoreResult(existing, changed=False, was_in_place=True)
     require_stopped(layout)
-    staged = stage(wanted, check)
+    staged = stage(request, check)
     # Staging can take minutes.
     require_stopped(layout)
     return staged._replace(changed=True, kept=swap(layout, check, assume_staged=staged.changed))
 
 
-def _is_staged(wanted: RestoreRequest) -> bool:
-    """The IDs depend on neither the revision, the Raft index nor the password, so an earlier run may have others."""
-    member = wanted.member
-    path = staged_database(wanted.layout, member.identity)
-    content = read_database_file(path) if path else None
+def _is_staged(request: RestoreRequest) -> bool:
+    """Returns whether an earlier run has completely staged exactly the requested data."""
+    member = request.member
+    path = staged_database(request.layout, member.identity)
+    if not path:
+        return False
+    content = read_database_file(path)
     if content is None or content.problems:
         return False
+    # The IDs depend on neither the revision, the Raft index nor the password, so an earlier run may have used others.
     expected = member.revision, member.cluster.raft_index, member.root_hash or stored_hash(member.snapshot.path)
     return (content.revision, content.consistent_index, stored_hash(path)) == expected
 
 
-def _require_disk_space(wanted: RestoreRequest) -> None:
+def _require_disk_space(request: RestoreRequest) -> None:
     """Raises Refused if disk space is insufficient. The WAL and the database may share a file system."""
-    needed: dict[int, tuple[str, int]] = {}
-    for target, size in ((wanted.layout.member, wanted.member.snapshot.size), (wanted.layout.wal, WAL_SEGMENT_BYTES)):
+    needs_by_device: dict[int, tuple[str, int]] = {}
+    for target, size in (
+        (request.layout.member, request.member.snapshot.size),
+        (request.layout.wal, WAL_SEGMENT_BYTES),
+    ):
         directory = nearest_existing(os.path.dirname(target))
         device = os.stat(directory).st_dev
-        first, before = needed.get(device, (directory, 0))
-        needed[device] = first, before + size
-    for directory, size in needed.values():
+        first_directory, earlier_size = needs_by_device.get(device, (directory, 0))
+        needs_by_device[device] = first_directory, earlier_size + size
+    for directory, size in needs_by_device.values():
         refusal = check_disk_space(directory, size, shutil.disk_usage(directory).free)
         if refusal:
             raise Refused(refusal)
 
 
 def _remove_staged(layout: Layout) -> None:
-    """The WAL goes first, because it marks the staged data as complete."""
+    """Deletes the data that an earlier run has staged."""
+    # The WAL goes first, because it marks the staged data as complete.
     for directory in (layout.staged_wal, layout.member + STAGED_SUFFIX):
         remove_tree(directory)
 
 
-def _write_staged(wanted: RestoreRequest) -> None:
-    layout = wanted.layout
+def _write_staged(request: RestoreRequest) -> None:
+    """Writes the restored member into the staging directories next to the current data."""
+    layout = request.layout
     member = layout.member + STAGED_SUFFIX
     for directory in (layout.data_dir, member):
         os.makedirs(directory, 0o700, exist_ok=True)
     if layout.has_linked_wal:
         os.symlink(layout.wal, os.path.join(member, "wal"))
-    write_member(wanted.member, member, layout.staged_wal)
+    write_member(request.member, member, layout.staged_wal)

@@ -34,7 +34,7 @@ def read_records(directory: str) -> tuple[list[RestoreRecord], list[str]]:
     warnings = []
     for path in sorted(Path(directory).glob("*.json"), key=lambda path: path.lstat().st_mtime, reverse=True):
         try:
-            record = _FORMAT.read(str(path), _parse)
+            record = _FORMAT.read(str(path), _parse_record)
         except Refused as refused:
             warnings.append(warning_text(refused.refusal))
             continue
@@ -43,7 +43,7 @@ def read_records(directory: str) -> tuple[list[RestoreRecord], list[str]]:
     return records, warnings
 
 
-def _parse(fields: Fields) -> RestoreRecord:
+def _parse_record(fields: Fields) -> RestoreRecord:
     return {
         "cluster_id": field(fields, "cluster_id", str),
         "sha256": field(fields, "sha256", str),

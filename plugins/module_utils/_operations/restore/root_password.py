@@ -20,48 +20,69 @@ from ..._formats.bbolt.database_changes import Transaction
 from ..._formats.bbolt.database_pages import Database
 from ..._formats.wire_format import decode, encode
 
-_USERS, _ROOT = b"authUsers", b"root"
+_USERS = b"authUsers"
+_ROOT = b"root"
 # The algorithm and etcd's default cost. The salt follows.
 _DEFAULT_PREFIX = b"$2a$10$"
-_SALT_SIZE, _HASH_SIZE = 22, 60
+_SALT_SIZE = 22
+_HASH_SIZE = 60
 _FASTEST_SETTING = b"$2a$04$" + b"." * _SALT_SIZE
 
 
 def stored_hash(path: str) -> bytes | None:
-    """None if authentication is disabled; empty if root has no password. Raises OSError and bbolt's errors."""
+    """Returns the hash of the root password in a database file.
+
+    The result is None if authentication is disabled, and empty if root has no password. Raises OSError and bbolt's
+    errors.
+    """
     with open(path, "rb") as file:
         database = Database(lambda position, size: os.pread(file.fileno(), size, position))
         if dict(database.items(b"auth")).get(b"authEnabled") != b"\1":
             return None
-        return t.cast(bytes, decode("User", dict(database.items(_USERS)).get(_ROOT, b"")).get("password", b""))
+        users = dict(database.items(_USERS))
+        root = decode("User", users.get(_ROOT, b""))
+        return t.cast(bytes, root.get("password", b""))
 
 
 def find_match(stored: bytes | None, password: str, previous: str = "") -> str:
+    """Returns which password has the `stored` hash: CURRENT, PREVIOUS or NEITHER.
+
+    Returns UNUSED without a hash or a password, and UNVERIFIABLE if the system lacks bcrypt.
+    """
     if stored is None or not password:
         return UNUSED
     if not _bcrypt("", _FASTEST_SETTING):
         return UNVERIFIABLE
-    candidates = ((CURRENT, password), (PREVIOUS, previous))
-    return next((match for match, one in candidates if one and _bcrypt(one, stored) == stored), NEITHER)
+    if _bcrypt(password, stored) == stored:
+        return CURRENT
+    if previous and _bcrypt(previous, stored) == stored:
+        return PREVIOUS
+    return NEITHER
 
 
 def new_hash(stored: bytes, password: str, cluster_id: int) -> bytes | None:
-    """It has the old cost. Its salt depends on the old one and the new cluster, so all members compute the same."""
-    salt = hashlib.sha256(b"%b%x" % (stored, cluster_id)).hexdigest()[: _SALT_SIZE - 1].encode() + b"."
-    return _bcrypt(password, (stored[: len(_DEFAULT_PREFIX)] if len(stored) == _HASH_SIZE else _DEFAULT_PREFIX) + salt)
+    """Returns a bcrypt hash of `password` with the cost of the `stored` hash, or None if it cannot be computed."""
+    # The salt depends only on the old hash and the new cluster, so all members compute the same hash.
+    seed = hashlib.sha256(b"%b%x" % (stored, cluster_id)).hexdigest()
+    salt = seed[: _SALT_SIZE - 1].encode() + b"."
+    prefix = stored[: len(_DEFAULT_PREFIX)] if len(stored) == _HASH_SIZE else _DEFAULT_PREFIX
+    return _bcrypt(password, prefix + salt)
 
 
 def store_hash(database: Transaction, hashed: bytes) -> None:
-    """Like any change of a user, it raises the auth revision, which invalidates earlier JWTs."""
-    users, auth = database.values(_USERS), database.values(b"auth")
+    """Replaces the hash of the root password in the database."""
+    users = database.values(_USERS)
+    auth = database.values(b"auth")
     root = {**decode("User", users[_ROOT]), "password": hashed, "options": {}}
     database.replace(_USERS, {**users, _ROOT: encode("User", root)})
+    # Like any change of a user, this raises the auth revision, which invalidates earlier JWTs.
     revision = int.from_bytes(auth.get(b"authRevision", b""), "big") + 1
     database.replace(b"auth", {**auth, b"authRevision": revision.to_bytes(8, "big")})
 
 
 def _bcrypt(password: str, setting: bytes) -> bytes | None:
-    """None if the system lacks bcrypt, or the setting is invalid. The last library is musl's."""
+    """Hashes a password with the cost and salt in `setting`. Returns None if that is invalid or bcrypt is missing."""
+    # None stands for the C library, in which musl has the function.
     for name in ("libcrypt.so.1", "libcrypt.so.2", None):
         with contextlib.suppress(OSError, AttributeError):
             crypt = ctypes.CDLL(name).crypt

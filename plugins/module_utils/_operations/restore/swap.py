@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import itertools
 import os
 import time
 
@@ -19,51 +18,63 @@ from .paths import Layout
 
 
 def staged_database(layout: Layout, identity: tuple[int, int]) -> str:
-    """Its path, if the data of this member ID and cluster ID is completely staged.
-
-    The database may already be in place, but only once the old WAL is gone.
-    """
+    """Returns the path of the staged database for this member ID and cluster ID; empty unless staging is complete."""
     staged = layout.member + STAGED_SUFFIX
+    # The database may already be in place, but only once the old WAL is gone.
     is_half_placed = not os.path.isdir(staged) and not os.path.exists(layout.wal)
     path = layout.database if is_half_placed else os.path.join(staged, "snap", "db")
     try:
         with open(os.path.join(layout.staged_wal, WAL_NAME), "rb") as file:
-            return path if identity_of(file.read(HEAD_BYTES)) == identity and os.path.isfile(path) else ""
+            if identity_of(file.read(HEAD_BYTES)) == identity and os.path.isfile(path):
+                return path
+            return ""
     except (OSError, InvalidWalHeader):
         return ""
 
 
 def swap(layout: Layout, check: bool, assume_staged: bool = False) -> tuple[str, ...]:
-    """Returns the new paths of the old data. Raises OSError."""
-    due = [target for target in layout.replaced if assume_staged or os.path.isdir(target + STAGED_SUFFIX)]
-    when = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime())
-    old_paths = {target: _unused_path(target + KEPT_INFIX + when) for target in due if os.path.lexists(target)}
+    """Sets a member's old directories aside, and moves the staged ones into place. Returns the old data's new paths.
+
+    With `check`, changes nothing. `assume_staged` also counts directories that check mode has not staged. Raises
+    OSError.
+    """
+    targets = [target for target in layout.replaced if assume_staged or os.path.isdir(target + STAGED_SUFFIX)]
+    timestamp = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime())
+    kept_paths = {
+        target: _unused_path(target + KEPT_INFIX + timestamp) for target in targets if os.path.lexists(target)
+    }
     if not check:
-        for target in due:
+        for target in targets:
             _set_owner(layout, target + STAGED_SUFFIX)
             flush_tree(target + STAGED_SUFFIX)
-        for target, kept in old_paths.items():
+        for target, kept in kept_paths.items():
             rename(target, kept)
-        for target in due:
+        for target in targets:
             rename(target + STAGED_SUFFIX, target)
-    return tuple(old_paths.values())
+    return tuple(kept_paths.values())
 
 
 def require_stopped(layout: Layout) -> None:
+    """Raises Refused if etcd has the member's database open."""
     if is_locked(layout.database):
         raise Refused(data_in_use(layout.data_dir))
 
 
 def _unused_path(path: str) -> str:
-    """Appends a number to the path if another restore used it in the same second."""
-    numbered = (f"{path}-{number}" for number in itertools.count(2))
-    return next(name for name in itertools.chain((path,), numbered) if not os.path.lexists(name))
+    """Returns the path, with a number appended if another restore used it in the same second."""
+    candidate = path
+    number = 1
+    while os.path.lexists(candidate):
+        number += 1
+        candidate = f"{path}-{number}"
+    return candidate
 
 
 def _set_owner(layout: Layout, directory: str) -> None:
     """Gives `directory` to the owner of the data directory or, if that is root, to the owner of the old data."""
     candidates = [os.stat(path) for path in (layout.data_dir, layout.member, directory) if os.path.exists(path)]
-    owner = next((one for one in candidates if one.st_uid), candidates[0])
+    not_owned_by_root = [status for status in candidates if status.st_uid]
+    owner = (not_owned_by_root or candidates)[0]
     if os.geteuid() != 0:
         return
     for parent, _directories, files in os.walk(directory):

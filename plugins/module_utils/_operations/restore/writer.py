@@ -32,7 +32,10 @@ _REVISION = struct.Struct(">QcQ")
 
 
 class NewMember(t.NamedTuple):
-    """`bump` is added to the revision, so that clients never see it go back."""
+    """A member of a new cluster, to be created from a snapshot.
+
+    `bump` is added to the revision, so that clients never see it go back.
+    """
 
     snapshot: Snapshot
     name: str
@@ -44,6 +47,7 @@ class NewMember(t.NamedTuple):
 
     @property
     def revision(self) -> int:
+        """The revision at which the restored member starts."""
         return (self.snapshot.revision or 0) + self.bump
 
     @property
@@ -52,60 +56,66 @@ class NewMember(t.NamedTuple):
         return self.cluster.member(self.name).member_id, self.cluster.cluster_id
 
 
-def write_member(wanted: NewMember, member: str, wal: str) -> None:
-    """Fills the two directories. The WAL is written last and marks the data as complete. Raises OSError, Refused."""
+def write_member(new_member: NewMember, member: str, wal: str) -> None:
+    """Writes a restored member's database and raft snapshot below the directory `member`, and its WAL into `wal`.
+
+    The WAL is written last and marks the data as complete. Raises OSError and Refused.
+    """
     snap = os.path.join(member, "snap")
     for directory in (member, snap, wal):
         os.makedirs(directory, 0o700, exist_ok=True)
-    _write_database(wanted, os.path.join(snap, "db"))
-    name, content = initial_snapshot(wanted.cluster)
+    _write_database(new_member, os.path.join(snap, "db"))
+    name, content = initial_snapshot(new_member.cluster)
     _write_file(os.path.join(snap, name), content)
     flush(os.path.join(snap, "db"), os.path.join(snap, name))
-    _write_file(os.path.join(wal, WAL_NAME), initial_wal(wanted.cluster, wanted.name), WAL_SEGMENT_BYTES)
+    _write_file(os.path.join(wal, WAL_NAME), initial_wal(new_member.cluster, new_member.name), WAL_SEGMENT_BYTES)
     flush(os.path.join(wal, WAL_NAME))
 
 
-def _write_database(wanted: NewMember, path: str) -> None:
-    shutil.copyfile(wanted.snapshot.path, path)
+def _write_database(new_member: NewMember, path: str) -> None:
+    """Copies the snapshot to `path` without its checksum, and gives the copy the new cluster's metadata."""
+    shutil.copyfile(new_member.snapshot.path, path)
     os.chmod(path, 0o600)
     with open(path, "r+b") as file:
-        file.truncate(wanted.snapshot.size - CHECKSUM_BYTES)
+        file.truncate(new_member.snapshot.size - CHECKSUM_BYTES)
         try:
-            pieces = _restore_transaction(
-                wanted, lambda position, size: os.pread(file.fileno(), size, position)
-            ).pieces()
+            transaction = _restore_transaction(
+                new_member, lambda position, size: os.pread(file.fileno(), size, position)
+            )
+            pieces = transaction.pieces()
         except DamagedPage as error:
-            raise damaged_at_source(wanted.snapshot.path, str(error)) from error
+            raise damaged_at_source(new_member.snapshot.path, str(error)) from error
         for piece in pieces:
             os.pwrite(file.fileno(), piece.content, piece.position)
 
 
-def _restore_transaction(wanted: NewMember, read_at: ReadAt) -> Transaction:
-    """The transaction that replaces the old cluster's metadata with the new cluster's."""
+def _restore_transaction(new_member: NewMember, read_at: ReadAt) -> Transaction:
+    """Returns the transaction that replaces the old cluster's metadata with the new cluster's."""
     database = Transaction(read_at)
-    database.replace(b"members", members_bucket(wanted.cluster))
+    database.replace(b"members", members_bucket(new_member.cluster))
     database.replace(b"members_removed", {})
     # Alarms refer to members of the old cluster. etcd raises NOSPACE again if it still applies.
     database.replace(b"alarm", {})
     cluster = database.values(b"cluster")
     cluster.pop(b"downgrade", None)
     database.replace(b"cluster", cluster)
-    meta = {**database.values(b"meta"), **raft_state(wanted.cluster)}
-    if wanted.bump:
+    meta = {**database.values(b"meta"), **raft_state(new_member.cluster)}
+    if new_member.bump:
         # Like `etcdutl snapshot restore --bump-revision --mark-compacted`, this invalidates watchers and caches
         # (etcdutl/snapshot/v3_snapshot.go modifyLatestRevision).
-        key = _REVISION.pack(wanted.revision, b"_", 0)
+        key = _REVISION.pack(new_member.revision, b"_", 0)
         database.append(b"key", key, b"")
         meta[b"scheduledCompactRev"] = key
     database.replace(b"meta", meta)
-    if wanted.root_hash:
-        store_hash(database, wanted.root_hash)
-    if wanted.disable_authentication:
+    if new_member.root_hash:
+        store_hash(database, new_member.root_hash)
+    if new_member.disable_authentication:
         database.replace(b"auth", {**database.values(b"auth"), b"authEnabled": b"\0"})
     return database
 
 
 def _write_file(path: str, content: bytes, reserved: int = 0) -> None:
+    """Creates a file that only its owner can read, with `reserved` bytes preallocated."""
     with open(path, "xb") as file:
         os.fchmod(file.fileno(), 0o600)
         if reserved:
