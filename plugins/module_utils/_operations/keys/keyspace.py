@@ -32,7 +32,10 @@ OVER_LIMIT = (errors.TOO_MANY_OPS, errors.TOO_LARGE)
 
 
 class Keyspace:
-    """All methods raise Refused and EtcdError. A request is retried for up to `wait_timeout` seconds."""
+    """A client that reads and writes the keys of a running cluster in batches.
+
+    All methods raise Refused and EtcdError. A request is retried for up to `wait_timeout` seconds.
+    """
 
     def __init__(self, pool: EndpointPool, wait_timeout: float) -> None:
         self._pool = pool
@@ -46,15 +49,17 @@ class Keyspace:
     def batches(
         self, records: t.Iterable[Record], is_attached: t.Callable[[Record], bool] = lambda _record: False
     ) -> t.Iterator[list[Record]]:
-        """Divides the records. An attached one stays with its predecessor, as far as the limits allow."""
+        """Yields the records in batches that fit into one transaction.
+
+        A record for which `is_attached` is true stays with its predecessor, as far as the limits allow.
+        """
         batch: list[Record] = []
         size = 0
         for record in records:
             batch.append(record)
             size += record.size
             while len(batch) > 1 and (len(batch) > self._max_keys or size > self._max_bytes):
-                last = len(batch) - 1
-                end = next((index for index in range(last, 0, -1) if not is_attached(batch[index])), last)
+                end = _split_index(batch, is_attached)
                 yield batch[:end]
                 batch = batch[end:]
                 size = sum(kept.size for kept in batch)
@@ -62,48 +67,60 @@ class Keyspace:
             yield batch
 
     def shrink(self, rejected: t.Sequence[Record], code: str) -> None:
-        """Halves the limit that a batch of several keys has exceeded."""
+        """Lowers the limit on keys or bytes that a rejected batch of several keys has exceeded to half that batch."""
         if code == errors.TOO_MANY_OPS:
             self._max_keys = len(rejected) // 2
         else:
             self._max_bytes = sum(record.size for record in rejected) // 2
 
     def compare(self, batch: t.Sequence[Record]) -> list[Live]:
+        """Returns for each record the revision of its key in the cluster, and whether the value there is the same."""
         if len(batch) == 1:
             return [self._compare_one(batch[0])]
         try:
-            found = self._endpoint().txn(transactions.read_values(record.key for record in batch)).found
+            stored = self._endpoint().txn(transactions.read_values(record.key for record in batch)).found
         except EtcdError as error:
             if error.code == errors.TOO_MANY_OPS:
                 self.shrink(batch, error.code)
-                return [live for part in self.batches(batch) for live in self.compare(part)]
+                comparisons = []
+                for smaller_batch in self.batches(batch):
+                    comparisons += self.compare(smaller_batch)
+                return comparisons
             # The cluster's values may be too large for one response. Any other error occurs again.
             return list(map(self._compare_one, batch))
         return [
-            Live(found[key].mod_revision, found[key].value == value) if key in found else Live()
+            Live(stored[key].mod_revision, stored[key].value == value) if key in stored else Live()
             for key, value, _lease, _revision in batch
         ]
 
     def read(self, key: bytes) -> bytes | None:
-        found = self._txn(transactions.read_values([key])).found.get(key)
-        return found.value if found else None
+        """Returns the value of a key, or None if the key does not exist."""
+        stored = self._txn(transactions.read_values([key])).found.get(key)
+        return stored.value if stored else None
 
     def put(self, batch: t.Sequence[Record]) -> int:
-        """Returns the revision of the writes, or 0 if a guard has failed. The guards make a retry safe."""
+        """Writes the records in one transaction, provided that each key is still at its record's `mod_revision`.
+
+        Returns the revision of the writes, or 0 if one of these guards has failed. The guards make a retry safe.
+        """
         result = self._txn(transactions.put_guarded(batch))
-        return result.revision if result.succeeded else 0
+        if not result.succeeded:
+            return 0
+        return result.revision
 
     def was_written(self, key: bytes, revision: int) -> bool:
-        """Whether the history has a put of the key at this revision. After a compaction, etcd's response must do."""
+        """Returns whether the history has a put of the key at this revision; True if the revision is compacted."""
         try:
-            found = self._txn(transactions.read_at_revision(key, revision)).found
+            stored = self._txn(transactions.read_at_revision(key, revision)).found
         except EtcdError as error:
             if error.code != errors.COMPACTED_REVISION:
                 raise
+            # After a compaction, etcd's acknowledgment of the put is the only evidence.
             return True
-        return key in found and found[key].mod_revision == revision
+        return key in stored and stored[key].mod_revision == revision
 
     def _compare_one(self, record: Record) -> Live:
+        """Compares a record with its key in the cluster. etcd does the comparison, and so need not send the value."""
         try:
             result = self._txn(transactions.compare_value(record.key, record.value))
         except EtcdError as error:
@@ -111,8 +128,10 @@ class Keyspace:
                 raise
             # The put will be rejected too, and is reported then.
             result = self._txn(transactions.read_at_revision(record.key, 0))._replace(succeeded=False)
-        found = result.found.get(record.key)
-        return Live(found.mod_revision, result.succeeded) if found else Live()
+        stored = result.found.get(record.key)
+        if not stored:
+            return Live()
+        return Live(stored.mod_revision, result.succeeded)
 
     def _is_lease_gone(self, lease: int) -> bool:
         return lease != 0 and not self._send(lambda endpoint: endpoint.lease_exists(lease))
@@ -121,6 +140,7 @@ class Keyspace:
         return self._send(lambda endpoint: endpoint.txn(request))
 
     def _send(self, request: t.Callable[[Endpoint], Value]) -> Value:
+        """Sends a request to a voting member. After a transient error, waits for quorum and retries."""
         clock = self._pool.clock
         deadline = clock.monotonic() + self._wait_timeout
         while True:
@@ -139,3 +159,12 @@ class Keyspace:
 
     def _await_quorum(self) -> Cluster:
         return observe_changeable(self._pool, Waiter(self._pool.clock, self._wait_timeout, self._wait_timeout))
+
+
+def _split_index(batch: t.Sequence[Record], is_attached: t.Callable[[Record], bool]) -> int:
+    """Returns where to split an oversized batch: before its last unattached record, or else before its last one."""
+    last = len(batch) - 1
+    for index in range(last, 0, -1):
+        if not is_attached(batch[index]):
+            return index
+    return last

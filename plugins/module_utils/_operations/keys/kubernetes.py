@@ -1,7 +1,11 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads what a key restore must know about Kubernetes, from the source and from the cluster."""
+"""Reads what a key restore must know about Kubernetes, from the source and from the cluster.
+
+A root is the key prefix of a Kubernetes cluster, such as /registry/. A container is a Namespace or a
+CustomResourceDefinition, whose deletion removes the objects in it.
+"""
 
 from __future__ import annotations
 
@@ -25,26 +29,34 @@ Read = t.Callable[[bytes], t.Optional[bytes]]
 
 
 def metadata_of(value: bytes | None) -> Metadata | None:
-    """Returns None unless the value is a Kubernetes object."""
+    """Returns the metadata of a stored Kubernetes object, or None for any other value."""
     if value is None:
         return None
     if kubernetes_objects.is_encrypted(value):
         return Metadata(is_encrypted=True)
     fields = kubernetes_objects.read_metadata(value)
-    return Metadata(*fields) if fields else None
+    if not fields:
+        return None
+    return Metadata(*fields)
 
 
 def may_have_owners(record: Record) -> bool:
+    """Returns whether the record is a Kubernetes object that may have owner references."""
     metadata = metadata_of(record.value)
     return bool(metadata and metadata.may_have_owners)
 
 
 def layout_of(managers: Managers) -> Layout:
+    """Returns the key layout of the Kubernetes clusters whose key prefixes are the keys of `managers`."""
     return Layout(map(bytes.fromhex, managers))
 
 
 class SourceReader:
-    """Finds the roots, the marked containers and the holders of the lease among the records of a database."""
+    """A collector of facts about Kubernetes from the records of a database.
+
+    It finds the key prefixes of Kubernetes clusters (`layout`), the Namespaces and CustomResourceDefinitions that are
+    marked for deletion (`marked`), and the holders of kube-controller-manager's lease (`managers`).
+    """
 
     def __init__(self) -> None:
         self.layout = Layout()
@@ -53,9 +65,11 @@ class SourceReader:
 
     @property
     def managers(self) -> Managers:
+        """The holder of kube-controller-manager's lease, by the Kubernetes key prefix in hexadecimal."""
         return {root.hex(): self._holders.get(root + MANAGER_LEASE, collector.UNKNOWN) for root in self.layout.roots}
 
     def add(self, version: Version) -> None:
+        """Updates the facts with a put or a deletion. The versions must be added the oldest first."""
         is_lease = version.key.endswith(MANAGER_LEASE)
         if not (is_lease or may_be_container(version.key)):
             return
@@ -71,32 +85,35 @@ class SourceReader:
 
 
 class PlanReview:
-    """Finds the planned objects that Kubernetes may delete again."""
+    """A review of a key restore's plan, which finds the objects that Kubernetes may delete again."""
 
     def __init__(self, read: Read, managers: Managers) -> None:
         self._read = read
         self._managers = managers
         self._layout = layout_of(managers)
-        # By root.
+        # The objects to restore that may have owners, by root.
         self._owned = Tally()
         # The containers of the objects to restore.
-        self._needed: set[bytes] = set()
+        self._needed_containers: set[bytes] = set()
         # The selected containers: their state in the source, and what becomes of them.
-        self._selected: dict[bytes, tuple[Metadata, str]] = {}
+        self._selected_containers: dict[bytes, tuple[Metadata, str]] = {}
 
     def add(self, record: Record, outcome: str) -> str:
-        """Returns the outcome, which is more specific for an object that stays marked for deletion."""
+        """Notes the outcome that is planned for a record, and returns the outcome to report.
+
+        That is TERMINATING for an object that stays marked for deletion, and otherwise the planned outcome.
+        """
         metadata = metadata_of(record.value)
         if metadata is None:
             return outcome
         parts = self._layout.parse(record.key)
         if parts and parts.is_container:
-            self._selected[record.key] = (metadata, outcome)
-        is_marked = outcome in (rules.DIFFERENT, rules.OVERWRITE) and self._is_marked(record.key)
+            self._selected_containers[record.key] = (metadata, outcome)
+        is_marked = outcome in (rules.DIFFERENT, rules.OVERWRITE) and self._is_terminating_in_cluster(record.key)
         if outcome != rules.CREATE and not is_marked:
             return outcome
         if parts:
-            self._needed.update(parts.containers)
+            self._needed_containers.update(parts.containers)
         if outcome == rules.DIFFERENT:
             return rules.TERMINATING
         if metadata.may_have_owners:
@@ -104,22 +121,27 @@ class PlanReview:
         return outcome
 
     def check_containers(self) -> Refusal | None:
-        """Requires that no container of a restored object is marked for deletion afterwards."""
-        for key in sorted(self._needed):
-            in_source, outcome = self._selected.get(key, (Metadata(), ""))
+        """Refuses the plan if a restored object's Namespace or CRD would be marked for deletion afterwards."""
+        for key in sorted(self._needed_containers):
+            in_source, outcome = self._selected_containers.get(key, (Metadata(), ""))
             if in_source.is_terminating and outcome != rules.DIFFERENT:
                 return collector.terminating_in_source(self._layout.parts(key))
-            if outcome != rules.OVERWRITE and self._is_marked(key):
-                return collector.still_terminating(key, self._layout.parts(key), key in self._selected)
+            if outcome != rules.OVERWRITE and self._is_terminating_in_cluster(key):
+                return collector.still_terminating(key, self._layout.parts(key), key in self._selected_containers)
         return None
 
     def warnings(self) -> t.Iterator[str]:
-        for key in sorted(self._needed - self._selected.keys()):
+        """Yields a warning for each restored object's Namespace that is neither selected nor in the cluster."""
+        for key in sorted(self._needed_containers - self._selected_containers.keys()):
             container = self._layout.parts(key)
             if container.resource == NAMESPACES and self._read(key) is None:
                 yield collector.missing_namespace(container)
 
     def owned(self) -> t.Iterator[OwnedData]:
+        """Yields, for each Kubernetes cluster, the restored objects that may have owners.
+
+        Each result also names the holder of kube-controller-manager's lease, now and in the source.
+        """
         for root, keys in self._owned.outcomes.items():
             lease = self._read(bytes.fromhex(root) + MANAGER_LEASE) if root else None
             yield {
@@ -128,5 +150,5 @@ class PlanReview:
                 "source_holder": self._managers.get(root, collector.UNKNOWN),
             }
 
-    def _is_marked(self, key: bytes) -> bool:
+    def _is_terminating_in_cluster(self, key: bytes) -> bool:
         return bool(kubernetes_objects.is_terminating(self._read(key) or b""))

@@ -19,7 +19,10 @@ from .spool import create
 
 
 class Outline(t.NamedTuple):
-    """`marked` has the keys of the Kubernetes namespaces and definitions that are being deleted."""
+    """A summary of a backup for a search in the WAL: its last entry, and samples of all and of the selected keys.
+
+    `marked` has the keys of the Kubernetes Namespaces and CustomResourceDefinitions that are being deleted.
+    """
 
     ending: Ending
     keys: KeySample
@@ -29,7 +32,7 @@ class Outline(t.NamedTuple):
 
 
 def outline_of(snapshot: str, patterns: t.Iterable[str] = ()) -> Outline:
-    """Raises OSError."""
+    """Summarizes a snapshot file for a search in the WAL. `patterns` select keys of interest. Raises OSError."""
     keys = KeySample()
     selected = KeySample()
     selection = Selection(patterns)
@@ -51,14 +54,15 @@ def outline_of(snapshot: str, patterns: t.Iterable[str] = ()) -> Outline:
 
 
 def save_outline(outline: Outline, path: str) -> None:
-    """The file has a few values, so it is as private as the backup. Raises OSError."""
+    """Writes a backup's summary to a new JSON file. Raises OSError."""
     fields = {**outline._asdict(), "keys": vars(outline.keys), "selected": vars(outline.selected)}
+    # The file has a few values, so it is as private as the backup.
     with create(path) as file:
         file.write(json.dumps(fields, default=bytes.hex).encode())
 
 
 def load_outline(path: str) -> Outline:
-    """Raises OSError."""
+    """Reads a backup's summary from the JSON file that `save_outline` has written. Raises OSError."""
     with open(path, "rb") as file:
         fields = json.load(file)
     raft_index, term, revision, encoded_puts = fields["ending"]

@@ -20,6 +20,7 @@ _SECONDS_FOR_OBJECTS = 20
 
 
 def settling_seconds(records: t.Iterable[Record]) -> int:
+    """Returns how long clients get to react to the restored keys before the keys are read again."""
     if any(metadata_of(record.value) for record in records):
         return _SECONDS_FOR_OBJECTS
     return _SECONDS_FOR_KEYS
@@ -33,10 +34,17 @@ def count_gone(keyspace: Keyspace, records: t.Iterable[Record], layout: Layout, 
                 continue
             parts = layout.parse(record.key)
             is_expendable = metadata_of(record.value) is None or (parts and parts.is_derived)
-            tally.add(rules.GONE if is_expendable else rules.OBJECT_LOST, record.key)
+            if is_expendable:
+                tally.add(rules.GONE, record.key)
+            else:
+                tally.add(rules.OBJECT_LOST, record.key)
 
 
 def _is_gone(keyspace: Keyspace, record: Record, live: Live) -> bool:
+    """Returns whether a restored key is missing again, other than by the end of its lease.
+
+    A Kubernetes object also counts as gone if it is marked for deletion, or was replaced by another of its name.
+    """
     if not live.mod_revision:
         # A key is meant to end with its lease.
         return not keyspace.is_lease_gone(record.lease)

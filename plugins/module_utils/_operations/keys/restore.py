@@ -21,7 +21,11 @@ from .spool import create, read_records, write_record
 def plan_writes(
     keyspace: Keyspace, selected: str, dest: str, may_overwrite: bool, review: PlanReview
 ) -> tuple[Outcomes, int]:
-    """Saves the records to write, each with its guard. Also returns their size. Changes nothing in the cluster."""
+    """Compares the records in the file `selected` with the cluster, and saves those to write in the file `dest`.
+
+    Each saved record has its key's current revision as a guard. Returns the planned outcomes, and the size of the saved
+    records. Changes nothing in the cluster.
+    """
     tally = Tally()
     size = 0
     with open(selected, "rb") as source, create(dest) as plan:
@@ -37,47 +41,55 @@ def plan_writes(
 
 
 class Writer:
-    """Applies a plan. `tally` is also valid after a failure."""
+    """The writer of the planned keys of a restore. `tally` counts their outcomes, and is also valid after a failure."""
 
     def __init__(self, keyspace: Keyspace) -> None:
         self._keyspace = keyspace
         self.tally = Tally()
 
     def write(self, records: t.Iterable[Record], backup_revision: int | None = None) -> None:
-        """Overwrites no value that is newer than the backup, if there is one. Raises Refused and EtcdError."""
-        for batch in self._keyspace.batches(self._backed_up(records, backup_revision), is_attached=may_have_owners):
+        """Writes the records to the cluster, and counts their outcomes. Raises Refused and EtcdError.
+
+        Overwrites no value that is newer than `backup_revision`, if that is given.
+        """
+        for batch in self._keyspace.batches(
+            self._skip_newer_than_backup(records, backup_revision), is_attached=may_have_owners
+        ):
             remaining = batch
             while remaining:
-                remaining = self._attempt(remaining)
+                remaining = self._try_write(remaining)
 
-    def _backed_up(self, records: t.Iterable[Record], revision: int | None) -> t.Iterator[Record]:
+    def _skip_newer_than_backup(self, records: t.Iterable[Record], revision: int | None) -> t.Iterator[Record]:
+        """Yields the records that overwrite no value newer than `revision`, and counts the others as changed."""
         for record in records:
             if revision is not None and record.mod_revision > revision:
                 self.tally.add(rules.CHANGED_SINCE_PLAN, record.key)
             else:
                 yield record
 
-    def _attempt(self, batch: list[Record]) -> list[Record]:
-        """Sends one transaction. Returns the records to send again, which are always fewer."""
+    def _try_write(self, batch: list[Record]) -> list[Record]:
+        """Tries to write a batch in one transaction. Returns the records to send again, which are always fewer."""
         retries = self._keyspace.retries
         try:
             revision = self._keyspace.put(batch)
         except EtcdError as error:
             if error.code == errors.LEASE_NOT_FOUND:
-                return self._split(batch, rules.LEASE_GONE)
+                return self._write_first_half(batch, rules.LEASE_GONE)
             if error.code not in OVER_LIMIT:
                 raise
             if len(batch) > 1:
                 self._keyspace.shrink(batch, error.code)
-            return self._split(batch, rules.TOO_LARGE)
+            return self._write_first_half(batch, rules.TOO_LARGE)
         if revision:
             self._read_back(batch, revision)
             return []
-        remaining = self._unchanged(batch, was_retried=self._keyspace.retries > retries)
+        remaining = self._records_to_retry(batch, was_retried=self._keyspace.retries > retries)
+        if len(remaining) < len(batch):
+            return remaining
         # A client may have created a key and deleted it again.
-        return remaining if len(remaining) < len(batch) else self._split(batch, rules.CHANGED_SINCE_PLAN)
+        return self._write_first_half(batch, rules.CHANGED_SINCE_PLAN)
 
-    def _split(self, batch: list[Record], outcome: str) -> list[Record]:
+    def _write_first_half(self, batch: list[Record], outcome: str) -> list[Record]:
         """Writes the first half of a rejected batch, and returns the second. A single key gets the outcome."""
         if len(batch) == 1:
             self.tally.add(outcome, batch[0].key)
@@ -86,13 +98,14 @@ class Writer:
         self.write(batch[:middle])
         return batch[middle:]
 
-    def _unchanged(self, batch: list[Record], was_retried: bool) -> list[Record]:
-        """After a lost response, the guards fail because the first attempt has succeeded."""
+    def _records_to_retry(self, batch: list[Record], was_retried: bool) -> list[Record]:
+        """Returns the records of a failed batch whose keys are unchanged since the plan, and counts the others."""
         remaining = []
         for record, live in zip(batch, self._keyspace.compare(batch)):
             if live.mod_revision == record.mod_revision:
                 remaining.append(record)
             elif live.has_same_value and was_retried:
+                # After a lost response, the guards fail because the first attempt has succeeded.
                 self._count_written(record)
             else:
                 self.tally.add(rules.CHANGED_SINCE_PLAN, record.key)
@@ -102,6 +115,10 @@ class Writer:
         self.tally.add(rules.OVERWRITE if record.mod_revision else rules.CREATE, record.key)
 
     def _read_back(self, batch: list[Record], revision: int) -> None:
+        """Counts a batch as written at `revision`, and verifies it by reading it again.
+
+        Raises EtcdError if a value is missing although no client has changed or deleted it since.
+        """
         for record in batch:
             self._count_written(record)
         for record, live in zip(batch, self._keyspace.compare(batch)):

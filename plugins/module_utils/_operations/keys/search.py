@@ -26,7 +26,11 @@ from .outline import Outline
 def search_log(
     outline: Outline, source: Source, last_index: int, committed: int, patterns: t.Sequence[str], source_entry: int
 ) -> SearchData:
-    """Reads the entries up to `committed`. Raises Unreadable if the WAL lacks one up to `last_index`."""
+    """Returns the groups of deletions since a backup, and the writes to the keys that match `patterns`.
+
+    Reads the archived and logged entries up to `committed`. Raises Unreadable if the WAL lacks an entry up to
+    `last_index`.
+    """
     holders = {bytes.fromhex(root): holder for root, holder in outline.managers.items()}
     accidents = Accidents(outline.keys, holders, outline.marked, patterns, outline.selected)
     collectors = Collectors(holders, Selection(patterns), source_entry)
@@ -54,23 +58,28 @@ def search_log(
         "writes": selected.shown(),
         "write_count": selected.count,
         "collectors": sorted(collectors.found),
-        "times": _times(source.archived, deletions) if source.archived else {},
+        "times": _deletion_periods(source.archived, deletions) if source.archived else {},
     }
 
 
 def _read_log(paths: Paths, reader: WriteReader, last_index: int, committed: int) -> None:
+    """Has the reader visit the WAL's writes up to `committed`.
+
+    Raises Unreadable if the WAL ends before `last_index`.
+    """
     problem = ""
     try:
         read_entries(*paths, reader.start, reader)
     except Unreadable as error:
         problem = str(error)
-    last = reader.end(is_whole=not problem)[1]
-    if last < last_index:
-        raise Unreadable(problem or f"the WAL has no entry after {last}")
-    reader.release(min(last, committed))
+    _term, last_readable = reader.end(is_whole=not problem)
+    if last_readable < last_index:
+        raise Unreadable(problem or f"the WAL has no entry after {last_readable}")
+    reader.release(min(last_readable, committed))
 
 
-def _times(archived: Archived, deletions: t.Sequence[DeletionData]) -> dict[str, str]:
+def _deletion_periods(archived: Archived, deletions: t.Sequence[DeletionData]) -> dict[str, str]:
+    """Returns the period in which each archived group of deletions began, by the index of its first entry."""
     indexes = [group["until"] + 1 for group in deletions if group["until"] is not None]
     times: dict[str, str] = {}
     for increment in increments_in(archived.path):
@@ -81,6 +90,7 @@ def _times(archived: Archived, deletions: t.Sequence[DeletionData]) -> dict[str,
 
 
 def _without_value(logged: LoggedWrite) -> Write:
+    """Converts a logged write to one that has no value, but says whether that was a (terminating) Kubernetes object."""
     if logged.value is None:
         return Write(logged.entry, logged.user, logged.key, logged.range_end)
     return Write(

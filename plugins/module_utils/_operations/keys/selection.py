@@ -27,14 +27,17 @@ _SPACE_CHECK_BYTES = 8 * 1024 * 1024
 
 
 class Selected(t.NamedTuple):
+    """The result of selecting keys: warnings about unmatched patterns, and the source's kube-controller-managers."""
+
     warnings: list[str]
     managers: Managers
 
 
 def select_keys(database: str, patterns: t.Sequence[str], dest: str) -> Selected:
-    """Writes the keys in the order of their creation, or of ownership. Raises Refused and OSError.
+    """Copies the keys of a database that match `patterns` to the new file `dest`. Raises Refused and OSError.
 
-    A key often refers to older ones. A client that finds it without them may delete it as an orphan.
+    The keys are in the order of their creation, or of ownership. A key often refers to older ones, and a client that
+    finds it without them may delete it as an orphan.
     """
     compiled = list(map(Pattern, patterns))
     unmatched = compiled
@@ -47,9 +50,9 @@ def select_keys(database: str, patterns: t.Sequence[str], dest: str) -> Selected
     with closing(by_key), closing(by_creation):
         _read_versions(database, compiled, by_key, dest, source, order)
         for key, versions in itertools.groupby(by_key.sorted(), lambda record: record.key):
-            (last,) = deque(versions, maxlen=1)
-            if last.mod_revision:
-                by_creation.add(last)
+            (newest,) = deque(versions, maxlen=1)
+            if newest.mod_revision:
+                by_creation.add(newest)
                 unmatched = [pattern for pattern in unmatched if not pattern.matches(key)]
         if len(unmatched) == len(compiled):
             raise Refused(no_keys_selected(patterns))
@@ -65,6 +68,10 @@ def select_keys(database: str, patterns: t.Sequence[str], dest: str) -> Selected
 def _read_versions(
     database: str, patterns: t.Sequence[Pattern], sorter: Sorter, dest: str, source: SourceReader, order: WriteOrder
 ) -> None:
+    """Adds every version of the matching keys to `sorter`, and the Kubernetes objects among them to `order`.
+
+    `source` gets the versions of all keys. Raises Refused if the disk of `dest` has too little space.
+    """
     size = 0
 
     def add(version: Version) -> None:
@@ -76,13 +83,16 @@ def _read_versions(
         created = 0 if version.is_deletion else fields["create_revision"]
         record = Record(version.key, fields.get("value", b""), fields.get("lease", 0), created)
         size += record.size
-        if size % _SPACE_CHECK_BYTES < record.size:
+        is_space_check_due = size % _SPACE_CHECK_BYTES < record.size
+        if is_space_check_due:
             # The sorting makes up to two more copies, and a member may use the same disk.
             require_disk_space(dest, 2 * size + 2 * WAL_SEGMENT_BYTES)
         sorter.add(record)
         metadata = metadata_of(record.value)
-        parts = source.layout.parse(record.key) if metadata else None
-        if metadata and parts:
+        if not metadata:
+            return
+        parts = source.layout.parse(record.key)
+        if parts:
             order.add(record.key, parts, metadata, created)
 
     with open_database(database) as (read_at, _size, _in_use):

@@ -21,6 +21,7 @@ _MAX_RUNS = 16
 
 
 def create(path: str) -> t.BinaryIO:
+    """Creates a file that only its owner can read, and opens it for writing. Raises OSError if it exists."""
     return os.fdopen(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb")
 
 
@@ -30,15 +31,15 @@ def write_record(file: t.IO[bytes], record: Record) -> None:
 
 
 def read_records(file: t.IO[bytes]) -> t.Iterator[Record]:
-    """Reads the file from its start. Raises OSError, also if it is truncated."""
+    """Yields the records in a file, from its start. Raises OSError, also if the file is truncated."""
     end = file.seek(0, os.SEEK_END)
     file.seek(0)
     while file.tell() < end:
-        key_size, value_size, lease, mod_revision = _HEADER.unpack(_read(file, _HEADER.size))
-        yield Record(_read(file, key_size), _read(file, value_size), lease, mod_revision)
+        key_size, value_size, lease, mod_revision = _HEADER.unpack(_read_exactly(file, _HEADER.size))
+        yield Record(_read_exactly(file, key_size), _read_exactly(file, value_size), lease, mod_revision)
 
 
-def _read(file: t.IO[bytes], size: int) -> bytes:
+def _read_exactly(file: t.IO[bytes], size: int) -> bytes:
     content = file.read(size)
     if len(content) < size:
         raise OSError("the temporary file of keys is truncated")
@@ -46,7 +47,7 @@ def _read(file: t.IO[bytes], size: int) -> bytes:
 
 
 class Sorter:
-    """A stable merge sort. Its files have no names, so none remains after a kill."""
+    """A stable merge sort of key records on disk. Its files have no names, so none remains after a kill."""
 
     def __init__(self, directory: str, order: t.Callable[[Record], t.Any]) -> None:
         self._directory = directory
@@ -71,21 +72,23 @@ class Sorter:
             file.close()
 
     def _flush(self) -> None:
-        self._runs.append((0, self._write(sorted(self._buffer, key=self._order))))
+        """Writes the buffered records as a sorted run, and merges the newest runs once enough have the same level."""
+        self._runs.append((0, self._write_run(sorted(self._buffer, key=self._order))))
         self._buffer = []
         self._buffered_bytes = 0
         while len(self._runs) >= _MAX_RUNS and self._runs[-_MAX_RUNS][0] == self._runs[-1][0]:
-            merged = self._write(self._merge(_MAX_RUNS))
+            merged = self._write_run(self._merge(_MAX_RUNS))
             self._runs[-_MAX_RUNS:] = [(self._runs[-1][0] + 1, merged)]
 
     def _merge(self, count: int) -> t.Iterator[Record]:
-        """Yields the records of the last runs, and then frees their disk space."""
+        """Yields the records of the last `count` sorted runs in order, and then frees their disk space."""
         files = [file for _level, file in self._runs[-count:]]
         yield from heapq.merge(*map(read_records, files), key=self._order)
         for file in files:
             file.close()
 
-    def _write(self, records: t.Iterable[Record]) -> t.IO[bytes]:
+    def _write_run(self, records: t.Iterable[Record]) -> t.IO[bytes]:
+        """Returns an open temporary file with these records."""
         file = tempfile.TemporaryFile(dir=self._directory)  # noqa: SIM115  # `_merge` or `close` closes it
         for record in records:
             write_record(file, record)
