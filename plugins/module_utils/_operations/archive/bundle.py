@@ -14,7 +14,7 @@ from .increment_file import Increment
 
 
 def append(bundle: t.IO[bytes], name: str, increment: t.IO[bytes], size: int) -> None:
-    """Adds a file. Unlike a TarFile, this keeps nothing in memory. Raises OSError."""
+    """Appends an increment's file to an open tar file. Unlike a TarFile, keeps nothing in memory. Raises OSError."""
     member = tarfile.TarInfo(name)
     member.size = size
     bundle.write(member.tobuf())
@@ -24,14 +24,17 @@ def append(bundle: t.IO[bytes], name: str, increment: t.IO[bytes], size: int) ->
 
 
 def increments_in(path: str) -> t.Iterator[Increment]:
-    """Each one can be read until the next is yielded. Raises OSError."""
+    """Yields the increments in a bundle file. Each can be read only until the next is yielded. Raises OSError."""
     with tarfile.open(path, "r:") as bundle:
         for member in bundle:
             yield Increment(t.cast(t.IO[bytes], bundle.extractfile(member)), member.name)
 
 
 def archived_writes(path: str, start: int, last_index: int) -> t.Iterator[Fields]:
-    """Yields each write after the entry `start` once, up to `last_index`. Increments may overlap."""
+    """Yields the writes in a bundle file after the entry `start`, up to `last_index`.
+
+    Each write is yielded once, although increments may overlap.
+    """
     reached = start
     for increment in increments_in(path):
         for entry in increment.entries():

@@ -27,7 +27,10 @@ _SMALLEST_STEP_SECONDS = 0.1
 
 
 class Commit(t.NamedTuple):
-    """Every write that was acknowledged before the Unix time `asked_at` has an index up to `applied`."""
+    """The progress of a cluster's Raft log, as a member with quorum has reported it.
+
+    Every write that was acknowledged before the Unix time `asked_at` has an index up to `applied`.
+    """
 
     cluster_id: str
     term: int
@@ -36,14 +39,20 @@ class Commit(t.NamedTuple):
 
 
 class Captured(t.NamedTuple):
-    """`error` is why the WAL could not be read to its end. The writes before that are saved."""
+    """The archive's state after a read of the WAL.
+
+    `error` is why the WAL could not be read to its end, if so. The writes before that point are saved.
+    """
 
     state: State
     error: Damaged | None
 
 
 def query_commit(pool: EndpointPool) -> Commit:
-    """Asks the first member that has quorum. An idle member's WAL does not record its last commit. Raises EtcdError."""
+    """Returns the term and the applied index of the first member that has quorum. Raises EtcdError.
+
+    The WAL is not enough, because that of an idle member does not record its last commit.
+    """
     errors = []
     for url in pool.given:
         asked_at = time.time()
@@ -58,30 +67,36 @@ def query_commit(pool: EndpointPool) -> Commit:
 
 
 def clock_offset() -> float:
-    """Returns the wall clock minus the monotonic clock, which changes only with a step or a reboot."""
+    """Returns the wall clock minus the monotonic clock, which changes only if the clock is set or the host reboots."""
     # A delay between the two readings would look like a step back.
     return max(time.time() - time.monotonic() for _sample in range(3))
 
 
 def capture(state: State, wal_dir: str, store: Store, commit: Commit | None) -> Captured:
-    """Stores an increment if there are new writes. Raises Refused and OSError."""
+    """Saves the WAL's newly committed writes, if any, as an increment. Returns the archive's new state.
+
+    Raises Refused and OSError.
+    """
     with NewIncrement(store) as increment:
 
         def add_write(entry: Fields) -> None:
             if is_write(entry):
                 increment.add(entry)
 
-        state, error = _read(state, wal_dir, commit, add_write)
+        state, error = _read_committed(state, wal_dir, commit, add_write)
         state = state._replace(clock_offset=max(state.clock_offset, clock_offset()))
         if increment.last_entry:
-            state = _store(state, increment, increment.last_entry)
+            state = _store_increment(state, increment, increment.last_entry)
     if commit and state.read_index >= commit.applied and not error:
         state = state._replace(saved_until=commit.asked_at)
     return Captured(state, error)
 
 
-def _read(state: State, wal_dir: str, commit: Commit | None, visit: Visit) -> Captured:
-    """Visits the committed entries, and waits briefly for those that the member has not logged yet."""
+def _read_committed(state: State, wal_dir: str, commit: Commit | None, visit: Visit) -> Captured:
+    """Visits the newly committed WAL entries, and returns the archive's state after them.
+
+    Waits briefly for entries up to `commit` that the member has not logged yet.
+    """
     term = commit.term if commit else 0
     applied = commit.applied if commit else 0
     for attempt in range(_ATTEMPTS):
@@ -101,7 +116,8 @@ def _read(state: State, wal_dir: str, commit: Commit | None, visit: Visit) -> Ca
     return Captured(state, error)
 
 
-def _store(state: State, increment: NewIncrement, last_entry: Fields) -> State:
+def _store_increment(state: State, increment: NewIncrement, last_entry: Fields) -> State:
+    """Stores an increment with its header, and returns the archive's state with that file queued for upload."""
     # After a step back, it is unknown which of the two clocks was right, so the later one counts.
     step = max(0, state.clock_offset - clock_offset())
     now = time.time()

@@ -31,7 +31,10 @@ class IncrementPath(t.NamedTuple):
 def find_increments(
     directory: str, levels: int = _SEARCHED_LEVELS, unreadable: list[str] | None = None
 ) -> t.Iterator[IncrementPath]:
-    """Yields those in the directory and up to `levels` below it. Adds what cannot be listed to `unreadable`."""
+    """Yields the increment files in a directory and up to `levels` below it.
+
+    Adds a warning to `unreadable` for each directory that cannot be listed.
+    """
     try:
         with os.scandir(directory) as listing:
             entries = [entry for entry in listing if not entry.name.startswith(".")]
@@ -48,7 +51,7 @@ def find_increments(
 
 
 def has_increments(backup: str) -> bool:
-    """Returns whether there are any beside this file, of whatever backup."""
+    """Returns whether there are increments, of any backup, in or below the directory of this backup file."""
     return any(find_increments(os.path.dirname(backup)))
 
 
@@ -60,12 +63,16 @@ def remove_orphans(directory: str, spared_backup: str = "") -> None:
     """Deletes the increments whose backup is gone, except those of the file `spared_backup`. Raises OSError."""
     kept = {*os.listdir(directory), os.path.basename(spared_backup)}
     for place in (directory, os.path.join(directory, ENCRYPTED)):
-        remove(*(path for name, path in find_increments(place, 0) if backup_file(name.backup) not in kept))
+        orphans = [path for name, path in find_increments(place, levels=0) if backup_file(name.backup) not in kept]
+        remove(*orphans)
 
 
 @contextlib.contextmanager
 def locked(directory: str) -> t.Iterator[None]:
-    """Waits until no other job of this host holds the directory. That job's time limit ends the wait."""
+    """Holds an exclusive lock on a directory during the block.
+
+    Waits for any other job of this host that has the lock. That job's time limit ends the wait.
+    """
     with contextlib.ExitStack() as stack:
         # Some file systems have no locks. Any other problem shows when the job writes.
         with contextlib.suppress(OSError):

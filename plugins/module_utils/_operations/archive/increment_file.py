@@ -25,11 +25,11 @@ _FORMAT = StoredFormat("increment", version=1, if_newer="Upgrade the collection.
 
 
 class DamagedIncrement(Exception):
-    """The message says what is wrong with the file."""
+    """An increment's file cannot be read. The message says what is wrong with it."""
 
 
 class IncrementWriter:
-    """The file is valid only after `finish`. Raises OSError."""
+    """A writer of an increment's zip file, which is valid only after `finish`. Methods raise OSError."""
 
     def __init__(self, file: t.IO[bytes]) -> None:
         self._zip = zipfile.ZipFile(file, "w", zipfile.ZIP_DEFLATED, compresslevel=1)
@@ -42,6 +42,7 @@ class IncrementWriter:
         self._entries.write(frame)
 
     def finish(self, header: Header) -> None:
+        """Completes the file with the header and the checksum of the entries."""
         self._entries.close()
         fields = {**header._asdict(), "base": header.base._asdict(), "sha256": self._checksum.hexdigest()}
         self._zip.writestr(zipfile.ZipInfo(_HEADER), _FORMAT.encode(fields))
@@ -53,15 +54,19 @@ class IncrementWriter:
 
 
 class Increment:
-    """Reads an open file. Raises DamagedIncrement, OSError, and Refused for an unusable header."""
+    """An open increment: a file of archived WAL entries.
+
+    Methods raise DamagedIncrement and OSError. The constructor also raises Refused for an unusable header.
+    """
 
     def __init__(self, file: t.IO[bytes], shown_name: str) -> None:
         with _as_damage():
             self._zip = zipfile.ZipFile(file)
             content = self._zip.read(_HEADER)
-        self.header, self._checksum = _FORMAT.decode(shown_name, content, _parse)
+        self.header, self._checksum = _FORMAT.decode(shown_name, content, _parse_header)
 
     def verify(self) -> None:
+        """Raises DamagedIncrement unless the entries match the checksum in the header."""
         checksum = hashlib.sha256()
         with _as_damage():
             for chunk in self._chunks():
@@ -80,6 +85,7 @@ class Increment:
 
 
 def parse_base(fields: t.Mapping[str, t.Any]) -> Base:
+    """Parses the stored description of the backup that a series of increments continues."""
     return Base(
         name=field(fields, "name", str),
         raft_index=field(fields, "raft_index", int),
@@ -88,7 +94,8 @@ def parse_base(fields: t.Mapping[str, t.Any]) -> Base:
     )
 
 
-def _parse(fields: t.Mapping[str, t.Any]) -> tuple[Header, str]:
+def _parse_header(fields: t.Mapping[str, t.Any]) -> tuple[Header, str]:
+    """Returns an increment's header, and the SHA-256 of its entries."""
     header = Header(
         base=parse_base(field(fields, "base", dict)),
         cluster_id=field(fields, "cluster_id", str),
@@ -106,6 +113,7 @@ def _parse(fields: t.Mapping[str, t.Any]) -> tuple[Header, str]:
 
 @contextlib.contextmanager
 def _as_damage() -> t.Iterator[None]:
+    """Converts the errors of reading a damaged zip file or entry to DamagedIncrement."""
     try:
         yield
     except _DAMAGE as error:

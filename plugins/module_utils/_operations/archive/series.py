@@ -50,28 +50,30 @@ def start_series(backup: BackupStatus, member_id: str, pending: tuple[str, ...],
 
 
 def switch_series(state: State, backup: BackupStatus, store: Store, destination: str) -> State:
-    """Continues with the newest backup, which gets its own copy of the later writes that are already saved.
+    """Returns the archive's state for continuing from the newest backup, or the old state if that is not possible.
 
-    Raises MissingEntries, Refused and OSError.
+    That backup gets its own copy of the later writes that are already saved. Raises MissingEntries, Refused and
+    OSError.
     """
     base = _base_of(backup)
     if not state.base.raft_index <= base.raft_index <= state.read_index:
         # This member or the one that sent the snapshot was behind.
         return state
     later = [
-        found
-        for found in sorted(find_increments(store.directory, 0))
-        if found.name.series == (state.base.name, state.member_id)
-        and base.raft_index < found.name.last <= state.last_write
+        increment
+        for increment in sorted(find_increments(store.directory, levels=0))
+        if increment.name.series == (state.base.name, state.member_id)
+        and base.raft_index < increment.name.last <= state.last_write
     ]
-    if last_reachable(base.raft_index, [found.name for found in later]) < state.last_write:
+    if last_reachable(base.raft_index, [increment.name for increment in later]) < state.last_write:
         raise MissingEntries(f"an increment of the backup {state.base.name} was deleted")
-    copies = [_copy(found.path, base, store) for found in later]
+    copies = [_copy_increment(increment.path, base, store) for increment in later]
     pending = (*state.pending, *_failed_upload(backup), *copies)
     return state._replace(base=base, clock_offset=clock_offset(), pending=pending, destination=destination)
 
 
 def _base_of(backup: BackupStatus) -> Base:
+    """Describes the newest backup in the timer's status as the start of a series of increments."""
     path = backup["newest"]["path"]
     name = os.path.splitext(os.path.basename(path))[0]
     ending = read_ending(path)
@@ -81,13 +83,17 @@ def _base_of(backup: BackupStatus) -> Base:
 
 
 def _failed_upload(backup: BackupStatus) -> list[str]:
-    """Returns the backup's file unless its job has ended without an error."""
+    """Returns the newest backup's file name if its job has reported an error, so that it is uploaded again."""
     if backup.get("offsite_error") or backup["error"]:
         return [os.path.basename(backup["newest"]["path"])]
     return []
 
 
-def _copy(path: str, base: Base, store: Store) -> str:
+def _copy_increment(path: str, base: Base, store: Store) -> str:
+    """Copies an increment into the series of the backup `base`, and returns the copy's name.
+
+    Raises MissingEntries if the original is damaged.
+    """
     try:
         with open(path, "rb") as file, NewIncrement(store) as copy:
             original = Increment(file, path)

@@ -23,6 +23,8 @@ _FORMAT = StoredFormat(
 
 
 class State(t.NamedTuple):
+    """The progress of a host's WAL archive. `base` is the backup that its current increments continue."""
+
     base: Base
     cluster_id: str
     member_id: str
@@ -42,18 +44,18 @@ class State(t.NamedTuple):
 
 
 def read_state(directory: str) -> State | None:
-    """Returns None before the first run. Raises Refused."""
-    return _FORMAT.read(os.path.join(directory, _FILE), _parse)
+    """Returns the archive's state in a backup directory, or None before the first run. Raises Refused."""
+    return _FORMAT.read(os.path.join(directory, _FILE), _parse_state)
 
 
 def write_state(directory: str, state: State) -> None:
-    """Raises Refused and OSError."""
+    """Saves the archive's state in a backup directory. Raises Refused and OSError."""
     position = state.position._asdict() if state.position else None
     fields = {**state._asdict(), "base": state.base._asdict(), "position": position}
     _FORMAT.write(os.path.join(directory, _FILE), fields, 0o600)
 
 
-def _parse(fields: Fields) -> State:
+def _parse_state(fields: Fields) -> State:
     return State(
         base=parse_base(field(fields, "base", dict)),
         cluster_id=field(fields, "cluster_id", str),

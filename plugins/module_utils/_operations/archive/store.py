@@ -23,7 +23,10 @@ _MAKE_ROOM = "Free disk space, lower etcd_cluster_backup_keep, or move etcd_clus
 
 
 class Store(t.NamedTuple):
-    """`scratch` is the name of the job's temporary file. Two clusters may share the directory."""
+    """The backup directory in which a host keeps its increments.
+
+    `scratch` is the name of the job's own temporary file, because two clusters may share the directory.
+    """
 
     directory: str
     scratch: str
@@ -33,7 +36,7 @@ class Store(t.NamedTuple):
         return os.path.join(self.directory, name)
 
     def require_room(self, size: int) -> None:
-        """Raises Refused if a file of this size would use the reserve, and OSError."""
+        """Refuses a file of this size if it would use the space or inodes left for etcd. Raises Refused and OSError."""
         disk = os.statvfs(self.directory)
         free = disk.f_bavail * disk.f_frsize
         reserve = reserved_bytes(self.database_size, disk.f_blocks * disk.f_frsize)
@@ -47,31 +50,38 @@ class Store(t.NamedTuple):
 
 
 class NewIncrement(contextlib.ExitStack):
-    """Creates its file with the first entry, and deletes it on exit unless it was stored. Raises Refused, OSError."""
+    """A context manager for an increment that is being written.
+
+    It creates its file with the first entry, and deletes it on exit unless it was stored. Methods raise Refused and
+    OSError.
+    """
 
     def __init__(self, store: Store) -> None:
         super().__init__()
         self.last_entry: Fields | None = None
         self._store = store
         self._path = store.path(store.scratch)
-        self._allowance = 0
+        self._bytes_until_check = 0
 
     def add(self, entry: Fields) -> None:
-        self._allowance -= len(entry["Data"])
-        if self._allowance < 0:
+        """Appends a WAL entry, and checks the free disk space every few megabytes."""
+        self._bytes_until_check -= len(entry["Data"])
+        if self._bytes_until_check < 0:
             self._store.require_room(len(entry["Data"]) + _CHECKED_BYTES)
-            self._allowance = _CHECKED_BYTES
+            self._bytes_until_check = _CHECKED_BYTES
         if self.last_entry is None:
             self._create()
         self._writer.add(entry)
         self.last_entry = entry
 
     def store(self, header: Header) -> None:
+        """Completes the temporary file with this header, and gives it its final name."""
         self._writer.finish(header)
         self._file.flush()
         rename(self._path, self._store.path(header.name.text))
 
     def _create(self) -> None:
+        """Opens the temporary file, and arranges for its deletion on exit."""
         descriptor = os.open(self._path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_NOFOLLOW, 0o600)
         self.callback(remove, self._path)
         self._file = self.enter_context(os.fdopen(descriptor, "wb"))

@@ -20,12 +20,15 @@ from .store import Store
 
 
 class Destination(t.NamedTuple):
+    """The settings for uploads: the user's off-site command, its time limit, and the age recipients."""
+
     command: t.Sequence[str]
     timeout: float
     recipients: t.Sequence[str]
 
     @property
     def digest(self) -> str:
+        """A SHA-256 that changes with the command or the recipients."""
         return hashlib.sha256(json.dumps([self.command, self.recipients]).encode()).hexdigest()
 
     @property
@@ -35,9 +38,9 @@ class Destination(t.NamedTuple):
 
 
 def upload(store: Store, names: t.Sequence[str], destination: Destination) -> str | None:
-    """Runs the command once, and returns its error. Only one that copies a directory takes several files.
+    """Encrypts the named files if there are recipients, and runs the off-site command once. Returns its error or None.
 
-    Raises Refused and OSError.
+    Only a command that copies a whole directory can take several files. Raises Refused and OSError.
     """
     with contextlib.ExitStack() as stack:
         paths = [store.path(name) for name in names]
@@ -54,6 +57,7 @@ def upload(store: Store, names: t.Sequence[str], destination: Destination) -> st
 
 
 def _encrypted_copy(store: Store, name: str, directory: str, recipients: t.Sequence[str]) -> str:
+    """Encrypts an increment or a backup into `directory`, unless it is already there. Returns the copy's path."""
     source = store.path(name)
     target = os.path.join(directory, f"{name}.age")
     if os.path.exists(target):
@@ -72,6 +76,7 @@ def _encrypted_copy(store: Store, name: str, directory: str, recipients: t.Seque
 
 
 def _encrypted_backup(path: str, directory: str, recipients: t.Sequence[str]) -> str:
+    """Verifies a backup, and stores an encrypted copy with a record in `directory`. Returns the copy's path."""
     # Most runs upload no backup, and every run compiles what it imports.
     # pylint: disable=import-outside-toplevel
     from ..backup.encrypted import store_encrypted
