@@ -15,16 +15,18 @@ from ..state.peer_urls import addresses
 from ..state.sizes import size_text
 
 _MIB = 1024 * 1024
+_MIN_BACKUP_SECONDS = 3600
+_MIN_OFFSITE_SECONDS = 600
 
 
 def backup_seconds(size: int) -> int:
-    """The time limit for taking, verifying and rehearsing a scheduled backup of a database with `size` bytes."""
-    return 3600 + size // _MIB
+    """Returns the time limit to take, verify and rehearse a scheduled backup of a database with `size` bytes."""
+    return _MIN_BACKUP_SECONDS + size // _MIB
 
 
 def offsite_seconds(size: int, timeout: float) -> float:
-    """The time limit of the off-site command. Without a `timeout`, it allows for an upload at 1 MiB/s."""
-    return timeout or 600 + size // _MIB
+    """Returns the time limit of the off-site command: `timeout` if set, or enough to upload `size` bytes at 1 MiB/s."""
+    return timeout or _MIN_OFFSITE_SECONDS + size // _MIB
 
 
 class HostBackups(t.NamedTuple):
@@ -52,7 +54,7 @@ class HostBackups(t.NamedTuple):
 
 
 class WalSpan(t.NamedTuple):
-    """A member's WAL has every entry after `start`, up to `end`."""
+    """The range of Raft entries in a member's WAL: every entry after `start`, up to `end`."""
 
     member: str
     cluster_id: str | None
@@ -60,45 +62,52 @@ class WalSpan(t.NamedTuple):
     end: int
 
 
-def backup_findings(found: t.Iterable[HostBackups]) -> t.Iterator[Finding]:
-    """An error includes its next step."""
-    for one in found:
-        yield from _last_run(one)
-        if one.rehearsal_error:
-            message = f"The last restore rehearsal of a backup on {one.host} failed: {one.rehearsal_error}"
+def backup_findings(hosts: t.Iterable[HostBackups]) -> t.Iterator[Finding]:
+    """Yields the problems of each host's scheduled backups, restore rehearsals and off-site copies."""
+    # A recorded error includes its next step, so its finding needs none.
+    for backups in hosts:
+        yield from _job_findings(backups)
+        if backups.rehearsal_error:
+            message = f"The last restore rehearsal of a backup on {backups.host} failed: {backups.rehearsal_error}"
             yield Finding("rehearsal_failed", message)
-        if one.offsite_error:
-            yield Finding("offsite_failed", f"The last off-site copy from {one.host} failed: {one.offsite_error}")
-        for member in one.damaged_members:
-            message = f"The last backup on {one.host} found the database of {member} damaged."
+        if backups.offsite_error:
+            yield Finding(
+                "offsite_failed", f"The last off-site copy from {backups.host} failed: {backups.offsite_error}"
+            )
+        for member in backups.damaged_members:
+            message = f"The last backup on {backups.host} found the database of {member} damaged."
             yield Finding("data_damaged", message, advise("Run {}.", terms.rebuild(member)), member)
 
 
-def _last_run(one: HostBackups) -> t.Iterator[Finding]:
-    if one.is_unreadable:
-        yield Finding("job_failed", f"The result of the last backup on {one.host} is unknown: {one.error}")
-    elif one.error:
-        yield Finding("job_failed", f"The last backup on {one.host} failed: {one.error}")
-    elif not one.is_on:
-        message = f"The backup timer on {one.host} is not active."
-        yield Finding("job_inactive", message, "Run the playbook that scheduled it again.", one.host)
-    elif one.is_late:
-        newest = f"from {_format_time(one.taken_at)}" if one.taken_at else "missing"
-        message = f"A backup on {one.host} is overdue; the newest is {newest}."
-        yield Finding("job_overdue", message, "Check the backup service's log.", one.host)
+def _job_findings(backups: HostBackups) -> t.Iterator[Finding]:
+    """Yields a finding if a host's backup job has failed, has an unknown result, is inactive or is overdue."""
+    if backups.is_unreadable:
+        yield Finding("job_failed", f"The result of the last backup on {backups.host} is unknown: {backups.error}")
+    elif backups.error:
+        yield Finding("job_failed", f"The last backup on {backups.host} failed: {backups.error}")
+    elif not backups.is_on:
+        message = f"The backup timer on {backups.host} is not active."
+        yield Finding("job_inactive", message, "Run the playbook that scheduled it again.", backups.host)
+    elif backups.is_late:
+        newest = f"from {_format_time(backups.taken_at)}" if backups.taken_at else "missing"
+        message = f"A backup on {backups.host} is overdue; the newest is {newest}."
+        yield Finding("job_overdue", message, "Check the backup service's log.", backups.host)
 
 
-def newest_of(found: t.Iterable[HostBackups]) -> HostBackups | None:
-    return max((one for one in found if one.taken_at), key=lambda one: one.taken_at, default=None)
+def newest_of(hosts: t.Iterable[HostBackups]) -> HostBackups | None:
+    """Returns the status of the host with the newest backup, or None if no host has a backup."""
+    with_backup = (host for host in hosts if host.taken_at)
+    return max(with_backup, key=lambda host: host.taken_at, default=None)
 
 
 def continuing(backup: HostBackups, wals: t.Iterable[WalSpan]) -> list[str]:
-    """The members whose WAL reaches back to the backup."""
+    """Returns the names of the members whose WAL reaches back to the backup."""
     index = -1 if backup.raft_index is None else backup.raft_index
-    return [one.member for one in wals if one.cluster_id == backup.cluster_id and one.start <= index <= one.end]
+    return [wal.member for wal in wals if wal.cluster_id == backup.cluster_id and wal.start <= index <= wal.end]
 
 
 def _replay_lines(backup: HostBackups, wals: t.Sequence[WalSpan]) -> list[str]:
+    """Returns lines that say whether a restore could replay the writes since the backup; none if that is unknown."""
     members = continuing(backup, wals)
     if members:
         return wrap(f"The WAL reaches back to it on {', '.join(members)}, so a restore can replay later writes.")
@@ -107,24 +116,25 @@ def _replay_lines(backup: HostBackups, wals: t.Sequence[WalSpan]) -> list[str]:
     return ["No WAL that was read reaches back to it, so a restore would lose later writes."]
 
 
-def newest_backup(found: t.Iterable[HostBackups]) -> str:
+def newest_backup(hosts: t.Iterable[HostBackups]) -> str:
     """Describes the newest backup across all hosts; empty if there is none."""
-    newest = newest_of(found)
+    newest = newest_of(hosts)
     if newest is None:
         return ""
     return f"The newest backup is from {_format_time(newest.taken_at)} on {newest.host}, {size_text(newest.size)}."
 
 
-def backup_summary(found: t.Sequence[HostBackups], wals: t.Sequence[WalSpan] = ()) -> list[str]:
-    """Lines about the newest backup and the latest successful rehearsal."""
-    lines, newest = [newest_backup(found)], newest_of(found)
+def backup_summary(hosts: t.Sequence[HostBackups], wals: t.Sequence[WalSpan] = ()) -> list[str]:
+    """Returns report lines about the newest backup and the latest successful restore rehearsal."""
+    lines = [newest_backup(hosts)]
+    newest = newest_of(hosts)
     if newest and newest.path:
         lines += [f"  {newest.path}", *_replay_lines(newest, wals)]
-    last = max(found, key=lambda one: one.rehearsed_at, default=None)
-    if last and last.rehearsed_at:
-        lines.append(f"The last successful restore rehearsal was at {_format_time(last.rehearsed_at)}:")
-        lines.append(f"  {last.rehearsed_path} on {last.host}")
-    return list(filter(None, lines))
+    last_rehearsed = max(hosts, key=lambda host: host.rehearsed_at, default=None)
+    if last_rehearsed and last_rehearsed.rehearsed_at:
+        lines.append(f"The last successful restore rehearsal was at {_format_time(last_rehearsed.rehearsed_at)}:")
+        lines.append(f"  {last_rehearsed.rehearsed_path} on {last_rehearsed.host}")
+    return [line for line in lines if line]
 
 
 def _format_time(taken_at: str) -> str:
@@ -132,29 +142,36 @@ def _format_time(taken_at: str) -> str:
     return f"{taken_at[:16].replace('T', ' ')} UTC"
 
 
-def backups_on(found: t.Mapping[str, t.Any]) -> t.Iterator[HostBackups]:
-    """Extracts the backup status from an etcd_host_info result; empty without scheduled backups."""
-    reported = found.get("backups")
-    if reported and _is_of_other_cluster(reported["newest"] or {}, found["host"]):
-        reported = {**reported, "newest": None, "rehearsed": None}
-    if reported:
-        # The timer stops with its member, and a stopped member is reported separately.
-        is_on = reported["active"] or not found["host"]["running"]
-        yield from_status(found["host"]["name"], reported)._replace(is_on=is_on, is_late=reported["late"])
+def backups_on(host_info: t.Mapping[str, t.Any]) -> t.Iterator[HostBackups]:
+    """Yields the backup status from an etcd_host_info result, or nothing if the host has no scheduled backups."""
+    status = host_info.get("backups")
+    if not status:
+        return
+    host = host_info["host"]
+    # Two clusters may share a backup directory.
+    if _is_of_other_cluster(status["newest"] or {}, host):
+        status = {**status, "newest": None, "rehearsed": None}
+    # The timer stops with its member, and a stopped member is reported separately.
+    is_on = status["active"] or not host["running"]
+    yield from_status(host["name"], status)._replace(is_on=is_on, is_late=status["late"])
 
 
 def _is_of_other_cluster(snapshot: t.Mapping[str, t.Any], host: t.Mapping[str, t.Any]) -> bool:
-    """Two clusters may share a directory. A restore keeps a member's address, and a move keeps its ID."""
-    members = snapshot.get("members") or ()
-    return bool(members) and not any(
-        one["id"] == host["data_dir"]["member_id"] or addresses(one["peer_urls"]) & addresses(host["peer_urls"])
-        for one in members
+    """Returns whether the snapshot has a member list that lacks the host's member."""
+    members = snapshot.get("members")
+    if not members:
+        return False
+    # A move keeps a member's ID, and a restore keeps its address.
+    return not any(
+        member["id"] == host["data_dir"]["member_id"] or addresses(member["peer_urls"]) & addresses(host["peer_urls"])
+        for member in members
     )
 
 
 def from_status(host: str, status: t.Mapping[str, t.Any]) -> HostBackups:
-    """Converts the fields of a backup status file."""
-    newest, rehearsed = status["newest"] or {}, status.get("rehearsed") or {}
+    """Returns a host's backup status, from the fields of the backup job's status file."""
+    newest = status["newest"] or {}
+    rehearsed = status.get("rehearsed") or {}
     return HostBackups(
         host,
         error=status["error"] or "",

@@ -31,7 +31,7 @@ _CLASSIC_KEY = "age-keygen makes a classic key; from version 1.4, add -pq=false.
 
 
 def has_private_key(text: str) -> bool:
-    """Whether the text has a private key. It may be UTF-16 that was read as UTF-8, or the `repr` of that."""
+    """Returns whether the text has a private key, even in UTF-16 that was read as UTF-8, or in such text's `repr`."""
     return bool(_PRIVATE_KEY.search(_ENCODING_MARKS.sub("", text).replace(r"\x00", "")))
 
 
@@ -59,7 +59,7 @@ def is_post_quantum(key: str) -> bool:
 
 
 def supports_post_quantum(version: str) -> bool:
-    """Whether the output of `age --version` shows that it does."""
+    """Returns whether age supports post-quantum keys, given the output of `age --version`."""
     return tuple(map(int, re.findall("[0-9]+", version))) >= _POST_QUANTUM_SINCE
 
 
@@ -72,6 +72,7 @@ def age_missing(machine: str, cause: str) -> Refusal:
 
 
 def not_encrypted(machine: str, cause: str) -> Refusal:
+    """Returns the refusal for a backup that age has failed to encrypt."""
     return Refusal(
         codes.ENCRYPTION_FAILED,
         f"age cannot encrypt the backup on {machine}: {cause}",
@@ -84,22 +85,23 @@ def check_plain_backup(backups: t.Sequence[ListedBackup], snapshot: SnapshotData
 
     Check mode has no `snapshot` that identifies the cluster, so it refuses only a directory without plain backups.
     """
-    taken = [backup for backup in backups if not backup["replay"]]
+    relevant = [backup for backup in backups if not backup["replay"]]
     if snapshot:
-        taken = [backup for backup in taken if _is_same_cluster(backup, snapshot)][:1]
-    if not taken or not all(backup["is_encrypted"] for backup in taken):
+        relevant = [backup for backup in relevant if _is_same_cluster(backup, snapshot)][:1]
+    if not relevant or not all(backup["is_encrypted"] for backup in relevant):
         return None
     return Refusal(
         codes.RECIPIENTS_MISSING,
-        f"the recipients are blank or not set, but the newest backup, {taken[0]['path']}, is encrypted",
+        f"the recipients are blank or not set, but the newest backup, {relevant[0]['path']}, is encrypted",
         advise("Set {} to the public keys, or to [] for a plain backup.", terms.option("recipients")),
     )
 
 
 def _is_same_cluster(backup: ListedBackup, snapshot: SnapshotData) -> bool:
-    """A restore changes the ID and keeps the addresses."""
+    """Returns whether an earlier backup shares its cluster ID or a peer address with a new snapshot."""
     earlier = addresses([url for member in backup["members"] for url in member["peer_urls"]])
     current = addresses([url for member in snapshot["members"] or () for url in member["peer_urls"]])
+    # A restore changes the ID and keeps the addresses.
     return backup["cluster_id"] == snapshot["cluster_id"] or not earlier.isdisjoint(current)
 
 
@@ -142,13 +144,16 @@ def too_old_to_decrypt(path: str, machine: str, version: str) -> Refusal:
 
 
 def needs_identity(path: str) -> Refusal:
-    """For a module that cannot decrypt."""
+    """Returns the refusal for an encrypted file that was given to a module that cannot decrypt."""
     step = Advice("Decrypt it with age --decrypt.", "Run this with the encrypted file on the controller.")
     return Refusal(codes.NOT_A_SNAPSHOT, f"{path} is encrypted with age", step)
 
 
 def unusable_identity(path: str, problem: str, recipients: tuple[str, ...] = ()) -> Refusal:
-    """`recipients` are those in the backup's record."""
+    """Returns the refusal for a backup that cannot be decrypted with the given private keys.
+
+    `recipients` are the public keys in the backup's record.
+    """
     owner = _LONG_KEY.sub(r"\1...", " or ".join(recipients)) or "one of its recipients"
     return Refusal(
         codes.IDENTITY_UNUSABLE,

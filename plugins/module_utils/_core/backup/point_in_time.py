@@ -34,7 +34,7 @@ NO_LOG: LogData = {
 
 
 class Backup(t.NamedTuple):
-    """`cluster_id` is None without a record."""
+    """The last Raft entry and the cluster of a backup. `cluster_id` is None if the backup has no metadata record."""
 
     raft_index: int
     cluster_id: str | None
@@ -42,7 +42,10 @@ class Backup(t.NamedTuple):
 
 
 class Candidate(t.NamedTuple):
-    """A host with the entries up to `committed`, which are known to be committed. It reads any increments first."""
+    """A host that can provide the Raft entries up to `committed`, all of which are known to be committed.
+
+    The host reads any archived increments before its WAL.
+    """
 
     host: str
     log: LogData
@@ -58,7 +61,10 @@ class Candidate(t.NamedTuple):
 
 
 class Choice(t.NamedTuple):
-    """`candidates` have the entry `last_index`, and are in the order in which to try them. `behind` do not."""
+    """The last Raft entry to replay, and the hosts that can provide the entries.
+
+    `candidates` have the entry `last_index`, and are in the order in which to try them. `behind` end earlier.
+    """
 
     last_index: int
     candidates: list[Candidate]
@@ -69,47 +75,58 @@ class Choice(t.NamedTuple):
 def choose(
     backup: Backup, logs: t.Sequence[tuple[str, LogData]], until: str, again: bool, archived: t.Sequence[Candidate] = ()
 ) -> Choice | Refusal:
-    """`logs` has the host of each. Data that a restore has set aside is used only to restore `again`.
+    """Chooses the last entry to replay on top of a backup, and the hosts that can provide the entries.
 
-    `archived` has a candidate for each host that can read the increments.
+    logs: pairs of a host name and a WAL on that host.
+    until: a Raft index, or `end` for the last committed entry.
+    again: whether to also use the WALs that an earlier restore has set aside.
+    archived: a candidate for each host that can read the archived increments.
     """
     if until != END and int(until) < backup.raft_index:
-        message = f"etcd_cluster_restore_until is {until}, but the backup already ends with entry {backup.raft_index}"
-        return Refusal(
-            codes.INVALID_VARIABLE,
-            message,
-            "Set etcd_cluster_restore_from to an older backup, or raise etcd_cluster_restore_until.",
-        )
-    related = [(host, log) for host, log in logs if _is_of(backup, log)]
+        return _target_precedes_backup(backup, until)
+    related = [(host, log) for host, log in logs if _is_same_cluster(backup, log)]
+    # Only a WAL that was set aside has a suffix.
     usable = [(host, log) for host, log in related if again or not log["suffix"]]
+    archive_has_target = archived and until != END and int(until) <= archived[0].committed
     # Without the WAL that a restore has set aside, `end` would lose its last writes.
-    is_archived = archived and (not related or (until != END and int(until) <= archived[0].committed))
-    if not (usable or is_archived):
-        return _no_log(backup, logs, related)
-    found = [Candidate(host, log, _committed(log, [one for _host, one in usable])) for host, log in usable]
-    if archived:
-        found = [candidate for candidate in found if candidate.committed > archived[0].committed] + list(archived)
-    found.sort(key=lambda one: -one.committed)
-    last_index = max(backup.raft_index, found[0].committed) if until == END else int(until)
-    candidates = [one for one in found if max(backup.raft_index, one.committed) >= last_index]
+    has_only_archive = archived and not related
+    if not (usable or archive_has_target or has_only_archive):
+        return _no_usable_log(backup, logs, related)
+
+    ranked = _rank_candidates(usable, archived)
+    last_committed = max(backup.raft_index, ranked[0].committed)
+    last_index = last_committed if until == END else int(until)
+    candidates = [candidate for candidate in ranked if max(backup.raft_index, candidate.committed) >= last_index]
     if not candidates:
-        return _not_committed(last_index, max(backup.raft_index, found[0].committed))
-    return Choice(last_index, candidates, found[len(candidates) :])
+        return _not_committed(last_index, last_committed)
+    return Choice(last_index, candidates, behind=ranked[len(candidates) :])
 
 
-def _is_of(backup: Backup, log: LogData) -> bool:
+def _rank_candidates(logs: t.Sequence[tuple[str, LogData]], archived: t.Sequence[Candidate]) -> list[Candidate]:
+    """Returns the sources of entries, the furthest-reaching first. Omits a WAL that adds nothing to the archive."""
+    all_logs = [log for _host, log in logs]
+    candidates = [Candidate(host, log, _last_committed_index(log, all_logs)) for host, log in logs]
+    if archived:
+        candidates = [candidate for candidate in candidates if candidate.committed > archived[0].committed]
+        candidates.extend(archived)
+    return sorted(candidates, key=lambda candidate: -candidate.committed)
+
+
+def _is_same_cluster(backup: Backup, log: LogData) -> bool:
+    """Returns whether a WAL is from the backup's cluster: by the cluster ID if known, or else by a shared member."""
     if backup.cluster_id:
         return log["cluster_id"] == backup.cluster_id
     return not backup.member_ids.isdisjoint([log["member_id"], *log["voters"]])
 
 
-def _committed(log: LogData, logs: t.Sequence[LogData]) -> int:
+def _last_committed_index(log: LogData, logs: t.Sequence[LogData]) -> int:
     """Returns the last entry of `log` that is on a quorum, or that a log of the same term records as committed."""
-    same_term = [other for other in logs if other["last_term"] == log["last_term"]]
-    ends = {other["member_id"]: other["last_index"] for other in same_term if other["member_id"] in log["voters"]}
+    same_term = [peer for peer in logs if peer["last_term"] == log["last_term"]]
+    ends = {peer["member_id"]: peer["last_index"] for peer in same_term if peer["member_id"] in log["voters"]}
     on_quorum = [index for index in ends.values() if _is_on_quorum(index, ends.values(), len(log["voters"]))]
-    recorded = [min(other["commit"], other["last_index"]) for other in same_term]
-    return max(log["commit"], min(log["last_index"], max([*on_quorum, *recorded])))
+    recorded = [min(peer["commit"], peer["last_index"]) for peer in same_term]
+    highest_committed = max([*on_quorum, *recorded])
+    return max(log["commit"], min(log["last_index"], highest_committed))
 
 
 def _is_on_quorum(index: int, ends: t.Iterable[int], voters: int) -> bool:
@@ -118,19 +135,34 @@ def _is_on_quorum(index: int, ends: t.Iterable[int], voters: int) -> bool:
     return Quorum(voters, copies).holds
 
 
-def _no_log(backup: Backup, logs: t.Sequence[tuple[str, LogData]], kept: t.Sequence[tuple[str, LogData]]) -> Refusal:
+def _target_precedes_backup(backup: Backup, until: str) -> Refusal:
+    return Refusal(
+        codes.INVALID_VARIABLE,
+        f"etcd_cluster_restore_until is {until}, but the backup already ends with entry {backup.raft_index}",
+        "Set etcd_cluster_restore_from to an older backup, or raise etcd_cluster_restore_until.",
+    )
+
+
+def _no_usable_log(
+    backup: Backup, logs: t.Sequence[tuple[str, LogData]], set_aside: t.Sequence[tuple[str, LogData]]
+) -> Refusal:
+    """Returns the refusal for a replay when no host has a current WAL of the backup's cluster.
+
+    `logs` has every WAL with its host, and `set_aside` those of the backup's cluster that a restore has replaced.
+    """
     cluster = f"the backup's cluster {backup.cluster_id or ''}".rstrip()
-    if kept:
+    if set_aside:
+        host, log = set_aside[0]
         return Refusal(
             codes.WAL_MISMATCH,
-            f"{cluster} was replaced by a restore, which has kept its WAL in {kept[0][1]['directory']} on {kept[0][0]}",
+            f"{cluster} was replaced by a restore, which has kept its WAL in {log['directory']} on {host}",
             "To use that WAL and lose the writes since the restore, set etcd_cluster_restore_again to a new label.",
         )
-    others = [
+    other_clusters = [
         f"{host} has that of {log['cluster_id']}" for host, log in logs if log["cluster_id"] and not log["suffix"]
     ]
-    message = "; ".join([f"no host has a readable WAL of {cluster}", *others])
-    if others:
+    message = "; ".join([f"no host has a readable WAL of {cluster}", *other_clusters])
+    if other_clusters:
         return Refusal(
             codes.WAL_MISMATCH, message, f"Set etcd_cluster_restore_from to a backup of that cluster. {_WITHOUT_REPLAY}"
         )
@@ -150,11 +182,13 @@ def _not_committed(index: int, committed: int) -> Refusal:
 
 
 def incomplete(start: int, last_index: int, problem: str) -> Refusal:
+    """Returns the refusal for a WAL that lacks some of the entries after `start`, up to `last_index`."""
     message = f"the WAL does not have the entries {start + 1} to {last_index}: {problem}"
     return Refusal(codes.WAL_INCOMPLETE, message, f"Set etcd_cluster_restore_from to a newer backup. {_WITHOUT_REPLAY}")
 
 
 def other_history(directory: str, difference: str) -> Refusal:
+    """Returns the refusal for a WAL that has the backup's IDs, but different writes."""
     return Refusal(
         codes.WAL_MISMATCH,
         f"the WAL in {directory} does not continue the backup, as happens if a cluster is created again with the same "
@@ -164,10 +198,13 @@ def other_history(directory: str, difference: str) -> Refusal:
 
 
 def none_usable(refusals: t.Sequence[tuple[str, Refusal]], choice: Choice, start: int) -> Refusal:
-    """`refusals` has the host of each candidate. A WAL that ends earlier would lose writes, and was not tried."""
-    message = ".\n".join(f"on {host}, {one.message}" for host, one in refusals)
-    steps = list(dict.fromkeys(one.next_step for _host, one in refusals))
-    for one in [one for one in choice.behind if one.committed > start][:1]:
-        until = f"-e etcd_cluster_restore_until={one.committed}"
-        steps.insert(0, f"The {one.label} ends earlier. To lose the later writes, use {until}.")
-    return Refusal(refusals[0][1].code, message, joined(" ", steps))
+    """Combines the refusals of all hosts that failed to replay their WAL. `start` is the backup's last entry."""
+    message = ".\n".join(f"on {host}, {refusal.message}" for host, refusal in refusals)
+    steps = list(dict.fromkeys(refusal.next_step for _host, refusal in refusals))
+    # A WAL that ends earlier would lose writes, so it was not tried.
+    fallbacks = [candidate for candidate in choice.behind if candidate.committed > start]
+    if fallbacks:
+        until = f"-e etcd_cluster_restore_until={fallbacks[0].committed}"
+        steps.insert(0, f"The {fallbacks[0].label} ends earlier. To lose the later writes, use {until}.")
+    _host, first_refusal = refusals[0]
+    return Refusal(first_refusal.code, message, joined(" ", steps))

@@ -29,7 +29,7 @@ _KEYGEN_COMMENT = re.compile(r"#\s*public key:\s*(age1\w{20,})$", re.IGNORECASE)
 
 
 class InvalidRecipients(ValueError):
-    """The message has the cause and the next step, and no part of the input."""
+    """An unusable list of age recipients. The message has the cause and the next step, and no part of the input."""
 
 
 def parse_recipients(entries: t.Sequence[str]) -> list[str]:
@@ -40,8 +40,8 @@ def parse_recipients(entries: t.Sequence[str]) -> list[str]:
     lines = [line for entry in entries for line in _lines_of(entry)]
     recipients = [recipient for line in lines for recipient in _recipients_in(line)]
     for line in lines:
-        generated = _KEYGEN_COMMENT.match(line)
-        if generated and generated[1] not in recipients:
+        commented_key = _KEYGEN_COMMENT.match(line)
+        if commented_key and commented_key[1] not in recipients:
             raise InvalidRecipients(
                 'It has a key only after "# public key:", where age ignores it. '
                 "Put that key on a line of its own, or delete the comment."
@@ -52,6 +52,7 @@ def parse_recipients(entries: t.Sequence[str]) -> list[str]:
 
 
 def _lines_of(entry: str) -> list[str]:
+    """Returns the lines of one item of `recipients`. Raises InvalidRecipients if it is empty or has a private key."""
     if has_private_key(entry):
         raise InvalidRecipients("It has a private key. Use the public one, which age-keygen -y prints.")
     lines = key_file_lines(entry)
@@ -62,21 +63,21 @@ def _lines_of(entry: str) -> list[str]:
 
 
 def _recipients_in(line: str) -> t.Iterator[str]:
-    """Yields the items of a line. An SSH key keeps its comment, which names its owner in the backup's record."""
+    """Yields the recipients in a line. An SSH key keeps its comment, which names its owner in the backup's record."""
     if line.startswith("#"):
         return
-    for item in _ITEM.finditer(_KEYGEN_LABEL.sub("", line)):
-        comment = item["ssh_comment"] or item["comment"] or ""
+    for match in _ITEM.finditer(_KEYGEN_LABEL.sub("", line)):
+        comment = match["ssh_comment"] or match["comment"] or ""
         if _KEY_DATA.search(comment):
             raise InvalidRecipients(
                 "It has a key in the comment of another key, where age ignores it. "
                 "Put each key on a line or in a list item of its own."
             )
-        if item["word"]:
-            yield item["word"]
-        elif item["ssh_key"] and comment.startswith(","):
+        if match["word"]:
+            yield match["word"]
+        elif match["ssh_key"] and comment.startswith(","):
             # A comment starts with a space, so these are further items.
-            yield item["ssh_key"]
+            yield match["ssh_key"]
             yield from _recipients_in(comment)
-        elif item["ssh_key"]:
-            yield item[0].rstrip(", \t")
+        elif match["ssh_key"]:
+            yield match[0].rstrip(", \t")

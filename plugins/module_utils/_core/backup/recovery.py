@@ -16,7 +16,7 @@ from dataclasses import replace
 from ..identity.clusters import Evidence, identify
 from ..refusals import refusal as codes
 from ..refusals import terms
-from ..refusals.advice import Advice, advise, in_order
+from ..refusals.advice import Advice, Text, advise, in_order
 from ..refusals.refusal import Refusal, run_checks
 from ..state.data_directory import DataDirectory
 from ..state.model import Cluster, Member, hex_id
@@ -27,11 +27,16 @@ NOTHING = "nothing"
 START = "start"
 RECOVER = "recover"
 
+# The Raft term of freshly restored data. The first leader has term 2.
+_RESTORED_TERM = 1
 _START_EACH = Advice("systemctl start", "quorum.etcd.status prints the commands, and then that for the other members")
 
 
 class SurvivingData(t.NamedTuple):
-    """The data on a reachable host, by member name. `is_vacant` means that it never had data or has lost it."""
+    """The data on a reachable host. `name` is its member's name; `is_vacant` means that the host has no data.
+
+    A vacant host either never had data or has lost it.
+    """
 
     name: str
     is_running: bool = False
@@ -48,9 +53,14 @@ class SurvivingData(t.NamedTuple):
 
     @property
     def has_data(self) -> bool:
-        """Whether a new cluster can be made from its data."""
-        found = self.directory
-        return bool(found.cluster_id and found.member_id and found.members_at_last_index and found.is_recoverable)
+        """Whether a new cluster can be made from the host's data."""
+        directory = self.directory
+        return bool(
+            directory.cluster_id
+            and directory.member_id
+            and directory.members_at_last_index
+            and directory.is_recoverable
+        )
 
     @property
     def can_start(self) -> bool:
@@ -58,13 +68,14 @@ class SurvivingData(t.NamedTuple):
 
     @property
     def has_database_only(self) -> bool:
-        """Whether it has a readable database, but its WAL cannot be replayed to the end."""
+        """Whether the host has a readable database, but its WAL cannot be replayed to the end."""
         return not self.is_vacant and has_database_only(self.directory)
 
     @property
     def is_untouched(self) -> bool:
-        """Whether its data was restored from a snapshot and never used. The first leader has term 2."""
-        return self.can_start and self.position[0] == 1
+        """Whether the host's data was restored from a snapshot and never used."""
+        last_term, _last_index = self.position
+        return self.can_start and last_term == _RESTORED_TERM
 
 
 class Consent(t.NamedTuple):
@@ -100,8 +111,9 @@ class Assessment(t.NamedTuple):
     loss: Loss
 
     def possible_quorum(self, cluster: Cluster | None = None) -> Quorum:
-        """If every member that can start did. Running members count even if their hosts are unreachable."""
-        down = [one for one in self.unstartable if not (cluster and cluster.is_running(one.member_id))]
+        """Returns the quorum that the cluster would have if every member that can start were started."""
+        # Running members count even if their hosts are unreachable.
+        down = [voter for voter in self.unstartable if not (cluster and cluster.is_running(voter.member_id))]
         return Quorum(len(self.loss.voters), len(self.loss.voters) - len(down))
 
     @property
@@ -122,232 +134,284 @@ class Recovery(t.NamedTuple):
 def recover(cluster: Cluster | None, hosts: t.Sequence[SurvivingData], consent: Consent) -> Recovery | Refusal:
     """Plans how to regain quorum. `cluster` is None if no member responds."""
     if cluster is not None and cluster.has_quorum:
-        return _with_quorum(cluster, hosts, consent)
-    found = assess(hosts, consent.survivor)
-    if isinstance(found, Refusal):
-        return found
-    named = next((host for host in found.candidates if host.name == consent.survivor), None)
-    chosen = named or found.best
-    can_return = None if codes.QUORUM_CAN_RETURN in consent.accept else _check_quorum_lost(cluster, found)
+        return _plan_with_quorum(cluster, hosts, consent)
+    assessment = assess(hosts, consent.survivor)
+    if isinstance(assessment, Refusal):
+        return assessment
+    named = _find_host(assessment.candidates, consent.survivor)
+    chosen = named or assessment.best
+    quorum_refusal = None
+    if codes.QUORUM_CAN_RETURN not in consent.accept:
+        quorum_refusal = _check_quorum_lost(cluster, assessment)
     if chosen.has_database_only and not (named and consent.database_only):
-        return can_return or _damaged_wal(next(host for host in hosts if host.name == chosen.name), found)
+        # The assessment has replaced the log position of `chosen` with that of its usable data.
+        as_observed = next(host for host in hosts if host.name == chosen.name)
+        return quorum_refusal or _damaged_wal(as_observed, assessment)
     if named is None:
-        return can_return or _unconfirmed(found)
-    if named.is_untouched and len(found.candidates) == len(hosts) and not found.unstartable:
+        return quorum_refusal or _survivor_required(assessment)
+    if named.is_untouched and len(assessment.candidates) == len(hosts) and not assessment.unstartable:
         return Recovery(START, named)
     # No host has used the restored data yet, so the named host is not behind.
-    if found.best.is_untouched:
+    if assessment.best.is_untouched:
         return Recovery(RECOVER, named)
-    warnings = run_checks(
-        (lambda: _check_quorum_lost(cluster, found), lambda: _check_up_to_date(named, found.best)), consent.accept
-    )
-    return warnings if isinstance(warnings, Refusal) else Recovery(RECOVER, named, warnings)
+    checks = (lambda: _check_quorum_lost(cluster, assessment), lambda: _check_up_to_date(named, assessment.best))
+    outcome = run_checks(checks, consent.accept)
+    if isinstance(outcome, Refusal):
+        return outcome
+    return Recovery(RECOVER, named, warnings=outcome)
+
+
+def _find_host(hosts: t.Sequence[SurvivingData], name: str) -> SurvivingData | None:
+    return next((host for host in hosts if host.name == name), None)
 
 
 def assess(hosts: t.Sequence[SurvivingData], survivor: str = "") -> Assessment | Refusal:
-    """Assesses the survivor's cluster or, if no survivor is named, the only cluster that has data on the hosts."""
+    """Finds the host with the newest data of a cluster without quorum, and the writes that a recovery may lose.
+
+    The cluster is that of `survivor` or, if no survivor is named, the only one that has data on the hosts.
+    """
     # Intact data comes first, so that it wins a tie.
     with_data = sorted((host for host in hosts if host.has_data), key=lambda host: not host.can_start)
-    with_data += [_from_database(host, hosts) for host in hosts if host.has_database_only]
-    named = next((host for host in with_data if host.name == survivor), None)
+    with_data += [_with_usable_data(host, hosts) for host in hosts if host.has_database_only]
+    named = _find_host(with_data, survivor)
     if not with_data or (survivor and named is None):
-        return _no_survivor(survivor, with_data, any(host.directory.last_index for host in hosts))
-    clusters = identify(map(_evidence, with_data))
+        return _no_survivor(survivor, with_data, has_log=any(host.directory.last_index for host in hosts))
+    clusters = identify(map(_cluster_evidence, with_data))
     if named is None and clusters.others:
         return clusters.refusal("Choose the host whose data to keep: " + terms.setting("survivor", "NAME"))
     cluster_id = (named or with_data[0]).directory.cluster_id
     same_cluster = [host for host in with_data if host.directory.cluster_id == cluster_id]
     # This host has the newest member list, so members that are missing from it were removed.
     best = max(same_cluster, key=lambda host: host.position)
-    ids = {member.member_id for member in best.directory.members_at_last_index or ()}
-    candidates = tuple(host for host in same_cluster if host.directory.member_id in ids or host is named)
+    member_ids = {member.member_id for member in best.directory.members_at_last_index or ()}
+    candidates = tuple(host for host in same_cluster if host.directory.member_id in member_ids or host is named)
     intact = [host for host in candidates if host.has_data]
-    return Assessment(candidates, best, _loss(max(intact, key=lambda host: host.position, default=best), intact))
+    best_intact = max(intact, key=lambda host: host.position, default=best)
+    return Assessment(candidates, best, _possible_loss(best_intact, intact))
 
 
-def has_database_only(found: DataDirectory) -> bool:
-    """The database that etcd creates in place of a missing one has no members, and does not count."""
-    is_usable = (found.database_readable and found.stored_members) or (found.replay and found.replay.start_index)
-    return bool(is_usable and found.newest_members and not found.is_recoverable)
+def has_database_only(directory: DataDirectory) -> bool:
+    """Returns whether a data directory has a usable database, but a WAL that cannot be replayed to the end."""
+    # The database that etcd creates in place of a missing one has no members, and does not count.
+    has_database = directory.database_readable and directory.stored_members
+    has_replay_start = directory.replay and directory.replay.start_index
+    return bool((has_database or has_replay_start) and directory.newest_members and not directory.is_recoverable)
 
 
-def _from_database(host: SurvivingData, hosts: t.Sequence[SurvivingData]) -> SurvivingData:
-    """Takes the host's identity, log position and member list from the part of its data that can be used."""
-    found = host.directory
-    members = found.newest_members
-    if found.storage_version is None and members != found.members_at_last_index:
+def _with_usable_data(host: SurvivingData, hosts: t.Sequence[SurvivingData]) -> SurvivingData:
+    """Returns a copy of a host with a damaged WAL, with the IDs, log position and members of its usable data."""
+    directory = host.directory
+    members = directory.newest_members
+    if directory.storage_version is None and members != directory.members_at_last_index:
         # Before 3.6, the database may still list a promoted member as a learner.
         members = tuple(replace(member, is_learner=False) for member in members)
-    ids = {member.member_id for member in members}
-    peers = [one.directory for one in hosts if one.directory.member_id in ids]
+    member_ids = {member.member_id for member in members}
+    peer_cluster_ids = (peer.directory.cluster_id for peer in hosts if peer.directory.member_id in member_ids)
+    ids_with_host_name = (member.member_id for member in members if member.name == host.name)
+
+    last_term = directory.database_term or 0
+    last_index = directory.consistent_index
+    if directory.replay:
+        last_term = directory.replay.last_term
+        last_index = directory.replay.last_index
     # 3.4 stores no term in the database, or keeps that of a restore. With the highest known term, the index decides.
-    term = found.replay.last_term if found.replay else found.database_term or 0
-    highest_term = max(one.directory.last_term or 0 for one in hosts)
+    if last_term <= _RESTORED_TERM:
+        last_term = max(peer.directory.last_term or 0 for peer in hosts)
     return host._replace(
         directory=replace(
-            found,
-            cluster_id=found.cluster_id or next((peer.cluster_id for peer in peers), None),
-            member_id=found.member_id or next((one.member_id for one in members if one.name == host.name), None),
-            last_term=term if term > 1 else highest_term,
-            last_index=found.replay.last_index if found.replay else found.consistent_index,
+            directory,
+            cluster_id=directory.cluster_id or next(peer_cluster_ids, None),
+            member_id=directory.member_id or next(ids_with_host_name, None),
+            last_term=last_term,
+            last_index=last_index,
             members=members,
             members_at_last_index=members,
         )
     )
 
 
-def _loss(best: SurvivingData, candidates: t.Sequence[SurvivingData]) -> Loss:
-    """The last membership change may be uncommitted, so this uses the worse of the two member lists."""
-    read = {host.directory.member_id for host in candidates}
+def _possible_loss(best: SurvivingData, intact: t.Sequence[SurvivingData]) -> Loss:
+    """Returns the voting members according to the host `best`, and which of them have no intact log."""
+    intact_ids = {host.directory.member_id for host in intact}
     losses = []
+    # The last membership change may be uncommitted, so the worse of the two member lists counts.
     for members in (best.directory.members, best.directory.members_at_last_index):
         voters = tuple(member for member in members or () if member.is_voter)
-        losses.append(Loss(voters, tuple(voter for voter in voters if voter.member_id not in read)))
+        unread = tuple(voter for voter in voters if voter.member_id not in intact_ids)
+        losses.append(Loss(voters, unread))
     return max(losses, key=lambda loss: loss.is_possible)
 
 
-def _with_quorum(cluster: Cluster, hosts: t.Sequence[SurvivingData], consent: Consent) -> Recovery | Refusal:
-    """No data is lost, but an interrupted recovery may have left members to start."""
-    own = [cluster.member(host.directory.member_id or 0) for host in hosts]
-    unhealthy = [host for host, member in zip(hosts, own) if not (member and is_healthy(cluster, member))]
+def _plan_with_quorum(cluster: Cluster, hosts: t.Sequence[SurvivingData], consent: Consent) -> Recovery | Refusal:
+    """Plans the recovery of a cluster that has quorum: no data is lost, so at most members are started."""
+    members = [cluster.member(host.directory.member_id or 0) for host in hosts]
+    unhealthy = [host for host, member in zip(hosts, members) if not (member and is_healthy(cluster, member))]
     if not unhealthy:
         return Recovery(NOTHING)
     damaged = [host.name for host in unhealthy if host.directory.damaged and not host.is_vacant]
-    if consent.survivor and all(own) and not damaged:
+    if consent.survivor and all(members) and not damaged:
+        # An interrupted recovery may have left members to start.
         return Recovery(START)
-    return Refusal(
-        codes.QUORUM_ALIVE,
-        f"the cluster {hex_id(cluster.cluster_id)} has quorum, so there is nothing to recover",
-        advise("The data of {} is damaged. Rebuild it from the others ({}).", damaged[0], terms.rebuild(damaged[0]))
-        if len(damaged) == len(unhealthy) == 1
-        else in_order(
+    step: Text
+    if len(damaged) == len(unhealthy) == 1:
+        name = damaged[0]
+        step = advise("The data of {} is damaged. Rebuild it from the others ({}).", name, terms.rebuild(name))
+    else:
+        step = in_order(
             advise("Start the stopped members ({}).", terms.START),
             advise("Rebuild those that have lost their data ({}).", terms.rebuild(terms.NAME)),
-        ),
-        before=quorum_of(cluster),
-    )
+        )
+    message = f"the cluster {hex_id(cluster.cluster_id)} has quorum, so there is nothing to recover"
+    return Refusal(codes.QUORUM_ALIVE, message, step, before=quorum_of(cluster))
 
 
 def _no_survivor(survivor: str, with_data: t.Sequence[SurvivingData], has_log: bool) -> Refusal:
+    """Returns the refusal for a recovery when the named survivor, or every host, lacks readable data."""
     subject = f"{survivor} is not a" if survivor else "there is no"
-    restore = advise("Restore a snapshot ({}).", terms.RESTORE)
-    replay = Advice(
-        "", " A WAL is readable: to keep the writes since the snapshot, add -e etcd_cluster_restore_until=end."
-    )
-    return Refusal(
-        codes.NO_SURVIVOR,
-        f"{subject} reachable host in the group with readable member data",
-        advise(
-            "Set {} to one of these members: {}.", terms.option("survivor"), ", ".join(host.name for host in with_data)
-        )
-        if with_data
-        else restore + (replay if has_log else ""),
-    )
+    if with_data:
+        names = ", ".join(host.name for host in with_data)
+        step = advise("Set {} to one of these members: {}.", terms.option("survivor"), names)
+    else:
+        step = advise("Restore a snapshot ({}).", terms.RESTORE)
+        if has_log:
+            step += Advice(
+                "", " A WAL is readable: to keep the writes since the snapshot, add -e etcd_cluster_restore_until=end."
+            )
+    return Refusal(codes.NO_SURVIVOR, f"{subject} reachable host in the group with readable member data", step)
 
 
-def _evidence(host: SurvivingData) -> Evidence:
-    found = host.directory
-    cluster_id = hex_id(found.cluster_id) if found.cluster_id else "an unknown one"
-    return Evidence(host.name, cluster_id, host.is_running, found.revision)
+def _cluster_evidence(host: SurvivingData) -> Evidence:
+    """Returns what the host's data shows about the cluster that it belongs to."""
+    directory = host.directory
+    cluster_id = hex_id(directory.cluster_id) if directory.cluster_id else "an unknown one"
+    return Evidence(host.name, cluster_id, host.is_running, directory.revision)
 
 
-def _check_quorum_lost(cluster: Cluster | None, found: Assessment) -> Refusal | None:
-    quorum = found.possible_quorum(cluster)
+def _check_quorum_lost(cluster: Cluster | None, assessment: Assessment) -> Refusal | None:
+    """Refuses a recovery if enough members still have their data to regain quorum."""
+    quorum = assessment.possible_quorum(cluster)
     if not quorum.holds:
         return None
-    stopped = [host.name for host in found.candidates if host.can_start and not host.is_running]
-    # A playbook would try to start the damaged members too.
-    start = terms.START if all(host.can_start for host in found.candidates) else _START_EACH
+    stopped = [host.name for host in assessment.candidates if host.can_start and not host.is_running]
+    step: Text = "etcd is running on all of them. Check their logs to see why they cannot reach each other."
+    if stopped:
+        # A playbook would try to start the damaged members too.
+        start = terms.START if all(host.can_start for host in assessment.candidates) else _START_EACH
+        step = advise("Start {} ({}).", ", ".join(stopped), start)
     return Refusal(
         codes.QUORUM_CAN_RETURN,
         f"{quorum.healthy} of {quorum.voters} voting members still have their data, and quorum requires "
         f"{quorum.size}, so the cluster can resume without data loss",
-        advise("Start {} ({}).", ", ".join(stopped), start)
-        if stopped
-        else "etcd is running on all of them. Check their logs to see why they cannot reach each other.",
+        step,
         before=quorum,
     )
 
 
-def _unconfirmed(found: Assessment) -> Refusal:
-    """Only the user can know that the other members are lost: they may be running behind a network partition."""
-    lost = ", ".join(voter.label for voter in found.loss.unread)
-    cause, condition = f"there is no quorum without {lost}, whose data cannot be read", f"{lost} will never return"
-    if found.possible_quorum().holds:
-        cause, condition = "there is no quorum", "the members cannot regain it"
-    elif len(found.unstartable) > len(found.loss.unread):
-        cause = f"there is no quorum without {', '.join(one.label for one in found.unstartable)}, which cannot start"
-    step = f"Only if {condition}, create" if lost or found.possible_quorum().holds else "Create"
+def _survivor_required(assessment: Assessment) -> Refusal:
+    """Returns the refusal that asks the user to confirm a recovery by naming the survivor.
+
+    Only the user can know that the other members are lost: they may be running behind a network partition.
+    """
+    quorum = assessment.possible_quorum()
+    lost = ", ".join(voter.label for voter in assessment.loss.unread)
+    create = f"Only if {lost} will never return, create" if lost else "Create"
+    if quorum.holds:
+        cause = "there is no quorum"
+        create = "Only if the members cannot regain it, create"
+    elif len(assessment.unstartable) > len(assessment.loss.unread):
+        unstartable = ", ".join(voter.label for voter in assessment.unstartable)
+        cause = f"there is no quorum without {unstartable}, which cannot start"
+    else:
+        cause = f"there is no quorum without {lost}, whose data cannot be read"
     return Refusal(
         codes.RECOVERY_UNCONFIRMED,
-        f"{cause}; {found.best.name} has the newest data left",
-        f"{step} a new cluster with " + terms.setting("survivor", found.best.name),
-        before=found.possible_quorum(),
+        f"{cause}; {assessment.best.name} has the newest data left",
+        f"{create} a new cluster with " + terms.setting("survivor", assessment.best.name),
+        before=quorum,
     )
 
 
-def _check_up_to_date(named: SurvivingData, best: SurvivingData) -> Refusal | None:
-    if named.position == best.position:
+def _check_up_to_date(survivor: SurvivingData, best: SurvivingData) -> Refusal | None:
+    """Refuses a survivor whose data ends before that of the most up-to-date host."""
+    if survivor.position == best.position:
         return None
-    (term, index), (best_term, best_index) = named.position, best.position
+    term, index = survivor.position
+    best_term, best_index = best.position
+    source = _data_source(survivor)
+    best_source = "that" if _data_source(best) == source else f"the {_data_source(best)}"
     return Refusal(
         codes.SURVIVOR_BEHIND,
-        f"the {_source(named)} of {named.name} ends with entry {index} of term {term}, and "
-        f"{'that' if _source(named) == _source(best) else 'the ' + _source(best)} of {best.name} with entry "
-        f"{best_index} of term {best_term}, so acknowledged writes would be lost",
-        f"Recover from {best.name}: " + _arguments(best),
+        f"the {source} of {survivor.name} ends with entry {index} of term {term}, and {best_source} of {best.name} "
+        f"with entry {best_index} of term {best_term}, so acknowledged writes would be lost",
+        f"Recover from {best.name}: " + _recovery_settings(best),
     )
 
 
-def _source(host: SurvivingData) -> str:
+def _data_source(host: SurvivingData) -> str:
+    """Names the part of the host's data that a recovery would use."""
     return "database" if host.has_database_only else "log"
 
 
-def _arguments(host: SurvivingData) -> Advice:
-    database = Advice(", ", " ") + terms.setting("database_only", "true") if host.has_database_only else ""
-    return terms.setting("survivor", host.name) + database
+def _recovery_settings(host: SurvivingData) -> Advice:
+    """Returns the settings that the user must pass to recover from this host."""
+    settings = terms.setting("survivor", host.name)
+    if host.has_database_only:
+        return settings + Advice(", ", " ") + terms.setting("database_only", "true")
+    return settings
 
 
-def database_loss(found: DataDirectory) -> str:
+def database_loss(directory: DataDirectory) -> str:
     """Describes the data loss if the WAL cannot be replayed to its end."""
-    replay = found.replay
-    revision, start = (replay.revision, replay.start_index) if replay else (found.revision, found.consistent_index or 0)
-    end, known = replay.last_index if replay else start, max(found.last_index or 0, found.known_commit or 0)
-    text = f"The database holds the writes up to revision {revision} (entry {start})"
-    text += f", and the WAL adds those up to entry {end}." if end > start else "."
-    text += " Later writes are lost, even if they were acknowledged"
-    text += f": at least the entries {end + 1} to {known}." if known > end else "; their number is unknown."
-    return text + (f" The readable ones concern {replay.lost_keys} keys." if replay and replay.lost_keys else "")
+    replay = directory.replay
+    revision = directory.revision
+    last_in_database = directory.consistent_index or 0
+    last_usable = last_in_database
+    if replay:
+        revision = replay.revision
+        last_in_database = replay.start_index
+        last_usable = replay.last_index
+    last_known = max(directory.last_index or 0, directory.known_commit or 0)
+
+    text = f"The database holds the writes up to revision {revision} (entry {last_in_database})"
+    if last_usable > last_in_database:
+        text += f", and the WAL adds those up to entry {last_usable}"
+    text += ". Later writes are lost, even if they were acknowledged"
+    if last_known > last_usable:
+        text += f": at least the entries {last_usable + 1} to {last_known}."
+    else:
+        text += "; their number is unknown."
+    if replay and replay.lost_keys:
+        text += f" The readable ones concern {replay.lost_keys} keys."
+    return text
 
 
-def _damaged_wal(host: SurvivingData, found: Assessment) -> Refusal:
-    best = found.best
-    return Refusal(
-        codes.DATA_DAMAGED,
-        f"the WAL of {host.name} cannot be replayed to its end: {'; '.join(host.directory.damaged)}",
-        f"Recover from {best.name}, whose WAL is intact: " + _arguments(best)
-        if best.has_data
-        else f"{database_loss(host.directory)} If no other member will ever return, accept this loss: "
-        + _arguments(host),
-        before=found.possible_quorum(),
-    )
+def _damaged_wal(host: SurvivingData, assessment: Assessment) -> Refusal:
+    """Returns the refusal to recover from a host with a damaged WAL. Suggests a better host, or accepting the loss."""
+    best = assessment.best
+    if best.has_data:
+        step = f"Recover from {best.name}, whose WAL is intact: " + _recovery_settings(best)
+    else:
+        loss = database_loss(host.directory)
+        step = f"{loss} If no other member will ever return, accept this loss: " + _recovery_settings(host)
+    message = f"the WAL of {host.name} cannot be replayed to its end: {'; '.join(host.directory.damaged)}"
+    return Refusal(codes.DATA_DAMAGED, message, step, before=assessment.possible_quorum())
 
 
-def unusable_directory(data_dir: str, found: DataDirectory) -> Refusal:
-    """Like `data_damaged`, but suggests database_only if the database is readable."""
-    refusal = data_damaged(data_dir, found.damaged)
-    if not has_database_only(found):
+def unusable_directory(data_dir: str, directory: DataDirectory) -> Refusal:
+    """Returns the refusal for a damaged data directory. Suggests `database_only` if the database is readable."""
+    refusal = data_damaged(data_dir, directory.damaged)
+    if not has_database_only(directory):
         return refusal
     offer = advise(
         "Use the data of another member, or accept a loss ({}). {}",
         terms.setting("database_only", "true"),
-        database_loss(found),
+        database_loss(directory),
     )
     return Refusal(refusal.code, refusal.message, offer)
 
 
 def data_damaged(data_dir: str, problems: t.Sequence[str]) -> Refusal:
-    """The refusal for a data directory that is partly unreadable or identifies no member."""
+    """Returns the refusal for a data directory that is partly unreadable or identifies no member."""
     why = "; ".join(problems) or "its WAL does not identify a member"
     return Refusal(
         codes.DATA_DAMAGED, f"the data in {data_dir} cannot be read: {why}", "Use the data of another member."

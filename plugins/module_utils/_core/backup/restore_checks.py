@@ -38,17 +38,18 @@ def check_snapshot_version(path: str, data_version: str | None, release: str | N
 
     `data_version` is its storage version or cluster version. A missing version is accepted.
     """
-    snapshot, binary = versions.minor_of(data_version or ""), versions.minor_of(release or "")
-    if data_version and (snapshot is None or snapshot > versions.NEWEST_TESTED):
+    snapshot_minor = versions.minor_of(data_version or "")
+    binary_minor = versions.minor_of(release or "")
+    if data_version and (snapshot_minor is None or snapshot_minor > versions.NEWEST_TESTED):
         return Refusal(
             codes.VERSION_UNSUPPORTED,
             f"{path} has the storage version {data_version}, and this release of quorum.etcd can restore only "
             f"snapshots of etcd {versions.format_minor(versions.NEWEST_TESTED)} or older",
             "Upgrade the collection, or run `etcdutl snapshot restore` of that etcd version on each host.",
         )
-    if snapshot is None or binary is None or snapshot <= binary:
+    if snapshot_minor is None or binary_minor is None or snapshot_minor <= binary_minor:
         return None
-    needed = versions.format_minor(snapshot)
+    needed = versions.format_minor(snapshot_minor)
     return Refusal(
         codes.VERSION_UNSUPPORTED,
         f"{path} is a snapshot of etcd {needed}, which etcd {release} cannot read",
@@ -73,6 +74,7 @@ def check_unique_addresses(initial_cluster: t.Mapping[str, tuple[str, ...]]) -> 
 
 
 def check_revision_bump(revision: int, bump: int) -> Refusal | None:
+    """Refuses a revision bump that would leave too few revisions for later writes."""
     if not bump or revision + bump <= MAX_REVISION:
         return None
     return Refusal(

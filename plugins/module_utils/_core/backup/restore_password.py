@@ -11,10 +11,18 @@ from ..refusals.advice import Advice, advise
 from ..refusals.refusal import Refusal
 
 # Which of the given passwords root has in a snapshot. UNUSED: authentication is disabled, or none is given.
-CURRENT, PREVIOUS, NEITHER, UNUSED, UNVERIFIABLE = "current", "previous", "neither", "unused", "unverifiable"
+CURRENT = "current"
+PREVIOUS = "previous"
+NEITHER = "neither"
+UNUSED = "unused"
+UNVERIFIABLE = "unverifiable"
 
 
 def replaces_password(match: str, may_reset: bool) -> bool | Refusal:
+    """Returns whether a restore must replace root's password. Refuses to replace an unknown one unless `may_reset`.
+
+    `match` says which of the given passwords root has in the snapshot, such as CURRENT.
+    """
     if match == NEITHER and not may_reset:
         return Refusal(
             codes.ROOT_PASSWORD_UNKNOWN,
@@ -44,6 +52,7 @@ def cannot_hash() -> Refusal:
 
 
 def restored_with_another(data_dir: str) -> Refusal:
+    """Returns the refusal to resume a restore that was begun with another root password."""
     return Refusal(
         codes.ROOT_PASSWORD_UNKNOWN,
         f"the snapshot is already restored in {data_dir} with another root password, and all members need the same",

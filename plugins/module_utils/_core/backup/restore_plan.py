@@ -42,53 +42,65 @@ class Source(t.NamedTuple):
 def plan_restore(
     cluster: Cluster | None, hosts: t.Sequence[Host], source: Source, overrides: Overrides, has_password: bool = False
 ) -> Verdict:
-    """`cluster` is the cluster that currently responds, if any."""
+    """Plans to restore a snapshot on all hosts, or to finish an interrupted restore. Refuses an unsafe restore.
+
+    `cluster` is the cluster that currently responds, if any.
+    """
     refusal = check_unique_identities(hosts) or check_dirs_unchanged(hosts, overrides)
     if refusal:
         return refusal
-    others = [host for host in hosts if not _is_restored(host, source)]
-    if any(_is_restored(host, source) and not host.past.is_unfinished for host in hosts):
-        return _data_lost_after_restore(others, source) if others else _plan_start(hosts)
-    return (
-        _check_snapshot(hosts, source, has_password or codes.ROOT_PASSWORD_UNKNOWN in overrides.accept)
+    unrestored = [host for host in hosts if not _is_restored(host, source)]
+    has_been_in_use = any(_is_restored(host, source) and not host.past.is_unfinished for host in hosts)
+    if has_been_in_use:
+        if unrestored:
+            return _data_lost_after_restore(unrestored, source)
+        return _plan_start(hosts)
+    can_log_in = has_password or codes.ROOT_PASSWORD_UNKNOWN in overrides.accept
+    refusal = (
+        _check_snapshot(hosts, source, can_log_in)
         or _check_split_brain(cluster, hosts, source)
-        or _check_overwrite(cluster, others, source, overrides)
-        or Deployment(tuple(Move(RESTORE, 0, host.name, host.peer_urls) for host in hosts))
+        or _check_overwrite(cluster, unrestored, source, overrides)
     )
+    if refusal:
+        return refusal
+    return Deployment(tuple(Move(RESTORE, 0, host.name, host.peer_urls) for host in hosts))
 
 
 def _is_restored(host: Host, source: Source) -> bool:
+    """Returns whether the host already has data of the cluster that the snapshot creates."""
     return host.data_dir.state == DATA and host.data_dir.cluster_id == source.cluster_id
 
 
 def _plan_start(hosts: t.Sequence[Host]) -> Deployment:
-    """Starts the members that an interrupted restore left stopped."""
+    """Plans to start the members that an interrupted restore left stopped."""
     stopped = [host for host in hosts if not host.is_running]
     moves = tuple(Move(START, host.data_dir.member_id, host.name, host.peer_urls) for host in stopped)
     return Deployment(moves, tuple(host.name for host in stopped))
 
 
-def _data_lost_after_restore(others: t.Sequence[Host], source: Source) -> Refusal:
-    verb = "has" if len(others) == 1 else "have"
+def _data_lost_after_restore(without_data: t.Sequence[Host], source: Source) -> Refusal:
+    verb = "has" if len(without_data) == 1 else "have"
     return Refusal(
         codes.DATA_LOST,
         f"the cluster {hex_id(source.cluster_id)} was restored from {source.path} and has been in use since, but "
-        f"{host_names(others)} {verb} none of its data",
+        f"{host_names(without_data)} {verb} none of its data",
         advise(
             "To keep the writes since the restore, rebuild the member ({}). To restore the snapshot again on all "
             "hosts, set {} to a new value.",
-            terms.rebuild(others[0].name),
+            terms.rebuild(without_data[0].name),
             Advice("restore_token", "etcd_cluster_restore_again"),
         ),
     )
 
 
-def _check_snapshot(hosts: t.Sequence[Host], source: Source, has_password: bool) -> Refusal | None:
-    refusal = next(
-        filter(None, (check_snapshot_version(source.path, source.release, host.release) for host in hosts)), None
-    )
-    if refusal or not source.has_authentication or has_password:
-        return refusal
+def _check_snapshot(hosts: t.Sequence[Host], source: Source, can_log_in: bool) -> Refusal | None:
+    """Refuses a snapshot that a host's etcd cannot read, or whose authentication would lock the user out."""
+    for host in hosts:
+        refusal = check_snapshot_version(source.path, source.release, host.release)
+        if refusal:
+            return refusal
+    if not source.has_authentication or can_log_in:
+        return None
     return Refusal(
         codes.ROOT_PASSWORD_UNKNOWN,
         f"authentication is enabled in {source.path} and will be enabled in the new cluster, but no password is set",
@@ -103,10 +115,11 @@ def _check_snapshot(hosts: t.Sequence[Host], source: Source, has_password: bool)
 
 def _check_split_brain(cluster: Cluster | None, hosts: t.Sequence[Host], source: Source) -> Refusal | None:
     """Refuses if members outside the group would keep running as the old cluster."""
-    ids = {host.data_dir.member_id for host in hosts}
+    ids_in_group = {host.data_dir.member_id for host in hosts}
     if cluster is None or cluster.cluster_id == source.cluster_id:
         return None
-    alive = [one for one in cluster.members if one.member_id not in ids and cluster.is_running(one.member_id)]
+    outside = [member for member in cluster.members if member.member_id not in ids_in_group]
+    alive = [member for member in outside if cluster.is_running(member.member_id)]
     if not alive:
         return None
     labels = ", ".join(member.label for member in alive)
@@ -120,24 +133,26 @@ def _check_split_brain(cluster: Cluster | None, hosts: t.Sequence[Host], source:
 
 
 def _check_overwrite(
-    cluster: Cluster | None, others: t.Sequence[Host], source: Source, overrides: Overrides
+    cluster: Cluster | None, unrestored: t.Sequence[Host], source: Source, overrides: Overrides
 ) -> Refusal | None:
     """Refuses to replace an existing cluster's data unless the user confirms the cluster name."""
     if overrides.confirms_loss:
         return None
-    stopped = [host for host in others if host.data_dir.state == DATA and not host.is_running]
-    start = f"Starting {host_names(stopped)} loses no data, so try that first. " if stopped else ""
+    stopped = [host for host in unrestored if host.data_dir.state == DATA and not host.is_running]
+    start_advice = ""
+    if stopped:
+        start_advice = f"Starting {host_names(stopped)} loses no data, so try that first. "
     if cluster is not None and cluster.cluster_id != source.cluster_id:
         quorum = quorum_of(cluster)
-        first = _ONLY_KEYS if quorum.holds else start
-        return _confirmation_required(_describe(cluster, quorum), first, overrides, quorum)
-    with_data = [host for host in others if not host.data_dir.is_vacant and host.data_dir.state != STAGED]
+        alternative = _ONLY_KEYS if quorum.holds else start_advice
+        return _confirmation_required(_describe_cluster(cluster, quorum), alternative, overrides, quorum)
+    with_data = [host for host in unrestored if not host.data_dir.is_vacant and host.data_dir.state != STAGED]
     if with_data:
         has = "has" if len(with_data) == 1 else "have"
         return _confirmation_required(
-            f"{host_names(with_data)} still {has} the data of a cluster that cannot be queried", start, overrides
+            f"{host_names(with_data)} still {has} the data of a cluster that cannot be queried", start_advice, overrides
         )
-    lost = [host for host in others if host.has_lost_data]
+    lost = [host for host in unrestored if host.has_lost_data]
     if lost:
         were = "was a member" if len(lost) == 1 else "were members"
         return _confirmation_required(
@@ -148,20 +163,22 @@ def _check_overwrite(
     return None
 
 
-def _describe(cluster: Cluster, quorum: Quorum) -> str:
+def _describe_cluster(cluster: Cluster, quorum: Quorum) -> str:
     state = "has quorum" if quorum.holds else "has no quorum"
     return f"this group's cluster {hex_id(cluster.cluster_id)} responds and {state}"
 
 
-def _confirmation_required(found: str, first: Text, overrides: Overrides, before: Quorum | None = None) -> Refusal:
-    """`first` is what to try instead, if anything applies."""
+def _confirmation_required(
+    situation: str, alternative: Text, overrides: Overrides, before: Quorum | None = None
+) -> Refusal:
+    """Returns the refusal that asks to confirm replacing data. `alternative` is what to try first, or empty."""
     mismatch = f", not {overrides.forget}" if overrides.forget else ""
     return Refusal(
         codes.WOULD_REPLACE_DATA,
-        f"{found}; a restore would replace all its data with the snapshot",
+        f"{situation}; a restore would replace all its data with the snapshot",
         advise(
             "{}To restore anyway, use {}{}. The old data stays on the hosts under another name.",
-            first,
+            alternative,
             terms.setting("forget", overrides.cluster_name),
             mismatch,
         ),

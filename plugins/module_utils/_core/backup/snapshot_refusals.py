@@ -33,7 +33,7 @@ def damaged(path: str, reason: str) -> Refusal:
 
 
 def no_intact_copy(failures: str) -> Refusal:
-    """No member provided a snapshot, and at least one has a damaged database."""
+    """Returns the refusal for a backup when no member provided a snapshot, and at least one has a damaged database."""
     return Refusal(
         codes.SNAPSHOT_DAMAGED,
         f"no member provided an intact snapshot: {failures}",
@@ -47,7 +47,7 @@ def unusable_path(path: str, reason: str) -> Refusal:
 
 
 def check_disk_space(directory: str, needed: int, free: int) -> Refusal | None:
-    """Sizes are in bytes."""
+    """Refuses a snapshot that needs more bytes than are free in the directory."""
     if needed <= free:
         return None
     return Refusal(

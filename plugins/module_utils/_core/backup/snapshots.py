@@ -49,7 +49,7 @@ class Source(t.NamedTuple):
 
 
 def snapshot_sources(cluster: Cluster) -> tuple[Source, ...] | Refusal:
-    """The members to request a snapshot from, in order of preference.
+    """Returns the members to request a snapshot from, in order of preference.
 
     Healthy followers come first, by applied index, and then the leader, because a snapshot loads the disk. Unhealthy
     members that respond are the last resort, because a failing cluster needs a snapshot most.
@@ -69,7 +69,7 @@ def snapshot_sources(cluster: Cluster) -> tuple[Source, ...] | Refusal:
         ),
     )
     if responding:
-        return tuple(Source(voter, _warning(cluster, voter)) for voter in responding)
+        return tuple(Source(voter, _stale_data_warning(cluster, voter)) for voter in responding)
     quorum = quorum_of(cluster)
     return Refusal(
         codes.NO_QUORUM,
@@ -79,9 +79,12 @@ def snapshot_sources(cluster: Cluster) -> tuple[Source, ...] | Refusal:
     )
 
 
-def _warning(cluster: Cluster, voter: Member) -> str:
+def _stale_data_warning(cluster: Cluster, voter: Member) -> str:
+    """Returns the warning for a snapshot from an unhealthy member, or an empty string if the member is healthy."""
     reason = unhealthy_reason(cluster, voter)
-    return f"{voter.label} {reason}, so the snapshot may lack writes that other members have" if reason else ""
+    if not reason:
+        return ""
+    return f"{voter.label} {reason}, so the snapshot may lack writes that other members have"
 
 
 class StoredSnapshot(t.NamedTuple):
@@ -105,60 +108,74 @@ class Retention(t.NamedTuple):
 
 
 def expired_snapshots(
-    kept: t.Sequence[StoredSnapshot],
-    this: StoredSnapshot,
+    stored: t.Sequence[StoredSnapshot],
+    current: StoredSnapshot,
     retention: Retention,
     diverged: t.Callable[[str, str], bool] = lambda *_: False,
 ) -> tuple[str, ...]:
-    """The paths of the snapshots to delete, the oldest last.
+    """Returns the paths of the snapshots to delete, the oldest last.
 
-    `this` is the snapshot that was just taken or verified; if it is in `kept`, the age there applies. It is always
+    `current` is the snapshot that was just taken or verified; if it is in `stored`, the age there applies. It is always
     retained, as are the newest snapshot, snapshots of other or unknown clusters, and snapshots from before a rebuild.
     `diverged` takes the paths of an older and a newer snapshot and returns whether their contents conflict.
     """
-    ranked = sorted(
-        (one for one in _including(kept, this) if one.cluster_id == this.cluster_id != ""),
-        key=lambda one: (one.age, one.path != this.path, -one.written, one.path),
-    )
+    if current.cluster_id == "":
+        return ()
+    newest_first = _cluster_snapshots(stored, current)
     expired = [
-        one
-        for number, one in enumerate(ranked[1:], start=2)
-        if one.path != this.path
-        and (
-            (retention.keep is not None and number > retention.keep)
-            or (retention.days is not None and one.age > retention.days * SECONDS_PER_DAY)
-        )
+        snapshot
+        for rank, snapshot in enumerate(newest_first[1:], start=2)
+        if snapshot.path != current.path and _exceeds_retention(snapshot, rank, retention)
     ]
-    protected = set(_protected_by_rebuild(ranked, diverged) if expired else ())
-    return tuple(one.path for one in expired if one not in protected)
+    if not expired:
+        return ()
+    protected = set(_protected_by_rebuild(newest_first, diverged))
+    return tuple(snapshot.path for snapshot in expired if snapshot not in protected)
+
+
+def _cluster_snapshots(stored: t.Sequence[StoredSnapshot], current: StoredSnapshot) -> list[StoredSnapshot]:
+    """Returns the current snapshot and the stored snapshots of its cluster, the newest first."""
+    snapshots = list(stored)
+    if not any(snapshot.path == current.path for snapshot in stored):
+        snapshots.append(current)
+    return sorted(
+        (snapshot for snapshot in snapshots if snapshot.cluster_id == current.cluster_id),
+        key=lambda snapshot: (snapshot.age, snapshot.path != current.path, -snapshot.written, snapshot.path),
+    )
+
+
+def _exceeds_retention(snapshot: StoredSnapshot, rank: int, retention: Retention) -> bool:
+    """Returns whether a snapshot is beyond the number to keep, or too old. The newest snapshot has the `rank` 1."""
+    if retention.keep is not None and rank > retention.keep:
+        return True
+    return retention.days is not None and snapshot.age > retention.days * SECONDS_PER_DAY
 
 
 def _protected_by_rebuild(
-    ranked: t.Sequence[StoredSnapshot], diverged: t.Callable[[str, str], bool]
+    newest_first: t.Sequence[StoredSnapshot], diverged: t.Callable[[str, str], bool]
 ) -> t.Sequence[StoredSnapshot]:
-    """All snapshots from before the latest rebuild, and the first two after it, by which later runs detect it again.
+    """Returns all snapshots from before the cluster was last rebuilt, and the first two since; none without a rebuild.
 
     Hosts that lost their data and are deployed again have the ID of the old cluster, because etcd computes it from the
     peer URLs and the token. A single snapshot from a lagging member also has a lower revision, but is no rebuild.
     """
-    for number, older in enumerate(ranked[1:], start=1):
-        first = max(number - 2, 0)
-        after = ranked[first:number]
-        if (older.revision is not None and _revision_was_reset(older.revision, after)) or diverged(
-            older.path, after[-1].path
-        ):
-            return ranked[first:]
+    for position, older in enumerate(newest_first[1:], start=1):
+        start = max(position - 2, 0)
+        successors = newest_first[start:position]
+        was_reset = older.revision is not None and _revision_was_reset(older.revision, successors)
+        if was_reset or diverged(older.path, successors[-1].path):
+            # Later runs need the successors to detect the rebuild again.
+            return newest_first[start:]
     return ()
 
 
-def _revision_was_reset(revision: int, after: t.Sequence[StoredSnapshot]) -> bool:
-    """Whether two consecutive snapshots have a lower revision, or the next is far lower (it may be refilled later)."""
-    return _is_below(after[-1], revision // 2) or all(_is_below(one, revision) for one in after)
+def _revision_was_reset(revision: int, successors: t.Sequence[StoredSnapshot]) -> bool:
+    """Returns whether the one or two next snapshots (the newest first) show that a cluster fell below `revision`."""
+    # One far lower revision is enough, because the cluster may be refilled before the snapshot after it.
+    if _is_below(successors[-1], revision // 2):
+        return True
+    return all(_is_below(snapshot, revision) for snapshot in successors)
 
 
 def _is_below(snapshot: StoredSnapshot, revision: int) -> bool:
     return snapshot.revision is not None and snapshot.revision < revision
-
-
-def _including(kept: t.Sequence[StoredSnapshot], this: StoredSnapshot) -> tuple[StoredSnapshot, ...]:
-    return tuple(kept) if any(one.path == this.path for one in kept) else (*kept, this)
