@@ -22,35 +22,38 @@ _GRACE_SECONDS = 30
 
 def complete_until(status: Status) -> int:
     """Returns the time up to which all acknowledged writes have reached the archive's destination, or 0."""
-    return int(status.get("uploaded_until" if status.get("uploads") else "saved_until", 0))
+    if status.get("uploads"):
+        return int(status.get("uploaded_until", 0))
+    return int(status.get("saved_until", 0))
 
 
 def is_behind(status: Status, now: float) -> bool:
+    """Returns whether the archive lags by more than a few of its timer's intervals."""
     # A time in the future is from before a step of the clock, and is replaced by the next run.
     age = abs(now - complete_until(status))
     return bool(age > _LATE_INTERVALS * status["interval"] + _GRACE_SECONDS)
 
 
 def archive_finding(member: str, status: Status) -> Finding | None:
-    """Returns the problem of an archive whose member is running."""
-    again = f"Fix the cause, and run systemctl start {status['unit']} on its host."
+    """Returns the problem of a running member's WAL archive, or None if it has none."""
+    next_step = f"Fix the cause, and run systemctl start {status['unit']} on its host."
     cause = status.get("offsite_error") or status["error"] or status.get("skipped") or ""
     if status.get("gap"):
         message = f"The WAL archive on {member} has a gap, and needs a new backup: {status['gap']}. {cause}"
-        return Finding("archive_gap", message.strip(), again, member)
+        return Finding("archive_gap", message.strip(), next_step, member)
     if status.get("behind") and status["active"]:
         end = utc_text(complete_until(status)) if complete_until(status) else "its start"
         cause = cause or f"See journalctl --unit {status['unit']}."
         message = f"The WAL archive on {member} may lack the writes since {end}. {cause}"
-        return Finding("archive_behind", message, again, member)
+        return Finding("archive_behind", message, next_step, member)
     if status.get("offsite_error"):
         message = f"The last off-site copy of the WAL archive on {member} failed: {cause}"
-        return Finding("offsite_failed", message, again, member)
+        return Finding("offsite_failed", message, next_step, member)
     return None
 
 
 def archive_summary(results: t.Iterable[HostResult]) -> list[str]:
-    """Says up to when the most recent archive can restore the cluster."""
+    """Returns report lines that say up to when the most recent WAL archive can restore the cluster."""
     archives = {result["host"]["name"]: result["jobs"][ARCHIVE] for result in results if has_archive(result)}
     if not archives:
         return []
@@ -66,6 +69,7 @@ def archive_summary(results: t.Iterable[HostResult]) -> list[str]:
 
 
 def has_archive(result: HostResult) -> bool:
+    """Returns whether an etcd_host_info result shows a WAL archive of the host's current cluster."""
     status = result.get("jobs", {}).get(ARCHIVE)
     if not (status and status.get("saved_until")):
         return False

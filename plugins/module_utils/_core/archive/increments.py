@@ -19,7 +19,7 @@ _NAME = re.compile(
 
 
 class Name(t.NamedTuple):
-    """`backup` is the name of the backup's file, without its extension."""
+    """The parts of an increment's file name. `backup` is the name of the backup's file, without its extension."""
 
     backup: str
     member_id: str
@@ -32,6 +32,7 @@ class Name(t.NamedTuple):
 
     @property
     def series(self) -> tuple[str, str]:
+        """The key shared by all increments that one member has saved for one backup."""
         return self.backup, self.member_id
 
     def has_entry(self, index: int) -> bool:
@@ -39,7 +40,10 @@ class Name(t.NamedTuple):
 
 
 class Base(t.NamedTuple):
-    """The backup of a series. `fingerprint` identifies its last writes, and `finished_at` is a Unix time."""
+    """The backup that a series of increments continues.
+
+    `fingerprint` identifies its last writes, and `finished_at` is a Unix time.
+    """
 
     name: str
     raft_index: int
@@ -71,7 +75,7 @@ class Header(t.NamedTuple):
 
 
 def parse_name(file_name: str) -> Name | None:
-    """Returns None for a file that is no increment."""
+    """Returns the parts of an increment's file name, or None if the file is not an increment."""
     match = _NAME.search(file_name)
     if not match:
         return None

@@ -22,7 +22,9 @@ def reserved_bytes(database_size: int, disk_size: int) -> int:
 
 
 def seconds_between_backups(attempts: int) -> int:
-    """Returns the pause after this many backups for gaps. Each one displaces an older backup."""
+    """Returns how long to wait before another backup to close a gap in the archive, after `attempts` such backups."""
     if attempts < _IMMEDIATE_BACKUPS:
         return 0
-    return min(_FIRST_DELAY_SECONDS << attempts - _IMMEDIATE_BACKUPS, _MAX_DELAY_SECONDS)
+    # The delay grows because each backup displaces an older one.
+    doublings = attempts - _IMMEDIATE_BACKUPS
+    return min(_FIRST_DELAY_SECONDS << doublings, _MAX_DELAY_SECONDS)

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Chooses by their names which increments a restore reads. Their content decides whether it uses them."""
+"""Chooses the increments that a restore reads, by file name. Their content decides whether they are used."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ class Wanted(t.NamedTuple):
 
 
 class Selection:
-    """A directory may have the series of several backups, hosts and clusters."""
+    """An index of the increments in a directory, which may be those of several backups, hosts and clusters."""
 
     def __init__(self, wanted: Wanted, names: t.Iterable[Name]) -> None:
         self._wanted = wanted
@@ -35,7 +35,7 @@ class Selection:
         return f"{name.backup}." in self._wanted.file_name and name.member_id in self._wanted.member_ids
 
     def first_candidates(self, start: int) -> list[Name]:
-        """Returns those that may continue the backup, which ends with the entry `start`."""
+        """Returns the increments that may continue the backup, which ends with the entry `start`."""
         candidates = [name for name in self.candidates(start) if name.member_id in self._wanted.member_ids]
         # A cluster that was created again has the same IDs, and its first backup may have the same content.
         if any(self.is_own(names[0]) for names in self._series.values()):
@@ -43,38 +43,46 @@ class Selection:
         return sorted(candidates, key=lambda name: (name.backup < self._wanted.file_name, name.backup))
 
     def candidates(self, reached: int) -> list[Name]:
-        """Returns those that have the next entry. The shortest is first, because its times are the most exact."""
-        found = []
+        """Returns the increments that have the entry after `reached`, the shortest first."""
+        candidates = []
         for series, names in self._series.items():
             position = bisect.bisect_right(self._ends[series], reached)
             # A run that was killed leaves an increment that the next one overlaps.
-            found += [name for name in names[position : position + 2] if name.has_entry(reached + 1)]
-        return sorted(found, key=lambda name: (name.last, name))
+            candidates += [name for name in names[position : position + 2] if name.has_entry(reached + 1)]
+        # The shortest increment has the most exact times.
+        return sorted(candidates, key=lambda name: (name.last, name))
 
     def preceding(self, name: Name, count: int) -> list[Name]:
-        """Returns the increment and those before it in its series, the latest first."""
+        """Returns up to `count` increments: the named one and those before it in its series, the latest first."""
         names = self._series[name.series]
         return names[names.index(name) :: -1][:count]
 
     def beyond(self, reached: int) -> t.Iterator[list[Name]]:
-        """Yields, for each series that has any, the increments that end after this entry. The oldest is first."""
+        """Yields, for each series that has any, the increments that end after the entry `reached`, the oldest first."""
         for series, names in sorted(self._series.items()):
             later = names[bisect.bisect_right(self._ends[series], reached) :]
             if later:
                 yield later
 
     def shows_gap(self, name: Name, header: Header | None, end: Header | None) -> bool:
-        """Returns whether an unused increment has later writes of this cluster. `end` is the last one that is used.
+        """Returns whether an increment that the restore does not use has later writes of the restored cluster.
 
-        `header` is None if the increment cannot be read.
+        `header` is None if that increment cannot be read. `end` is the header of the last used increment, if any.
         """
         if self.is_own(name) or (end and name.series == end.name.series):
             return True
+        if end:
+            backup_name = end.base.name
+            backup_time = end.base.finished_at
+            cluster_id = end.cluster_id
+        else:
+            backup_name = self._wanted.file_name
+            backup_time = self._wanted.taken_at
+            cluster_id = self._wanted.cluster_id
         is_of_member = name.member_id in self._wanted.member_ids
         if header is None:
-            return is_of_member or name.backup >= (end.base.name if end else self._wanted.file_name)
-        cluster_id = end.cluster_id if end else self._wanted.cluster_id
+            return is_of_member or name.backup >= backup_name
         if not is_of_member and header.cluster_id != cluster_id:
             return False
         # An earlier cluster with the same IDs may have reached higher indexes.
-        return header.not_after >= (end.base.finished_at if end else self._wanted.taken_at)
+        return header.not_after >= backup_time

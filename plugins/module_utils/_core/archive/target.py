@@ -18,14 +18,14 @@ _UNTIL = "etcd_cluster_restore_until"
 
 
 def target_time(until: str) -> float | None:
-    """Returns the Unix time of a target, or None if it is no time."""
+    """Returns a restore target as a Unix time, or None if the target is not a time."""
     if until in ("", END) or until.isdigit():
         return None
     return unix_time(until)
 
 
 def resolve(until: str, archive: ArchiveData | None) -> str | Refusal:
-    """Returns `end` or an index."""
+    """Converts a restore target to `end` or a Raft index. Refuses a time that the archive does not cover."""
     time = target_time(until)
     if time is None:
         return until or END
@@ -38,17 +38,20 @@ def resolve(until: str, archive: ArchiveData | None) -> str | Refusal:
             f"Put the backup's increments beside it, or set {_UNTIL} to a Raft index or {END}.",
         )
     period = f"{utc_text(math.ceil(archive['begins_at']))} to {utc_text(math.floor(archive['ends_at']))}"
-    outside = f"{_UNTIL} is {until}, but the increments of this backup cover only {period}"
+    message = f"{_UNTIL} is {until}, but the increments of this backup cover only {period}"
     if archive["moment"] is None:
-        return Refusal(codes.INVALID_VARIABLE, outside, "Set etcd_cluster_restore_from to an older backup.")
+        return Refusal(codes.INVALID_VARIABLE, message, "Set etcd_cluster_restore_from to an older backup.")
     if time > archive["ends_at"]:
         step = f"For all archived writes, use -e {_UNTIL}={archive['last_index']}."
-        return Refusal(codes.INVALID_VARIABLE, outside, step)
+        return Refusal(codes.INVALID_VARIABLE, message, step)
     return str(archive["moment"]["index"])
 
 
 def gap_refusal(archive: ArchiveData, reachable: int) -> Refusal:
-    """`reachable` is the last entry that the increments or a member's WAL can provide."""
+    """Returns the refusal for a restore target beyond a gap in the archive.
+
+    `reachable` is the last entry that the increments or a member's WAL can provide.
+    """
     steps = ["Copy the increments again, or add those of another host."]
     if archive["later_backup"]:
         steps.append(f"For the latest state, restore the backup {archive['later_backup']} instead.")
@@ -58,7 +61,7 @@ def gap_refusal(archive: ArchiveData, reachable: int) -> Refusal:
 
 
 def archive_sentences(until: str, archive: ArchiveData) -> t.Iterator[str]:
-    """Says where the archive ends, and which entry a time has selected."""
+    """Yields sentences that say where the archive ends and, if `until` is a time, which entry it selects."""
     if archive["count"]:
         yield (
             f"The archive ends with entry {archive['last_index']}, at {utc_text(math.floor(archive['ends_at']))} "

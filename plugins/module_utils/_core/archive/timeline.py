@@ -10,9 +10,10 @@ from .increments import Header
 
 
 class Timeline:
-    """Takes the increments that continue the entry `start`, in order. `target` is a Unix time, or None.
+    """A search for the last archived entry that is known to precede the Unix time `target`, if one is given.
 
-    `begins_at` and `ends_at` are the earliest and the latest target that can be selected.
+    Add the increments that continue the entry `start`, in order; `moment` then has the result. `begins_at` and
+    `ends_at` are the earliest and the latest target that can be selected.
     """
 
     def __init__(self, start: int, target: float | None) -> None:
@@ -24,6 +25,7 @@ class Timeline:
         self._target = target
 
     def add(self, header: Header) -> None:
+        """Extends the timeline by the next increment."""
         if not self.begins_at and header.base.raft_index >= self._start:
             self._add_bound(self._start, header.base.finished_at, not_before=0)
         self.clock_stepped_back |= header.clock_stepped_back
@@ -34,6 +36,7 @@ class Timeline:
         return self._target is not None and self.ends_at > self._target
 
     def _add_bound(self, index: int, not_after: float, not_before: float) -> None:
+        """Records that the next entries, up to `index`, were written between two Unix times, and updates `moment`."""
         # Once the clock has shown the target, no later entry is known to precede it, even if the clock steps back.
         was_passed = self.has_passed_target
         self.begins_at = self.begins_at or not_after
