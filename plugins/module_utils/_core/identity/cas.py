@@ -16,7 +16,10 @@ from ..tls.trust import Chain
 
 
 class CaHistory(t.NamedTuple):
-    """`incoming` are those of the `trusted` CAs that an unfinished rotation has added."""
+    """A host's record of the CAs that it trusts and has retired.
+
+    `incoming` are those of the `trusted` CAs that an unfinished rotation has added.
+    """
 
     trusted: frozenset[str] = frozenset()
     incoming: frozenset[str] = frozenset()
@@ -24,7 +27,7 @@ class CaHistory(t.NamedTuple):
 
 
 class HostCas(t.NamedTuple):
-    """`files` has the installed certificates and CA bundles by file name."""
+    """A host's CA history, and its installed certificates and CA bundles by file name."""
 
     host: str
     files: t.Mapping[str, Chain]
@@ -36,7 +39,8 @@ class HostCas(t.NamedTuple):
 
     @property
     def trusted(self) -> frozenset[str]:
-        return _identities({name: self.files.get(f"{name}.crt", ()) for name in CAS})
+        """The identities of the CAs in the host's installed bundles."""
+        return _ca_identities({name: self.files.get(f"{name}.crt", ()) for name in CAS})
 
 
 # The controller's CAs, by their path in the CA directory.
@@ -44,55 +48,73 @@ Directory = t.Mapping[str, Chain]
 
 
 def read_directory(certificates: t.Mapping[str, str], read: Reader) -> Directory:
-    return {path: read(CA_SOURCE, f"{_name(path)}.crt", text) for path, text in certificates.items()}
+    """Parses the PEM certificates of the controller's CA directory, and returns them by path."""
+    return {path: read(CA_SOURCE, f"{_bundle_name(path)}.crt", text) for path, text in certificates.items()}
 
 
-def _name(path: str) -> str:
+def _bundle_name(path: str) -> str:
     return path.rpartition("/")[2]
 
 
-def _identities(cas: Directory) -> frozenset[str]:
-    return frozenset(
-        f"{_name(path)}:{hashlib.sha256(bytes.fromhex(one.public_key)).hexdigest()}"
-        for path, chain in cas.items()
-        for one in chain
-    )
+def _ca_identities(cas: Directory) -> frozenset[str]:
+    """Returns an identity for each CA certificate: the name of its bundle and the SHA-256 hash of its public key."""
+    identities = set()
+    for path, chain in cas.items():
+        for certificate in chain:
+            key_hash = hashlib.sha256(bytes.fromhex(certificate.public_key)).hexdigest()
+            identities.add(f"{_bundle_name(path)}:{key_hash}")
+    return frozenset(identities)
 
 
-def _incoming(directory: Directory) -> frozenset[str]:
-    return _identities({path: chain for path, chain in directory.items() if path not in CAS})
+def _incoming_cas(directory: Directory) -> frozenset[str]:
+    """Returns the identities of the CAs that an unfinished rotation has added to the controller's CA directory."""
+    return _ca_identities({path: chain for path, chain in directory.items() if path not in CAS})
 
 
-def _retired(hosts: t.Sequence[HostCas]) -> frozenset[str]:
-    """Includes the CAs that a run has dropped without recording it, because it was killed or of an earlier release."""
-    trusted = {one for host in hosts for one in host.trusted}
-    dropped = {one for host in hosts if host.has_bundles for one in host.history.trusted} - trusted
-    return frozenset(dropped.union(*(host.history.retired for host in hosts)))
+def _retired_cas(hosts: t.Sequence[HostCas]) -> frozenset[str]:
+    """Returns the identities of the CAs that the hosts have stopped trusting."""
+    installed: set[str] = set()
+    recorded_as_trusted: set[str] = set()
+    recorded_as_retired: set[str] = set()
+    for host in hosts:
+        installed.update(host.trusted)
+        recorded_as_retired.update(host.history.retired)
+        if host.has_bundles:
+            recorded_as_trusted.update(host.history.trusted)
+    # A run that was killed, or that of an earlier release, drops a CA without recording it.
+    dropped = recorded_as_trusted - installed
+    return frozenset(recorded_as_retired | dropped)
 
 
 def next_history(directory: Directory, hosts: t.Sequence[HostCas]) -> CaHistory:
-    """The history once all hosts trust the CAs of the directory."""
-    trusted = _identities(directory)
-    before = _retired(hosts).union(*(host.history.trusted or host.trusted for host in hosts))
-    return CaHistory(trusted, _incoming(directory), before - trusted)
+    """Returns the CA history to record once all hosts trust the CAs of the controller's directory."""
+    trusted = _ca_identities(directory)
+    ever_trusted = _retired_cas(hosts).union(*(host.history.trusted or host.trusted for host in hosts))
+    return CaHistory(trusted, _incoming_cas(directory), ever_trusted - trusted)
 
 
 def stale_reasons(directory: Directory, hosts: t.Sequence[HostCas]) -> t.Iterator[str]:
-    """The signs that the directory is older than the state of the hosts."""
-    ours, incoming, retired = _identities(directory), _incoming(directory), _retired(hosts)
+    """Yields each sign that the controller's CA directory is older than the state of the hosts."""
+    on_controller = _ca_identities(directory)
+    incoming = _incoming_cas(directory)
+    retired = _retired_cas(hosts)
     for path, chain in sorted(directory.items()):
-        if _identities({path: chain}) & retired:
+        if _ca_identities({path: chain}) & retired:
             yield f"{path}.crt has a CA that the hosts have retired"
-    for host in (host for host in hosts if host.has_bundles and host.trusted & ours):
-        if host.trusted == incoming != ours:
+    for host in hosts:
+        if not host.has_bundles or host.trusted.isdisjoint(on_controller):
+            continue
+        if host.trusted == incoming and incoming != on_controller:
             yield f"a rotation is unfinished there, but {host.host} already trusts only the new CAs"
-        elif _has_switched(directory, host):
+        elif _uses_new_cas(directory, host):
             yield f"the old CAs still sign there, but {host.host} has certificates from the new ones"
-        elif (host.history.incoming & host.trusted) - ours - retired:
+        elif (host.history.incoming & host.trusted) - on_controller - retired:
             yield f"{host.host} trusts the new CAs of a rotation that has not begun there"
 
 
-def _has_switched(directory: Directory, host: HostCas) -> bool:
+def _uses_new_cas(directory: Directory, host: HostCas) -> bool:
+    """Returns whether a certificate of the host is signed by a rotation's new CA, and not by the old CA."""
+
     def signs(path: str, kind: str) -> bool:
         leaves = host.files.get(f"{kind}.crt", ())[:1]
         return any(leaf.is_signed_by(ca) for leaf in leaves for ca in directory.get(path, ()))

@@ -16,7 +16,7 @@ _EMPTY_REVISION = 1
 
 
 class Evidence(t.NamedTuple):
-    """What one host shows. IDs are hexadecimal, and empty if unknown.
+    """What one host shows about the cluster that it belongs to. IDs are hexadecimal, and empty if unknown.
 
     cluster_id: the cluster of its data.
     recorded_id: the cluster that its history names.
@@ -35,101 +35,127 @@ class Evidence(t.NamedTuple):
 
 
 class HostedCluster(t.NamedTuple):
+    """A cluster, and the hosts whose data or history belongs to it."""
+
     cluster_id: str
     hosts: tuple[Evidence, ...]
 
     @property
     def labels(self) -> str:
-        return ", ".join(one.host for one in self.hosts)
+        """The host names, separated by commas."""
+        return ", ".join(evidence.host for evidence in self.hosts)
 
     @property
     def names(self) -> set[str]:
-        return {one.name for one in self.hosts if one.name}
+        """The names that the hosts have for the cluster."""
+        return {evidence.name for evidence in self.hosts if evidence.name}
 
     @property
     def has_data(self) -> bool:
-        return any(one.cluster_id for one in self.hosts)
+        return any(evidence.cluster_id for evidence in self.hosts)
 
     @property
     def is_running(self) -> bool:
-        return self.has_data and any(one.is_running for one in self.hosts)
+        return self.has_data and any(evidence.is_running for evidence in self.hosts)
 
     @property
     def revision(self) -> int | None:
-        return max((one.revision for one in self.hosts if one.revision is not None), default=None)
+        return max((evidence.revision for evidence in self.hosts if evidence.revision is not None), default=None)
 
     @property
     def replaced_ids(self) -> set[str]:
-        return {number for one in self.hosts for number in one.replaced_ids}
+        return {replaced_id for evidence in self.hosts for replaced_id in evidence.replaced_ids}
 
-    def succeeds(self, other: HostedCluster) -> bool:
-        """Restoring a snapshot again brings its cluster ID back, so two clusters may each have replaced the other."""
-        is_related = not (self.names and other.names) or bool(self.names & other.names)
-        return is_related and other.cluster_id in self.replaced_ids and self.cluster_id not in other.replaced_ids
+    def succeeds(self, predecessor: HostedCluster) -> bool:
+        """Returns whether this cluster has replaced `predecessor`, as by a restore."""
+        if self.names and predecessor.names and self.names.isdisjoint(predecessor.names):
+            return False
+        # Restoring a snapshot again brings its cluster ID back, so two clusters may each have replaced the other.
+        return predecessor.cluster_id in self.replaced_ids and self.cluster_id not in predecessor.replaced_ids
 
 
 class Identification(t.NamedTuple):
-    """`current` is None if no host has data, or if the evidence does not decide."""
+    """The clusters on a group of hosts. `current` is None if no host has data, or if the evidence does not decide."""
 
     clusters: tuple[HostedCluster, ...]
     current: HostedCluster | None
 
     @property
     def others(self) -> list[HostedCluster]:
-        return [one for one in self.clusters if one != self.current]
+        return [cluster for cluster in self.clusters if cluster != self.current]
 
     @property
     def other_hosts(self) -> set[str]:
-        return {one.host for cluster in self.others for one in cluster.hosts}
+        """The names of the hosts that belong to a cluster other than the current one."""
+        return {evidence.host for cluster in self.others for evidence in cluster.hosts}
 
     @property
     def runs_only_current(self) -> bool:
-        return [one for one in self.clusters if one.is_running] == [self.current]
+        return [cluster for cluster in self.clusters if cluster.is_running] == [self.current]
 
     def successor_of(self, cluster: HostedCluster) -> HostedCluster | None:
-        return next((one for one in self.clusters if one.succeeds(cluster)), None)
+        return next((candidate for candidate in self.clusters if candidate.succeeds(cluster)), None)
 
     def describe(self, cluster: HostedCluster) -> str:
+        """Returns a cluster's ID, hosts and state as text for a message."""
+        details = sorted(cluster.names)
+        if cluster.is_running:
+            details.append("running")
+        elif cluster.has_data:
+            details.append("stopped")
+        else:
+            details.append("its data is missing")
+        if cluster.revision is not None:
+            details.append(f"revision {cluster.revision}")
         successor = self.successor_of(cluster)
-        details = [
-            *sorted(cluster.names),
-            "running" if cluster.is_running else "stopped" if cluster.has_data else "its data is missing",
-            *([] if cluster.revision is None else [f"revision {cluster.revision}"]),
-            *([f"replaced by {successor.cluster_id}"] if successor else []),
-        ]
+        if successor:
+            details.append(f"replaced by {successor.cluster_id}")
         return f"{cluster.cluster_id} on {cluster.labels} ({', '.join(details)})"
 
     def refusal(self, next_step: Text) -> Refusal:
+        """Returns the refusal for hosts that belong to different clusters."""
         details = "; ".join(map(self.describe, self.clusters))
         message = f"the hosts belong to {len(self.clusters)} different clusters: {details}"
         return Refusal(codes.CLUSTER_ID_MISMATCH, message, next_step)
 
 
 def identify(hosts: t.Iterable[Evidence]) -> Identification:
-    ordered = sorted(hosts, key=lambda one: one.host)
-    clusters = _grouped((one.cluster_id, one) for one in ordered if one.cluster_id)
+    """Groups the hosts by cluster, and decides which cluster is the current one."""
+    ordered = sorted(hosts, key=lambda evidence: evidence.host)
+    clusters = _group_by_cluster((host.cluster_id, host) for host in ordered if host.cluster_id)
+    known_ids = {"", *(cluster.cluster_id for cluster in clusters)}
+    without_data = _group_by_cluster(
+        (host.recorded_id, host) for host in ordered if not host.cluster_id and host.recorded_id not in known_ids
+    )
     # A successor whose disk is not mounted still has the newer writes.
-    known = {"", *(one.cluster_id for one in clusters)}
-    missing = _grouped((one.recorded_id, one) for one in ordered if not one.cluster_id and one.recorded_id not in known)
-    clusters += tuple(one for one in missing if any(map(one.succeeds, clusters)))
-    newest = [one for one in clusters if not any(other.succeeds(one) for other in clusters)]
-    if len(newest) > 1:
-        running = [one for one in newest if one.is_running]
-        newest = running if len(running) == 1 and _is_established(running[0], newest) else []
-    return Identification(clusters, next(iter(newest), None))
+    clusters += tuple(cluster for cluster in without_data if any(map(cluster.succeeds, clusters)))
+    return Identification(clusters, _current_cluster(clusters))
 
 
-def _grouped(pairs: t.Iterable[tuple[str, Evidence]]) -> tuple[HostedCluster, ...]:
-    hosts: dict[str, list[Evidence]] = {}
-    for cluster_id, one in pairs:
-        hosts.setdefault(cluster_id, []).append(one)
-    return tuple(HostedCluster(cluster_id, tuple(found)) for cluster_id, found in hosts.items())
+def _current_cluster(clusters: t.Sequence[HostedCluster]) -> HostedCluster | None:
+    """Returns the cluster that none has replaced or, among several such, the only running one. None if in doubt."""
+    unreplaced = [cluster for cluster in clusters if not any(rival.succeeds(cluster) for rival in clusters)]
+    if len(unreplaced) == 1:
+        return unreplaced[0]
+    running = [cluster for cluster in unreplaced if cluster.is_running]
+    # Running proves little: a member that has lost its data may have formed a cluster of its own.
+    if len(running) == 1 and _is_established(running[0], unreplaced):
+        return running[0]
+    return None
+
+
+def _group_by_cluster(pairs: t.Iterable[tuple[str, Evidence]]) -> tuple[HostedCluster, ...]:
+    hosts_by_cluster: dict[str, list[Evidence]] = {}
+    for cluster_id, host in pairs:
+        hosts_by_cluster.setdefault(cluster_id, []).append(host)
+    return tuple(HostedCluster(cluster_id, tuple(hosts)) for cluster_id, hosts in hosts_by_cluster.items())
 
 
 def _is_established(cluster: HostedCluster, candidates: t.Sequence[HostedCluster]) -> bool:
-    """Running proves little: a member that has lost its data may have formed a cluster of its own."""
-    recorded = {one.recorded_id for one in cluster.hosts}
-    return cluster.cluster_id in recorded or not any(
-        other.cluster_id in recorded or (len(other.hosts) > len(cluster.hosts) and other.revision != _EMPTY_REVISION)
-        for other in candidates
-    )
+    """Returns whether its hosts' history names the cluster, or no candidate has a better claim to be current."""
+    recorded_ids = {host.recorded_id for host in cluster.hosts}
+    if cluster.cluster_id in recorded_ids:
+        return True
+    if any(rival.cluster_id in recorded_ids for rival in candidates):
+        return False
+    return not any(len(rival.hosts) > len(cluster.hosts) and rival.revision != _EMPTY_REVISION for rival in candidates)
