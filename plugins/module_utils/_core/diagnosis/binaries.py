@@ -42,9 +42,9 @@ DEPLOY = terms.playbook("deploy")
 
 
 def binary_finding(host: MemberHost, fault: BinaryFault, *evidence: str) -> Finding:
-    """Returns the cause with the repair by hand."""
+    """Returns the finding for a binary that cannot be executed, with the manual repair as its next step."""
     problem, repair = _FAULTS[fault["kind"]]
-    if _needs_reinstallation(fault) and _source(host, fault) == "package":
+    if _needs_reinstallation(fault) and _installation_source(host, fault) == "package":
         repair = _REINSTALL_PACKAGE
     step = str(repair).format(path=shlex.quote(fault["path"]), detail=shlex.quote(fault["detail"]), host=host.host)
     lines = (f"{fault['path']} {problem.format(**fault)}", *filter(None, evidence))
@@ -53,23 +53,25 @@ def binary_finding(host: MemberHost, fault: BinaryFault, *evidence: str) -> Find
 
 def is_repaired_by_deploy(roster: Roster, host: MemberHost) -> bool:
     """Returns whether `deploy` installs the binary again, and then can start every member that is down."""
-    seen = roster.seen
-    has_other_work = seen.unseen or seen.blank_hosts or roster.lost or roster.removed or roster.unjoined
+    observation = roster.seen
+    has_other_work = observation.unseen or observation.blank_hosts or roster.lost or roster.removed or roster.unjoined
     if has_other_work or roster.missing or roster.joining or roster.renamed or roster.is_outage:
         return False
-    is_refused = seen.objection_to(Advice(DEPLOY), UNUSABLE_BINARY.code)
-    return host in roster.blocked and all(map(_is_reinstalled, roster.blocked)) and not is_refused
+    is_refused = observation.objection_to(Advice(DEPLOY), UNUSABLE_BINARY.code)
+    return host in roster.blocked and all(map(_deploy_reinstalls_binary, roster.blocked)) and not is_refused
 
 
-def _is_reinstalled(host: MemberHost) -> bool:
-    """A package manager would find its package installed, and do nothing."""
+def _deploy_reinstalls_binary(host: MemberHost) -> bool:
+    """Returns whether the host has a missing or broken binary that the `deploy` playbook would install again."""
     fault = host.evidence["binary_fault"]
-    return bool(fault and _needs_reinstallation(fault) and _source(host, fault) == "archive")
+    # A package manager would find its package installed, and do nothing.
+    return bool(fault and _needs_reinstallation(fault) and _installation_source(host, fault) == "archive")
 
 
 def _needs_reinstallation(fault: BinaryFault) -> bool:
     return fault["kind"] in (faults.MISSING, faults.NO_PROGRAM, faults.TRUNCATED, faults.OTHER_MACHINE)
 
 
-def _source(host: MemberHost, fault: BinaryFault) -> str:
+def _installation_source(host: MemberHost, fault: BinaryFault) -> str:
+    """Returns etcd_cluster_install_from for the faulty binary, or an empty string if the role did not install it."""
     return host.binary_sources.get(fault["path"], "")

@@ -19,7 +19,9 @@ from ..tls.renewal import SECONDS_PER_DAY
 from .clocks import seconds_ahead
 from .observation import MemberHost, Observation
 
-_EXPIRED, _UNUSABLE, _CLOCK = "expired", "unusable", "clock"
+_EXPIRED = "expired"
+_UNUSABLE = "unusable"
+_CLOCK = "clock"
 # The code and the message of each kind of problem.
 _FINDINGS = {
     _CLOCK: ("certificate_unusable", "The clock of {} is outside the validity period of a certificate."),
@@ -32,11 +34,11 @@ _CORRECT_CLOCKS = (
 )
 
 
-def _problem(seen: Observation, host: MemberHost, file: CertificateFile) -> tuple[str, str]:
-    """Returns the kind of problem and the evidence. Both are empty for a usable file."""
+def _certificate_problem(observation: Observation, host: MemberHost, file: CertificateFile) -> tuple[str, str]:
+    """Returns the kind of a certificate file's problem, and the evidence. Both are empty for a usable file."""
     now = host.evidence["now"]
     is_past = file["not_after"] is not None and file["not_after"] <= now
-    if is_past and not _is_valid_by_other_clocks(seen, host, file):
+    if is_past and not _is_valid_by_other_clocks(observation, host, file):
         return _EXPIRED, f"expired on {file['not_after']}"
     if file["problem"]:
         return _UNUSABLE, file["problem"]
@@ -47,74 +49,94 @@ def _problem(seen: Observation, host: MemberHost, file: CertificateFile) -> tupl
     return "", ""
 
 
-def _is_valid_by_other_clocks(seen: Observation, host: MemberHost, file: CertificateFile) -> bool:
-    lead = seconds_ahead(seen, host)
+def _is_valid_by_other_clocks(observation: Observation, host: MemberHost, file: CertificateFile) -> bool:
+    """Returns whether a certificate looks expired only because its host's clock is ahead of the others."""
+    lead = seconds_ahead(observation, host)
     return bool(lead) and file["expires_at"] > host.evidence["ended"] - lead
 
 
-def _files(seen: Observation, kind: str) -> list[tuple[MemberHost, CertificateFile, str]]:
-    return [
-        (host, file, text)
-        for host in seen.hosts
-        if seen.member_of(host) or not seen.members
-        for file in host.evidence["certificates"]
-        for found, text in [_problem(seen, host, file)]
-        if found == kind
-    ]
+def _files_with_problem(observation: Observation, kind: str) -> list[tuple[MemberHost, CertificateFile, str]]:
+    """Returns the host, the file and the evidence for each member's certificate that has this kind of problem."""
+    affected = []
+    for host in observation.hosts:
+        if observation.members and not observation.member_of(host):
+            continue
+        for file in host.evidence["certificates"]:
+            problem, evidence = _certificate_problem(observation, host, file)
+            if problem == kind:
+                affected.append((host, file, evidence))
+    return affected
 
 
-def has_disputed_dates(seen: Observation) -> bool:
+def has_disputed_dates(observation: Observation) -> bool:
     """Returns whether a wrong clock makes a certificate unusable."""
-    return bool(_files(seen, _CLOCK))
+    return bool(_files_with_problem(observation, _CLOCK))
 
 
-def unusable_certificates(seen: Observation) -> t.Iterator[Finding]:
-    """One finding for all hosts, because one run repairs them."""
+def unusable_certificates(observation: Observation) -> t.Iterator[Finding]:
+    """Yields a finding for each kind of certificate problem. Each covers all hosts, because one run repairs them."""
     for kind, (code, message) in _FINDINGS.items():
-        files = _files(seen, kind)
-        if files:
-            names = list(dict.fromkeys(host.name for host, _file, _text in files))
+        files = _files_with_problem(observation, kind)
+        if not files:
+            continue
+        hosts = [host for host, _file, _text in files]
+        names = list(dict.fromkeys(host.name for host in hosts))
+        step: Text = _CORRECT_CLOCKS
+        if kind != _CLOCK:
             has_expired_ca = kind == _EXPIRED and any(file["ca"] for _host, file, _text in files)
-            renewal = _renewal(seen, files[0][0], has_expired_ca)
-            yield Finding(
-                code,
-                f"{message.format(', '.join(names))} Open connections keep working, but new ones fail.",
-                _CORRECT_CLOCKS
-                if kind == _CLOCK
-                else in_order("Check the clocks, and restart no member yet.", renewal),
-                names[0] if len(names) == 1 else "",
-                tuple(f"{file['path']} on {host.host}: {text}" for host, file, text in files),
-            )
+            renewal = _renewal_step(observation, hosts[0], renews_ca=has_expired_ca)
+            step = in_order("Check the clocks, and restart no member yet.", renewal)
+        yield Finding(
+            code,
+            f"{message.format(', '.join(names))} Open connections keep working, but new ones fail.",
+            step,
+            member=names[0] if len(names) == 1 else "",
+            evidence=tuple(f"{file['path']} on {host.host}: {text}" for host, file, text in files),
+        )
 
 
-def expiring_certificates(seen: Observation) -> t.Iterator[Finding]:
-    expired = _files(seen, _EXPIRED)
+def expiring_certificates(observation: Observation) -> t.Iterator[Finding]:
+    """Returns findings for the certificates that expire soon, except those that are already reported as expired."""
+    expired = _files_with_problem(observation, _EXPIRED)
     reported = {(host.name, file["path"].rpartition("/")[2]) for host, file, _text in expired}
-    found = [one for one in _expiring(seen) if (one.host, one.file) not in reported]
-    step = _renewal(seen, seen.hosts[0], any(one.is_ca for one in found)) if seen.hosts else ""
-    return (Finding("certificate_expires", line, step) for line in expiry_lines(found))
+    expiring = [
+        certificate
+        for certificate in _expiring_soon(observation)
+        if (certificate.host, certificate.file) not in reported
+    ]
+    step: Text = ""
+    if observation.hosts:
+        step = _renewal_step(
+            observation, observation.hosts[0], renews_ca=any(certificate.is_ca for certificate in expiring)
+        )
+    return (Finding("certificate_expires", line, step) for line in expiry_lines(expiring))
 
 
-def _expiring(seen: Observation) -> t.Iterator[Expiring]:
-    """Corrects the days that a host has counted with a clock that is ahead."""
-    leads = {host.name: seconds_ahead(seen, host) for host in seen.hosts}
-    for result in seen.results:
+def _expiring_soon(observation: Observation) -> t.Iterator[Expiring]:
+    """Yields the certificates that expire soon, with their remaining days corrected if their host's clock is ahead."""
+    leads = {host.name: seconds_ahead(observation, host) for host in observation.hosts}
+    for result in observation.results:
         for expiring in expiring_on(result):
             lead = leads.get(expiring.host, 0)
             days = expiring.days + math.ceil(lead / SECONDS_PER_DAY)
-            if not lead or days < seen.renew_before_days:
+            if not lead or days < observation.renew_before_days:
                 yield replace(expiring, days=days)
 
 
-def _renewal(seen: Observation, host: MemberHost, of_ca: bool) -> Text:
-    first = "Bring back the unreachable hosts, or take them out of the group." if seen.unreachable else ""
+def _renewal_step(observation: Observation, host: MemberHost, renews_ca: bool) -> Text:
+    """Returns the next step that renews the certificates, which depends on what has issued those of `host`."""
+    prerequisite = ""
+    if observation.unreachable:
+        prerequisite = "Bring back the unreachable hosts, or take them out of the group."
     if host.instance:
-        return in_order(first, renewal_advice([one.instance for one in seen.hosts if one.instance], of_ca))
+        return in_order(
+            prerequisite, renewal_advice([peer.instance for peer in observation.hosts if peer.instance], renews_ca)
+        )
     if host.certificates == "private_ca":
-        playbook = "rotate_certificates" if of_ca else "deploy"
-        return in_order(first, advise("Run {}. {}", terms.playbook(playbook), terms.IF_CAS_ARE_LOST))
+        playbook = "rotate_certificates" if renews_ca else "deploy"
+        return in_order(prerequisite, advise("Run {}. {}", terms.playbook(playbook), terms.IF_CAS_ARE_LOST))
     if host.certificates == "given":
         return in_order(
-            first, advise("Provide valid certificates in the inventory, and run {}.", terms.playbook("deploy"))
+            prerequisite, advise("Provide valid certificates in the inventory, and run {}.", terms.playbook("deploy"))
         )
     return "Renew the files with the tool that issued them."

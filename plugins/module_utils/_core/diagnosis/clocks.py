@@ -17,27 +17,36 @@ _HARMLESS_SECONDS = 600.0
 _STEP = "Check timedatectl on {}, and run a time service. A wrong date invalidates certificates."
 
 
-def _offset(host: MemberHost) -> tuple[float, float]:
-    """Returns the bounds of how far the host's clock is ahead of the controller's."""
-    before, after = host.observed["requested"]
-    return host.evidence["ended"] - after, host.evidence["began"] - before
+def _min_offset(host: MemberHost) -> float:
+    """Returns the lower bound of how many seconds the host's clock is ahead of the controller's."""
+    _sent_at, answered_at = host.observed["requested"]
+    return host.evidence["ended"] - answered_at
 
 
-def seconds_ahead(seen: Observation, host: MemberHost) -> float:
+def _max_offset(host: MemberHost) -> float:
+    """Returns the upper bound of how many seconds the host's clock is ahead of the controller's."""
+    sent_at, _answered_at = host.observed["requested"]
+    return host.evidence["began"] - sent_at
+
+
+def seconds_ahead(observation: Observation, host: MemberHost) -> float:
     """Returns how far the host's clock is ahead of at least half of all clocks, or 0 if that is harmless.
 
     The controller's clock counts like that of a host, because it can be wrong too.
     """
-    least = _offset(host)[0]
-    leads = sorted([least, *(least - _offset(other)[1] for other in seen.hosts)])
-    lead = leads[len(leads) // 2]
-    return lead if lead > _HARMLESS_SECONDS else 0.0
+    lead_on_controller = _min_offset(host)
+    leads_on_hosts = [lead_on_controller - _max_offset(peer) for peer in observation.hosts]
+    leads = sorted([lead_on_controller, *leads_on_hosts])
+    median_lead = leads[len(leads) // 2]
+    if median_lead > _HARMLESS_SECONDS:
+        return median_lead
+    return 0.0
 
 
-def clock_skew(seen: Observation) -> t.Iterator[Finding]:
-    """Reports hosts that disagree with each other, and a controller that disagrees with all of them."""
-    yield from _between_hosts(seen)
-    differences = [_difference_from_controller(host) for host in seen.hosts]
+def clock_skew(observation: Observation) -> t.Iterator[Finding]:
+    """Yields a finding if the hosts' clocks differ, and another if the controller's differs from all of them."""
+    yield from _skew_between_hosts(observation)
+    differences = [_difference_from_controller(host) for host in observation.hosts]
     if differences and all(differences):
         step = _STEP.format("the controller and the hosts")
         message = "The clock of the controller differs from those of the hosts."
@@ -45,29 +54,35 @@ def clock_skew(seen: Observation) -> t.Iterator[Finding]:
 
 
 def _difference_from_controller(host: MemberHost) -> str:
-    least, most = _offset(host)
-    if least > _HARMLESS_SECONDS:
-        return f"{host.name} is at least {least:.0f} s ahead of the controller"
-    if -most > _HARMLESS_SECONDS:
-        return f"the controller is at least {-most:.0f} s ahead of {host.name}"
+    """Describes how far the host's clock is from the controller's. Empty if the difference is harmless."""
+    ahead = _min_offset(host)
+    behind = -_max_offset(host)
+    if ahead > _HARMLESS_SECONDS:
+        return f"{host.name} is at least {ahead:.0f} s ahead of the controller"
+    if behind > _HARMLESS_SECONDS:
+        return f"the controller is at least {behind:.0f} s ahead of {host.name}"
     return ""
 
 
-def _between_hosts(seen: Observation) -> t.Iterator[Finding]:
-    """The bounds are as wide as Ansible's overhead, so only etcd's own log shows a small difference."""
-    pairs = [
-        (ahead.name, behind.name, seconds)
-        for ahead in seen.hosts
-        for behind in seen.hosts
-        for seconds in [_offset(ahead)[0] - _offset(behind)[1]]
-        if ahead is not behind and seconds > _SKEW_SECONDS
-    ]
+def _skew_between_hosts(observation: Observation) -> t.Iterator[Finding]:
+    """Yields a finding if the hosts' clocks differ, as measured or as logged by etcd."""
+    pairs = list(_skewed_pairs(observation.hosts))
     measured = [f"{ahead} is at least {seconds:.0f} s ahead of {behind}" for ahead, behind, seconds in pairs]
-    logged = [
-        f"{host.name}: {line}" for host in seen.hosts for line in host.evidence["complaints"] if "clock d" in line
-    ]
+    # The measurement is only as exact as Ansible's overhead, so only etcd's own log shows a small difference.
+    logged = []
+    for host in observation.hosts:
+        logged += [f"{host.name}: {line}" for line in host.evidence["complaints"] if "clock d" in line]
     if measured or logged:
-        common = [host.name for host in seen.hosts if all(host.name in pair for pair in pairs)]
-        member = common[0] if len(common) == 1 else ""
+        in_every_pair = [host.name for host in observation.hosts if all(host.name in pair for pair in pairs)]
+        member = in_every_pair[0] if len(in_every_pair) == 1 else ""
         step = _STEP.format("the hosts")
         yield Finding("clock_skew", "The clocks of the hosts differ.", step, member, tuple(measured or logged))
+
+
+def _skewed_pairs(hosts: t.Sequence[MemberHost]) -> t.Iterator[tuple[str, str, float]]:
+    """Yields each pair of differing clocks: the member ahead, the member behind, and the least gap in seconds."""
+    for ahead in hosts:
+        for behind in hosts:
+            seconds = _min_offset(ahead) - _max_offset(behind)
+            if ahead is not behind and seconds > _SKEW_SECONDS:
+                yield ahead.name, behind.name, seconds

@@ -17,13 +17,21 @@ from .observation import Copy, MemberHost, Observation
 
 
 class Disagreement(t.NamedTuple):
-    """Members by name. `wrong` is empty unless the evidence shows the right side."""
+    """A difference between the members' databases.
+
+    sides: the member names, grouped by equal data.
+    wrong: the members whose data is wrong; empty unless the evidence shows which side is right.
+    """
 
     sides: list[list[str]]
     wrong: list[str]
     evidence: tuple[str, ...]
 
     def findings(self, repair: t.Callable[[str], Text]) -> t.Iterator[Finding]:
+        """Yields a finding for each member with wrong data, or a single finding if the right side is unknown.
+
+        `repair` returns the next step for a member's name.
+        """
         if not self.wrong:
             yield undecided("The members' databases differ", self.sides, self.evidence)
         for name in self.wrong:
@@ -31,44 +39,78 @@ class Disagreement(t.NamedTuple):
             yield Finding(DIFFERS, message, repair(name), name, self.evidence)
 
 
-def hosts_to_compare(seen: Observation) -> list[MemberHost]:
-    """None unless there is a sign of a difference, because the comparison reads every database."""
-    reported = [one["code"] for one in seen.cluster.get("concerns", ())]
-    has_sign = DIFFERS in reported or "hash_failed" in reported or seen.is_corrupt
-    if has_sign or any(exits.exit_of(one.evidence["exit_reason"]) is exits.CHECK_FAILED for one in seen.hosts):
-        return [one for one in seen.hosts if one.data["state"] == DATA and seen.member_of(one)]
-    return []
+def hosts_to_compare(observation: Observation) -> list[MemberHost]:
+    """Returns the hosts whose databases should be compared; empty unless there is a sign of a difference."""
+    # The comparison reads every database.
+    if not _has_sign_of_difference(observation):
+        return []
+    return [host for host in observation.hosts if host.data["state"] == DATA and observation.member_of(host)]
 
 
-def disagreement(seen: Observation) -> Disagreement | None:
-    copies = {name: copy for name, copy in seen.copies.items() if copy.digests}
+def _has_sign_of_difference(observation: Observation) -> bool:
+    """Returns whether a hash check, a CORRUPT alarm or a member's exit suggests that the databases differ."""
+    reported = [concern["code"] for concern in observation.cluster.get("concerns", ())]
+    if DIFFERS in reported or "hash_failed" in reported or observation.is_corrupt:
+        return True
+    return any(exits.exit_of(host.evidence["exit_reason"]) is exits.CHECK_FAILED for host in observation.hosts)
+
+
+def disagreement(observation: Observation) -> Disagreement | None:
+    """Returns how the members' databases differ and which are wrong, or None if all compared databases match."""
+    copies = {name: copy for name, copy in observation.copies.items() if copy.digests}
     newest_first = sorted(copies, key=lambda name: -max(copies[name].digests))
-    sides = sides_of(newest_first, lambda one, other: agree(copies[one], copies[other]))
+    sides = sides_of(newest_first, lambda first, second: agree(copies[first], copies[second]))
     if len(sides) < 2:
         return None
-    names = {member["id"]: host.name for host in seen.hosts for member in [seen.member_of(host)] if member}
-    voters = {one["id"]: names.get(one["id"], one["id"]) for one in seen.members if not one["is_learner"]}
-    cluster_id = next(one.data["cluster_id"] for one in seen.hosts if one.name in copies)
-    first = {voters[f"{one:x}"] for one in founders(int(cluster_id or "0", 16), (int(one, 16) for one in voters))}
-    independent = [name for name, copy in copies.items() if _is_independent(copy, name in first)]
+    voters = _voter_names(observation)
+    compared_hosts = [host for host in observation.hosts if host.name in copies]
+    founder_names = _founder_names(compared_hosts[0].data["cluster_id"], voters)
+    independent = [name for name, copy in copies.items() if _is_independent(copy, is_founder=name in founder_names)]
     evidence = tuple(
-        _describe(name, seen.copies.get(name), name in independent) for name in sorted({*voters.values(), *copies})
+        _describe_copy(name, observation.copies.get(name), is_independent=name in independent)
+        for name in sorted({*voters.values(), *copies})
     )
-    return Disagreement(sides, sorted(wrong_copies(sides, list(voters.values()), independent)), evidence)
+    wrong = wrong_copies(sides, list(voters.values()), independent)
+    return Disagreement(sides, sorted(wrong), evidence)
 
 
-def agree(one: Copy, other: Copy) -> bool:
-    return all(other.digests.get(revision, digest) == digest for revision, digest in one.digests.items())
+def _voter_names(observation: Observation) -> dict[str, str]:
+    """Returns the name of each voting member by its ID. A member without an inspected host is named by its ID."""
+    names = {}
+    for host in observation.hosts:
+        member = observation.member_of(host)
+        if member:
+            names[member["id"]] = host.name
+    voter_ids = [member["id"] for member in observation.members if not member["is_learner"]]
+    return {member_id: names.get(member_id, member_id) for member_id in voter_ids}
+
+
+def _founder_names(cluster_id: str | None, names_by_id: t.Mapping[str, str]) -> set[str]:
+    """Returns the names of the members that are known to have bootstrapped the cluster. IDs are hexadecimal."""
+    member_ids = (int(member_id, 16) for member_id in names_by_id)
+    founder_ids = founders(int(cluster_id or "0", 16), member_ids)
+    return {names_by_id[f"{member_id:x}"] for member_id in founder_ids}
+
+
+def agree(first: Copy, second: Copy) -> bool:
+    """Returns whether two databases have the same digest at every revision for which both have one."""
+    return all(second.digests.get(revision, digest) == digest for revision, digest in first.digests.items())
 
 
 def _is_independent(copy: Copy, is_founder: bool) -> bool:
-    """A member that has joined later usually gets a snapshot, and the others only after a long absence."""
-    return is_founder if copy.was_copied is None else not copy.was_copied
+    """Returns whether a member has built its database itself, rather than received it from a leader."""
+    if copy.was_copied is None:
+        # A member that has joined later usually gets a snapshot, and a founder only after a long absence.
+        return is_founder
+    return not copy.was_copied
 
 
-def _describe(name: str, copy: Copy | None, is_independent: bool) -> str:
+def _describe_copy(name: str, copy: Copy | None, is_independent: bool) -> str:
+    """Returns a line of evidence with the digests and the origin of a member's database."""
     if not (copy and copy.digests):
         return f"{name}: not compared"
     digests = ", ".join(f"{digest[:8]} at revision {revision}" for revision, digest in sorted(copy.digests.items()))
-    origin = "" if is_independent else f"; it {'was' if copy.was_copied else 'may have been'} copied from a leader"
-    return f"{name}: digest {digests}{origin}"
+    if is_independent:
+        return f"{name}: digest {digests}"
+    verb = "was" if copy.was_copied else "may have been"
+    return f"{name}: digest {digests}; it {verb} copied from a leader"

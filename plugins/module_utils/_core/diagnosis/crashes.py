@@ -20,31 +20,40 @@ _EXIT = re.compile(r"Main process exited, code=(\w+), status=(?!0/)")
 
 
 def crashes_in(unit_log: t.Iterable[str]) -> list[Crash]:
-    """Those since the last deliberate stop, from `journalctl --output short-unix`. A failed start is no crash."""
-    found: list[Crash] = []
-    started, previous = 0.0, ""
-    for time, text in _entries(unit_log):
-        ended = _EXIT.search(text)
-        if text.startswith("Start"):
-            started = time if text.startswith("Started ") else float("inf")
-        elif text.startswith("Stopped ") and "Scheduled restart job" not in previous:
-            found = []
-        elif ended and (ended[1] != "exited" or time - started > _STARTUP_SECONDS):
-            found.append((time, text))
-        elif found and "'oom-kill'" in text:
-            found[-1] = time, text
-        previous = text
-    return found
+    """Returns a unit's crashes since its last deliberate stop, from the lines of `journalctl --output short-unix`."""
+    crashes: list[Crash] = []
+    started_at = 0.0
+    previous_text = ""
+    for time, text in _journal_entries(unit_log):
+        process_exit = _EXIT.search(text)
+        if text.startswith("Started "):
+            started_at = time
+        elif text.startswith("Start"):
+            # The unit has not started yet, and a failed start is no crash.
+            started_at = float("inf")
+        elif text.startswith("Stopped ") and "Scheduled restart job" not in previous_text:
+            crashes = []
+        elif process_exit and (process_exit[1] != "exited" or time - started_at > _STARTUP_SECONDS):
+            crashes.append((time, text))
+        elif crashes and "'oom-kill'" in text:
+            crashes[-1] = time, text
+        previous_text = text
+    return crashes
 
 
 def with_oom_kills(crashes: t.Iterable[Crash], kernel_log: t.Iterable[str]) -> list[Crash]:
-    """systemd reports an OOM kill only with cgroup v2, and not within a container that the unit has started."""
-    kills = [(time, text) for time, text in _entries(kernel_log) if re.search(r"Killed process \d+ \(etcd\)", text)]
-    return [
-        (crashed, next((text for killed, text in kills if abs(crashed - killed) < _OOM_KILL_SECONDS), reason))
-        for crashed, reason in crashes
+    """Returns the crashes, with the kernel's message as the reason of each that coincides with an OOM kill of etcd."""
+    # systemd reports an OOM kill only with cgroup v2, and not within a container that the unit has started.
+    kills = [
+        (time, text) for time, text in _journal_entries(kernel_log) if re.search(r"Killed process \d+ \(etcd\)", text)
     ]
+    explained = []
+    for crashed_at, reason in crashes:
+        kill_messages = (text for killed_at, text in kills if abs(crashed_at - killed_at) < _OOM_KILL_SECONDS)
+        explained.append((crashed_at, next(kill_messages, reason)))
+    return explained
 
 
-def _entries(lines: t.Iterable[str]) -> t.Iterator[tuple[float, str]]:
-    return ((float(found[1]), found[2]) for found in map(_LINE.match, lines) if found)
+def _journal_entries(lines: t.Iterable[str]) -> t.Iterator[tuple[float, str]]:
+    """Returns the Unix time and the message of each journal line that has both."""
+    return ((float(match[1]), match[2]) for match in map(_LINE.match, lines) if match)

@@ -29,131 +29,171 @@ _LATENT = ("member_crashing", "out_of_memory", "disk_full", "unit_masked", *MOVE
 
 
 class Diagnosis(t.NamedTuple):
-    """`findings` begins with the one to resolve first. `causes` are the faults on the hosts that stop members."""
+    """The problems of a cluster and its hosts.
+
+    `findings` begins with the one to resolve first. `causes` are the faults on the hosts that stop members.
+    """
 
     findings: tuple[Finding, ...]
     causes: tuple[Finding, ...]
 
 
-def diagnose(seen: Observation) -> Diagnosis:
-    of_members, roster = member_findings(seen)
+def diagnose(observation: Observation) -> Diagnosis:
+    """Returns the problems that an observation of a cluster and its hosts shows, in the order of their repair."""
+    of_members, roster = member_findings(observation)
     of_hosts = list(_host_findings(roster, of_members))
-    causes = [finding for finding in of_hosts if _is_cause(seen, finding)]
-    found = _combined(roster, of_hosts, causes)
-    # Any other failure already explains the difference.
-    if all(finding.severity != FAILURE for finding in found):
-        found += membership.blocked_membership(roster)
-    found += disputed_votes(roster)
-    found += _other_findings(seen, found, causes)
-    ordered = _ordered(seen, symptoms.after_split(list(dict.fromkeys(found)), seen.context))
-    keys = {(cause.code, cause.member) for cause in causes}
-    return Diagnosis(tuple(ordered), tuple(finding for finding in ordered if (finding.code, finding.member) in keys))
+    causes = [finding for finding in of_hosts if _is_cause(observation, finding)]
+    findings = _merge_findings(roster, of_hosts, causes)
+    # Any other failure already explains why the cluster differs from its inventory group.
+    if all(finding.severity != FAILURE for finding in findings):
+        findings += membership.blocked_membership(roster)
+    findings += disputed_votes(roster)
+    findings += _other_findings(observation, findings, causes)
+    distinct = list(dict.fromkeys(findings))
+    ordered = _in_repair_order(observation, symptoms.after_split(distinct, observation.context))
+    cause_keys = {(cause.code, cause.member) for cause in causes}
+    ordered_causes = tuple(finding for finding in ordered if (finding.code, finding.member) in cause_keys)
+    return Diagnosis(tuple(ordered), ordered_causes)
 
 
-def _is_cause(seen: Observation, finding: Finding) -> bool:
-    running = [host.name for host in seen.hosts if host.is_running and not host.evidence["exit_reason"]]
+def _is_cause(observation: Observation, finding: Finding) -> bool:
+    """Returns whether a host's finding is a failure that keeps a member from working now."""
+    running = [host.name for host in observation.hosts if host.is_running and not host.evidence["exit_reason"]]
     return finding.severity == FAILURE and not (finding.code in _LATENT and finding.member in running)
 
 
-def _combined(roster: Roster, of_hosts: t.Sequence[Finding], host_causes: t.Sequence[Finding]) -> list[Finding]:
-    """Returns the findings of the identification, the hosts and the cluster, with the symptoms that each explains."""
-    seen = roster.seen
-    reported = [*symptoms.reported(seen), *membership.differences(roster)]
+def _merge_findings(roster: Roster, of_hosts: t.Sequence[Finding], host_causes: t.Sequence[Finding]) -> list[Finding]:
+    """Merges the hosts' findings with those about the cluster and its identity, and links causes to their symptoms."""
+    observation = roster.seen
+    reported = [*symptoms.reported(observation), *membership.differences(roster)]
     hostless = list(membership.hostless_members(roster, reported))
     causes = [*host_causes, *hostless]
-    specific = [
-        symptoms.with_symptoms(roster, finding, causes) if finding in causes else finding
-        for finding in (*of_hosts, *hostless)
-    ]
+    specific = []
+    for finding in (*of_hosts, *hostless):
+        if finding in causes:
+            specific.append(symptoms.with_symptoms(roster, finding, causes))
+        else:
+            specific.append(finding)
     of_cluster = [
-        symptoms.with_host_evidence(roster, finding, bool(causes))
+        symptoms.with_host_evidence(roster, finding, has_causes=bool(causes))
         for finding in reported
-        if not _is_superseded(seen, finding, causes)
+        if not _is_superseded(observation, finding, causes)
     ]
-    # Without evidence, nothing is known to be a cause.
-    found = [*specific, *of_cluster] if seen.hosts else [*of_cluster, *specific]
-    return [*seen.identity, *found]
+    if not observation.hosts:
+        # Without evidence, nothing is known to be a cause.
+        return [*observation.identity, *of_cluster, *specific]
+    return [*observation.identity, *specific, *of_cluster]
 
 
-def _is_superseded(seen: Observation, reported: Finding, causes: t.Sequence[Finding]) -> bool:
-    """Returns whether the hosts have answered the same question as the cluster."""
+def _is_superseded(observation: Observation, reported: Finding, causes: t.Sequence[Finding]) -> bool:
+    """Returns whether a finding that the cluster has reported is replaced by better evidence from the hosts."""
     # Each inspected host has tested the peer URLs of the others itself.
     if reported.code == "links_unverified":
-        return bool(seen.hosts) and not seen.unseen
+        return bool(observation.hosts) and not observation.unseen
     # The files may show that another member is the wrong one.
     if any(
         cause.code == reported.code and (cause.member == reported.member or cause.code == DIFFERS) for cause in causes
     ):
         return True
-    return any(finding.code == reported.code for finding in seen.identity)
+    return any(finding.code == reported.code for finding in observation.identity)
 
 
-def _ordered(seen: Observation, found: t.Sequence[Finding]) -> list[Finding]:
-    """Puts the steps that can be taken now first. Of the symptoms of a failure, only the effects remain."""
-    failures = [finding for finding in found if finding.severity == FAILURE]
-    shown = [finding for finding in found if finding.code in symptoms.EFFECTS or not is_explained(finding, failures)]
+def _in_repair_order(observation: Observation, findings: t.Sequence[Finding]) -> list[Finding]:
+    """Returns the findings to report, beginning with those whose next step can be taken now.
+
+    A symptom of another failure is omitted, unless it states the effect on the cluster.
+    """
+    failures = [finding for finding in findings if finding.severity == FAILURE]
+    shown = [finding for finding in findings if finding.code in symptoms.EFFECTS or not is_explained(finding, failures)]
     explained = [finding for finding in shown if is_explained(finding, shown)]
-    checked = without_refused([finding for finding in shown if finding not in explained], seen.objections, seen.context)
-    return causes_first([*sorted(checked, key=lambda finding: is_waiting(finding, seen.context)), *explained])
+    unexplained = [finding for finding in shown if finding not in explained]
+    checked = without_refused(unexplained, observation.objections, observation.context)
+    ready_first = sorted(checked, key=lambda finding: is_waiting(finding, observation.context))
+    return causes_first([*ready_first, *explained])
 
 
-def _other_findings(seen: Observation, found: t.Sequence[Finding], causes: t.Sequence[Finding]) -> list[Finding]:
-    has_network_cause = any(cause.code in symptoms.BETWEEN_HOSTS for cause in causes)
-    handshakes = [] if has_network_cause else list(_handshakes(seen))
-    has_expired = any(one.code == "certificate_expired" for one in causes) or has_disputed_dates(seen)
-    return [
-        *handshakes,
-        *_slow_disks(seen, [one.member for one in found if one.code == "slow_disk"], bool(causes)),
-        *expiring_certificates(seen),
-        *(one for result in seen.results for one in job_concerns(result)),
-        *backup_findings(seen.backups),
-        *(one for one in seen.others if not (has_expired and one.code == "client_certificate_missing")),
-        *known_faults(seen),
-    ]
+def _other_findings(
+    observation: Observation, earlier: t.Sequence[Finding], causes: t.Sequence[Finding]
+) -> list[Finding]:
+    """Returns the findings about TLS, disks, jobs, backups, clients and versions that the `earlier` findings lack."""
+    findings: list[Finding] = []
+    if not any(cause.code in symptoms.BETWEEN_HOSTS for cause in causes):
+        findings += _handshake_findings(observation)
+    reported_as_slow = [finding.member for finding in earlier if finding.code == "slow_disk"]
+    findings += _slow_disk_findings(observation, reported_as_slow, has_causes=bool(causes))
+    findings += expiring_certificates(observation)
+    for result in observation.results:
+        findings += job_concerns(result)
+    findings += backup_findings(observation.backups)
+    has_expired = any(cause.code == "certificate_expired" for cause in causes) or has_disputed_dates(observation)
+    findings += (
+        finding for finding in observation.others if not (has_expired and finding.code == "client_certificate_missing")
+    )
+    findings += known_faults(observation)
+    return findings
 
 
-def _host_findings(roster: Roster, members: t.Sequence[Finding]) -> t.Iterator[Finding]:
-    seen = roster.seen
-    for host, name in seen.unreachable.items():
+def _uninspected_host_findings(roster: Roster) -> t.Iterator[Finding]:
+    """Yields findings for the hosts that are unreachable, failed their inspection, or are excluded from the run."""
+    observation = roster.seen
+    for host, name in observation.unreachable.items():
         step = repairs.unreachable(roster, host) if name else ""
         yield Finding("host_unreachable", f"The host {host} cannot be reached.", step, name)
-    for host, (name, error) in seen.failed.items():
+    for host, (name, error) in observation.failed.items():
         step = "Correct that error, and run this again."
         yield Finding("inspection_failed", f"The host {host} could not be inspected.", step, name, (error,))
-    if seen.skipped:
-        message = f"This run excludes {', '.join(seen.skipped)}, and has inspected only the other hosts."
+    if observation.skipped:
+        message = f"This run excludes {', '.join(observation.skipped)}, and has inspected only the other hosts."
         yield Finding("host_not_inspected", message, "To diagnose the whole cluster, run this on the whole group.")
+
+
+def _host_findings(roster: Roster, of_members: t.Sequence[Finding]) -> t.Iterator[Finding]:
+    """Yields the problems that the hosts show: with access, certificates, their members, the network and clocks."""
+    observation = roster.seen
+    yield from _uninspected_host_findings(roster)
     # A plaintext member has no certificates, and cannot be queried with the inventory's URLs.
-    plaintext = [one for one in seen.others if one.code == "tls_disabled" and "members" not in seen.cluster]
-    certificates = plaintext or list(unusable_certificates(seen))
-    shared = [*certificates, *network.unresolved_names(seen)]
+    plaintext = [
+        finding
+        for finding in observation.others
+        if finding.code == "tls_disabled" and "members" not in observation.cluster
+    ]
+    certificates = plaintext or list(unusable_certificates(observation))
+    shared = [*certificates, *network.unresolved_names(observation)]
     yield from shared
     # The files and the probes say more than etcd's log.
-    yield from (one for one in members if one.code not in [other.code for other in shared])
-    down = [host.name for host in (*roster.lost, *roster.blocked, *roster.removed) if not seen.responds(host)]
-    yield from network.blocked_ports(seen, down)
+    shared_codes = [finding.code for finding in shared]
+    yield from (finding for finding in of_members if finding.code not in shared_codes)
+    down = [host.name for host in (*roster.lost, *roster.blocked, *roster.removed) if not observation.responds(host)]
+    yield from network.blocked_ports(observation, down)
     if not certificates:
-        yield from network.failed_handshakes(seen, down)
-    yield from clocks.clock_skew(seen)
+        yield from network.failed_handshakes(observation, down)
+    yield from clocks.clock_skew(observation)
 
 
-def _slow_disks(seen: Observation, reported: t.Container[str], has_causes: bool) -> t.Iterator[Finding]:
-    """Finds slow disks even if they keep a login from succeeding, so that the cluster has no findings of its own.
+def _slow_disk_findings(
+    observation: Observation, already_reported: t.Container[str], has_causes: bool
+) -> t.Iterator[Finding]:
+    """Yields a finding for each member whose disk was seen to stall, or that has logged a slow sync.
 
-    A disk with a slow sync in the log may have recovered. It explains the login only if no disk was seen to stall.
+    This works even if the disks keep a login from succeeding, so that the cluster has no findings of its own.
     """
-    stalling = seen.cluster.get(STALLING_DISKS, {})
-    explains = () if has_causes else symptoms.of_slow_login(seen)
-    for host in seen.hosts:
-        lines = tuple(line for line in host.evidence["complaints"] if "slow fdatasync" in line)
-        member = seen.member_of(host)
+    stalling = observation.cluster.get(STALLING_DISKS, {})
+    login_symptoms = () if has_causes else symptoms.of_slow_login(observation)
+    for host in observation.hosts:
+        slow_syncs = tuple(line for line in host.evidence["complaints"] if "slow fdatasync" in line)
+        member = observation.member_of(host)
         if member and member["id"] in stalling:
-            yield disks.delaying_writes(host.name, stalling[member["id"]], explains)
-        elif lines and host.name not in reported:
+            yield disks.delaying_writes(host.name, stalling[member["id"]], login_symptoms)
+        elif slow_syncs and host.name not in already_reported:
             message = f"A recent write to the WAL of {host.name} took over a second."
-            yield Finding("slow_disk", message, disks.remedy(host.name), host.name, lines, () if stalling else explains)
+            # This disk may have recovered, so it explains the login only if no disk was seen to stall.
+            explains = () if stalling else login_symptoms
+            yield Finding("slow_disk", message, disks.remedy(host.name), host.name, slow_syncs, explains)
 
 
-def _handshakes(seen: Observation) -> t.Iterator[Finding]:
-    for error in (one["error"] for one in seen.handshakes if "error" in one):
-        yield Finding("tls_error", f"{error['message']}.", network.TLS_STEP if seen.hosts else "")
+def _handshake_findings(observation: Observation) -> t.Iterator[Finding]:
+    """Yields a finding for each TLS handshake of etcd_served_certificate that has failed."""
+    step = network.TLS_STEP if observation.hosts else ""
+    for handshake in observation.handshakes:
+        if "error" in handshake:
+            yield Finding("tls_error", f"{handshake['error']['message']}.", step)

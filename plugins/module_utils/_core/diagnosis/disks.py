@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether a member's disks let it start and keep running."""
+"""Findings about disks that keep a member from starting or running."""
 
 from __future__ import annotations
 
@@ -26,43 +26,49 @@ _SLACK_BYTES = 4_000_000
 
 
 def disk_findings(name: str, observed: Observed) -> t.Iterator[Finding]:
-    """At most one finding for each file system. Its next step does not start a stopped member."""
+    """Yields at most one finding for each of a member's file systems. No next step starts a stopped member."""
     for disk in observed["disks"]:
-        finding = _finding(name, disk, observed["host"]["running"])
+        finding = _disk_problem(name, disk, observed["host"]["running"])
         if finding:
-            yield finding._replace(member=name, evidence=_evidence(disk))
+            yield finding._replace(member=name, evidence=_disk_evidence(disk))
 
 
-def _finding(name: str, disk: Disk, is_running: bool) -> Finding | None:
-    place, free, inodes = f"{disk['path']} on {name}", disk["free"], disk["free_inodes"]
+def _disk_problem(name: str, disk: Disk, is_running: bool) -> Finding | None:
+    """Returns the worst problem of a member's file system: read-only, full, or low on space or inodes. None if fine."""
+    place = f"{disk['path']} on {name}"
+    free = disk["free"]
+    free_inodes = disk["free_inodes"]
     if disk["read_only"]:
         step = f"Look for disk errors in the kernel log, then mount the file system of {place} read-write."
         return Finding(codes.DISK_READ_ONLY, f"The file system of {place} is read-only.", step)
-    wal = 0 if disk["wal_spare"] is None else WAL_FILE_BYTES
+    # `wal_spare` is None on a file system without the WAL.
+    wal_file_size = 0 if disk["wal_spare"] is None else WAL_FILE_BYTES
     # A member can use the WAL file that it has allocated already, and a start deletes the leftovers.
-    needed = max(GROWTH_BYTES, wal - (disk["wal_spare"] or 0))
+    needed = max(GROWTH_BYTES, wal_file_size - (disk["wal_spare"] or 0))
     reclaimed = 0 if is_running else sum(disk["leftovers"].values())
-    ample = wal + (disk["database_size"] or 0)
+    ample = wal_file_size + (disk["database_size"] or 0)
     # No finding remains after this step, even once etcd has allocated what it lacks.
     step = free_step(name, disk["path"], ample + needed + _SLACK_BYTES, disk["leftovers"])
     if free is not None and free + reclaimed < needed:
         message = f"The disk of {place} is full: {size_text(free)} is free, and etcd needs {size_text(needed)}."
         return Finding(codes.DISK_FULL, message, step)
-    if inodes is not None and inodes < _AMPLE_INODES:
+    if free_inodes is not None and free_inodes < _AMPLE_INODES:
         return Finding(
-            codes.DISK_FULL if inodes < MIN_INODES else "disk_low",
-            f"The disk of {place} has {inodes} free inodes, and etcd exits when it cannot create a file.",
+            codes.DISK_FULL if free_inodes < MIN_INODES else "disk_low",
+            f"The disk of {place} has {free_inodes} free inodes, and etcd exits when it cannot create a file.",
             f"Delete at least {2 * _AMPLE_INODES} files that are not etcd's from the file system of {place}.",
         )
     if free is not None and free + reclaimed < ample:
-        purpose = "more WAL files" if free < wal else "a defragmentation"
+        purpose = "more WAL files" if free < wal_file_size else "a defragmentation"
         message = f"The disk of {place} has {size_text(free)} free, which may be too little for {purpose}."
         return Finding("disk_low", message, step)
     return None
 
 
-def _evidence(disk: Disk) -> tuple[str, ...]:
+def _disk_evidence(disk: Disk) -> tuple[str, ...]:
+    """Returns one line of evidence with the known sizes and the free inodes of a file system."""
     sizes = {"size": disk["size"], "available": disk["free"], "database": disk["database_size"], **disk["leftovers"]}
     parts = [f"{label} {size_text(size)}" for label, size in sizes.items() if size is not None]
-    inodes = [] if disk["free_inodes"] is None else [f"free inodes {disk['free_inodes']}"]
-    return (f"{disk['path']}: {', '.join(parts + inodes)}",)
+    if disk["free_inodes"] is not None:
+        parts.append(f"free inodes {disk['free_inodes']}")
+    return (f"{disk['path']}: {', '.join(parts)}",)

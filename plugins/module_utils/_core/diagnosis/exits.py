@@ -13,7 +13,10 @@ from ..refusals.advice import Advice, Text, advise
 
 
 class Exit(t.NamedTuple):
-    """`remedy` must precede the next start. Without one, the member cannot start again with its data."""
+    """A known reason for which etcd exits, and the regular expression that recognizes it in a log line.
+
+    `remedy` must precede the next start. Without one, the member cannot start again with its data.
+    """
 
     code: str
     pattern: str
@@ -158,4 +161,8 @@ _EXITS = (
 
 
 def exit_of(line: str) -> Exit:
-    return next((one for one in _EXITS if re.search(one.pattern, line)), UNKNOWN)
+    """Returns the reason for etcd's exit that a log line shows, or UNKNOWN."""
+    for reason in _EXITS:
+        if re.search(reason.pattern, line):
+            return reason
+    return UNKNOWN

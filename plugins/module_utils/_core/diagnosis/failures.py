@@ -32,34 +32,45 @@ _OBVIOUS = (STOPPED, "host_unreachable", "inspection_failed", "cause_unknown")
 
 
 def needs_diagnosis(result: Result, uses_members: bool) -> bool:
-    """A failure without a code needs one if its task starts, awaits or queries members."""
+    """Returns whether a task's failure is only a symptom, whose cause should be looked for on the hosts.
+
+    `uses_members` says whether the task starts, awaits or queries members, and decides for a failure without a code.
+    """
     kind = kind_of(result)
-    return result[kind]["code"] in _SYMPTOMS if kind else uses_members and "module_stderr" not in result
+    if kind:
+        return result[kind]["code"] in _SYMPTOMS
+    return uses_members and "module_stderr" not in result
 
 
 def discarding_offer(result: Result, context: str) -> Offer | None:
     """Returns the first playbook in a refusal's next step, if it rebuilds or removes a member."""
     offers = offers_in(next_step_in(result.get("refusal") or {}), context)
-    return offers[0] if offers and offers[0].playbook in ("replace", "remove") else None
+    if offers and offers[0].playbook in ("replace", "remove"):
+        return offers[0]
+    return None
 
 
 def after_rollback(result: Result, member: str, context: str) -> Result:
-    """The member runs again, so only the error has the evidence. Other results are returned as they are."""
+    """Returns the result of a rolled-back change with a finding about its cause, and any other result unchanged."""
     if kind_of(result) != "error" or result["error"]["code"] != "rolled_back":
         return result
     error = result["error"]
-    known = exit_of(error["message"])
-    message = f"{member} could not run with the change: {known.summary}."
-    found = Finding(known.code, message, error["next_step"], member, (error["message"],))
-    return {**result, "findings": [found.data(context)]}
+    # The member runs again, so only the error has the evidence.
+    reason = exit_of(error["message"])
+    message = f"{member} could not run with the change: {reason.summary}."
+    finding = Finding(reason.code, message, error["next_step"], member, (error["message"],))
+    return {**result, "findings": [finding.data(context)]}
 
 
 def explained(result: Result, diagnosis: Diagnosis, context: str) -> Result:
-    """The code stays. Known causes follow the message, and their next steps replace that of the symptom."""
-    result = {**result, "findings": [one.data(context) for one in diagnosis.findings]}
-    if all(one.code in _OBVIOUS for one in diagnosis.causes):
+    """Returns a failed result with the findings of the diagnosis added.
+
+    Its code stays. Known causes follow the message, and their next steps replace that of the symptom.
+    """
+    result = {**result, "findings": [finding.data(context) for finding in diagnosis.findings]}
+    if all(finding.code in _OBVIOUS for finding in diagnosis.causes):
         return result
-    causes = "".join(f"\nCause: {_text(cause)}" for cause in diagnosis.causes)
+    causes = "".join(f"\nCause: {_describe_cause(cause)}" for cause in diagnosis.causes)
     step = _next_step(diagnosis, context)
     kind = kind_of(result)
     if not kind:
@@ -68,7 +79,7 @@ def explained(result: Result, diagnosis: Diagnosis, context: str) -> Result:
 
 
 def _next_step(diagnosis: Diagnosis, context: str) -> Text:
-    """Returns the steps of the causes, or that of the finding for which they all wait."""
+    """Returns the next steps of the causes that can be repaired now, or else the finding for which they all wait."""
     ready = [cause for cause in diagnosis.causes if not is_waiting(cause, context)]
     if ready:
         return in_order(*(cause.next_step for cause in ready))
@@ -76,6 +87,7 @@ def _next_step(diagnosis: Diagnosis, context: str) -> Text:
     return in_order(first.message, first.next_step)
 
 
-def _text(cause: Finding) -> str:
+def _describe_cause(cause: Finding) -> str:
+    """Returns a finding's message, followed by its code and evidence in parentheses."""
     details = ": ".join(filter(None, (cause.code, "; ".join(cause.evidence))))
     return f"{cause.message.rstrip('.')} ({details})."

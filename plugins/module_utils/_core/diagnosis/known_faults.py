@@ -24,12 +24,12 @@ _BACKPORTS = "A distribution's package may have fixes that its version number do
 Running = t.Mapping[str, versions.Version]
 
 
-def known_faults(seen: Observation) -> t.Iterator[Finding]:
-    """At most one finding, with a line of evidence for each fault."""
-    running = _running_versions(seen)
+def known_faults(observation: Observation) -> t.Iterator[Finding]:
+    """Yields one finding if the running etcd versions have known faults, with a line of evidence for each fault."""
+    running = _running_versions(observation)
     if not running:
         return
-    unused = _unused_features(seen)
+    unused = _unused_features(observation)
     faults = {release: _faults_of(version, unused) for release, version in running.items()}
     affected = [release for release in running if faults[release]]
     if affected:
@@ -37,21 +37,23 @@ def known_faults(seen: Observation) -> t.Iterator[Finding]:
         yield Finding(
             codes.VERSION_BUG,
             f"Security issues or critical bugs are known in etcd {', '.join(affected)}. {_BACKPORTS}",
-            _next_step(seen, running, unused),
+            _upgrade_step(observation, running, unused),
             evidence=tuple(evidence),
         )
 
 
-def _running_versions(seen: Observation) -> Running:
+def _running_versions(observation: Observation) -> Running:
+    """Returns the members' parsed etcd versions by their reported text, the oldest first."""
     running = {}
-    for member in seen.cluster.get("members", ()):
+    for member in observation.cluster.get("members", ()):
         version = versions.parse(member.get("version") or "")
         if version:
             running[member["version"]] = version
-    return dict(sorted(running.items(), key=lambda item: item[1]))
+    return dict(sorted(running.items(), key=lambda pair: pair[1]))
 
 
 def _faults_of(version: versions.Version, unused: t.Container[str]) -> list[str]:
+    """Describes each critical bug and vulnerability of an etcd version, except those in `unused` features."""
     bugs = [rule for rule in versions.CRITICAL_BUGS if rule.affects(version)]
     faults = [rule.summary for rule in bugs if rule is not versions.SECURITY_ADVISORIES]
     for advisory in ADVISORIES:
@@ -64,24 +66,26 @@ def _faults_of(version: versions.Version, unused: t.Container[str]) -> list[str]
     return faults
 
 
-def _unused_features(seen: Observation) -> set[str]:
-    """Only those that are known to be off."""
+def _unused_features(observation: Observation) -> set[str]:
+    """Returns the features that the cluster is known not to use, so that their faults do not affect it."""
     unused = set()
-    if len(seen.members) == 1:
+    if len(observation.members) == 1:
         unused.add(_REPLICATION)
     # The database of a member that is down or behind may predate a change.
-    stored = [host.evidence.get("authentication") for host in seen.hosts if seen.is_healthy(host)]
-    if False in stored and True not in stored:
+    auth_enabled = [host.evidence.get("authentication") for host in observation.hosts if observation.is_healthy(host)]
+    if False in auth_enabled and True not in auth_enabled:
         unused.add(features.AUTHENTICATION)
-    possible = {feature for member in seen.cluster["members"] for feature in _possible_features(seen, member)}
-    return unused | ({features.TLS, features.SPLIT_PORT_CRL} - possible)
+    possibly_used = set()
+    for member in observation.cluster["members"]:
+        possibly_used.update(_possible_features(observation, member))
+    return unused | ({features.TLS, features.SPLIT_PORT_CRL} - possibly_used)
 
 
-def _possible_features(seen: Observation, member: t.Mapping[str, t.Any]) -> list[str]:
-    """By the member's settings, or else by the URLs that it advertises."""
-    for host in seen.hosts:
+def _possible_features(observation: Observation, member: t.Mapping[str, t.Any]) -> list[str]:
+    """Returns the features that a member may use, by its settings or else by the URLs that it advertises."""
+    for host in observation.hosts:
         configured = _configured_features(host)
-        if seen.member_of(host) == member and configured is not None:
+        if observation.member_of(host) == member and configured is not None:
             return configured
     if features.has_tls([*member.get("peer_urls", ()), *member.get("client_urls", ())]):
         return [features.TLS, features.SPLIT_PORT_CRL]
@@ -89,16 +93,18 @@ def _possible_features(seen: Observation, member: t.Mapping[str, t.Any]) -> list
 
 
 def _configured_features(host: MemberHost) -> list[str] | None:
+    """Returns the features that the host's etcd settings enable, or None if the settings are unknown."""
     if host.instance:
         return features.configured_features(host.instance["settings"])
     return host.evidence.get("features")
 
 
-def _next_step(seen: Observation, running: Running, unused: t.Container[str]) -> Text:
-    downgrade = seen.cluster.get("downgrade") or {}
+def _upgrade_step(observation: Observation, running: Running, unused: t.Container[str]) -> Text:
+    """Returns the next step that takes the cluster to a maintained etcd version."""
+    downgrade = observation.cluster.get("downgrade") or {}
     if downgrade.get("enabled"):
         return "Complete or cancel the downgrade first. The version to upgrade to depends on its outcome."
-    target = _target(running)
+    target = _upgrade_target(running)
     upgrade = advise("Upgrade to {} ({}).", target, terms.upgrade(target))
     oldest = min(running.values())[:2]
     if oldest >= _OLDEST_MAINTAINED:
@@ -111,8 +117,8 @@ def _next_step(seen: Observation, running: Running, unused: t.Container[str]) ->
     return joined(" ", steps)
 
 
-def _target(running: Running) -> str:
-    """An upgrade can neither skip a minor version, nor take a member back to an older release."""
+def _upgrade_target(running: Running) -> str:
+    """Returns the etcd release to upgrade to, which neither skips a minor version nor is older than a member's."""
     if min(running.values()) < (3, 4, 0):
         return _LAST_3_4
     newest = max(running.values())

@@ -30,60 +30,71 @@ _CRASH_LIMIT = 3
 _RESERVED_FILES = 150
 
 
-def member_findings(seen: Observation) -> tuple[list[Finding], Roster]:
-    """Finds all causes before any next step, because the repair of one member depends on the state of the others."""
-    causes = {host.host: next(_causes(seen, host), None) for host in seen.hosts}
-    differing = disagreement(seen)
-    wrong = differing.wrong if differing else []
-    roster = _roster(seen, causes, differing)
-    found = list(differing.findings(lambda _name: repairs.resolve(roster, wrong))) if differing else []
-    for host in seen.hosts:
+def member_findings(observation: Observation) -> tuple[list[Finding], Roster]:
+    """Returns the findings about each inspected member, and the hosts sorted by the repair that they need."""
+    # All causes are found before any next step, because the repair of one member depends on the state of the others.
+    causes = {host.host: next(_failure_causes(observation, host), None) for host in observation.hosts}
+    difference = disagreement(observation)
+    roster = _build_roster(observation, causes, difference)
+    findings: list[Finding] = []
+    with_wrong_data: list[str] = []
+    if difference:
+        with_wrong_data = difference.wrong
+        findings += difference.findings(lambda _name: repairs.resolve(roster, with_wrong_data))
+    for host in observation.hosts:
         cause = causes[host.host]
-        if cause and host.name not in wrong:
-            found.append(cause._replace(member=host.name, next_step=_next_step(roster, host, cause)))
-        found += _lost_vote(roster, host)
-        found += (finding for finding in disk_findings(host.name, host.observed) if finding != cause)
-        if seen.responds(host) or not cause:
-            found += _crashes(roster, host)
-    return found, roster
+        if cause and host.name not in with_wrong_data:
+            findings.append(cause._replace(member=host.name, next_step=_next_step(roster, host, cause)))
+        findings += _lost_vote_findings(roster, host)
+        findings += (finding for finding in disk_findings(host.name, host.observed) if finding != cause)
+        if observation.responds(host) or not cause:
+            findings += _crash_findings(roster, host)
+    return findings, roster
 
 
-def _roster(seen: Observation, causes: t.Mapping[str, Finding | None], differing: Disagreement | None) -> Roster:
-    """Sorts the hosts by their causes, which are keyed by inventory name, since two hosts may share a member name."""
+def _build_roster(
+    observation: Observation, causes: t.Mapping[str, Finding | None], difference: Disagreement | None
+) -> Roster:
+    """Sorts the hosts by the repair that each needs.
+
+    `causes` has the main problem of each host. Its keys are inventory names, since two hosts may share a member name.
+    """
     codes = {host: cause.code for host, cause in causes.items() if cause}
-    if differing:
-        codes.update({host.host: DIFFERS for host in seen.hosts if host.name in differing.wrong})
+    if difference:
+        codes.update({host.host: DIFFERS for host in observation.hosts if host.name in difference.wrong})
 
     def hosts_with(*wanted: str) -> list[MemberHost]:
-        return [host for host in seen.hosts if codes.get(host.host, "") in wanted]
+        return [host for host in observation.hosts if codes.get(host.host, "") in wanted]
 
+    without_cause = hosts_with("")
     stopped = hosts_with(STOPPED)
     lost = hosts_with(*_LOST, DIFFERS)
-    removed = [host for host in hosts_with(exits.REMOVED.code) if _is_no_member(seen, host)]
-    unjoined = [*hosts_with(UNSTARTED), *(host for host in hosts_with("") if _is_no_member(seen, host))]
-    sorted_hosts = [*hosts_with(""), *stopped, *lost, *removed, *unjoined]
+    removed = [host for host in hosts_with(exits.REMOVED.code) if _has_no_member(observation, host)]
+    unjoined = [*hosts_with(UNSTARTED), *(host for host in without_cause if _has_no_member(observation, host))]
+    classified = [*without_cause, *stopped, *lost, *removed, *unjoined]
     return Roster(
-        seen,
+        observation,
         stopped=stopped,
-        blocked=[host for host in seen.hosts if host not in sorted_hosts],
+        blocked=[host for host in observation.hosts if host not in classified],
         lost=lost,
         removed=removed,
         unjoined=unjoined,
-        unidentified=[host for host in hosts_with(*stored_data.MOVED) if not seen.member_of(host)],
+        unidentified=[host for host in hosts_with(*stored_data.MOVED) if not observation.member_of(host)],
         moved=len(hosts_with("address_changed")),
-        held=hosts_with(exits.CHECK_FAILED.code) if differing else [],
-        is_disputed=bool(differing and not differing.wrong),
+        held=hosts_with(exits.CHECK_FAILED.code) if difference else [],
+        is_disputed=bool(difference and not difference.wrong),
     )
 
 
-def _is_no_member(seen: Observation, host: MemberHost) -> bool:
-    """Without quorum, the member list may be older than the host's data."""
-    is_certain = seen.has_quorum or (seen.members and host.data["state"] in (ABSENT, EMPTY))
-    return bool(is_certain) and not seen.member_of(host)
+def _has_no_member(observation: Observation, host: MemberHost) -> bool:
+    """Returns whether the cluster is known to have no member on this host."""
+    # Without quorum, the member list may be older than the host's data.
+    is_certain = observation.has_quorum or (observation.members and host.data["state"] in (ABSENT, EMPTY))
+    return bool(is_certain) and not observation.member_of(host)
 
 
-def _lost_vote(roster: Roster, host: MemberHost) -> t.Iterator[Finding]:
-    """The cluster's own finding, with the command that fits this host."""
+def _lost_vote_findings(roster: Roster, host: MemberHost) -> t.Iterator[Finding]:
+    """Yields the cluster's `vote_lost` finding for the host's member, if any, with a next step that fits the host."""
     member = roster.seen.member_of(host)
     for reported in roster.seen.cluster.get("findings", ()):
         if member and reported["code"] == "vote_lost" and reported["member"] == member["name"]:
@@ -91,17 +102,19 @@ def _lost_vote(roster: Roster, host: MemberHost) -> t.Iterator[Finding]:
 
 
 def _next_step(roster: Roster, host: MemberHost, cause: Finding) -> Advice:
+    """Returns the whole next step for a member's problem: correcting its cause, then getting the member to run."""
     if cause.code == exits.UNUSABLE_BINARY.code and binaries.is_repaired_by_deploy(roster, host):
         return advise("Install it again, and start the member ({}).", binaries.DEPLOY)
-    return in_order(cause.next_step, _repair(roster, host, cause))
+    return in_order(cause.next_step, _repair_step(roster, host, cause))
 
 
-def _repair(roster: Roster, host: MemberHost, cause: Finding) -> Content:
-    seen = roster.seen
+def _repair_step(roster: Roster, host: MemberHost, cause: Finding) -> Content:
+    """Returns the step that gets a member to run once `cause` is corrected. Empty if no further step applies."""
+    observation = roster.seen
     if host in roster.lost:
         return repairs.rebuild(roster, host)
     if host in roster.unjoined:
-        return repairs.join(roster, host.name, seen.member_of(host))
+        return repairs.join(roster, host.name, observation.member_of(host))
     if host in roster.removed:
         return repairs.readmit(roster, host)
     if host in roster.held:
@@ -109,46 +122,66 @@ def _repair(roster: Roster, host: MemberHost, cause: Finding) -> Content:
     if cause.code in (*stored_data.MOVED, exits.REMOVED.code):
         return ""
     if cause.code == "address_changed" and not cause.next_step:
-        return repairs.readdress(roster, host, is_configured=_has_new_address(seen, host))
-    is_alive = seen.responds(host) or host.evidence["frozen"] or _is_at_file_limit(host)
-    return "" if is_alive else repairs.start(roster, host, cause.code)
+        return repairs.readdress(roster, host, is_configured=_has_new_address(observation, host))
+    is_alive = observation.responds(host) or host.evidence["frozen"] or _is_at_file_limit(host)
+    if is_alive:
+        return ""
+    return repairs.start(roster, host, cause.code)
 
 
-def _causes(seen: Observation, host: MemberHost) -> t.Iterator[Finding]:
-    """The most fundamental one first. Each next step lacks its playbook."""
-    name, evidence = host.name, host.evidence
+def _failure_causes(observation: Observation, host: MemberHost) -> t.Iterator[Finding]:
+    """Yields the reasons why the host's member does not work, the most fundamental first.
+
+    Each next step only corrects the cause, and lacks the playbook that starts or rebuilds the member.
+    """
+    name = host.name
     if host.observed["service"]["masked"]:
         step = f"Run systemctl unmask {shlex.quote(host.unit)} on {host.host}."
-        yield Finding("unit_masked", f"The unit of {name} is masked, so it cannot start.", step, evidence=_state(host))
+        yield Finding(
+            "unit_masked", f"The unit of {name} is masked, so it cannot start.", step, evidence=_service_state(host)
+        )
     yield from stored_data.other_directory(host)
-    if _is_no_member(seen, host):
+    if _has_no_member(observation, host):
         if host.data["state"] == DATA:
             stored = f"its data is that of member {host.data['member_id']}, which the cluster does not list"
             yield Finding(exits.REMOVED.code, f"{name} was removed from the cluster.", evidence=(stored,))
         return
-    yield from (one for one in disk_findings(name, host.observed) if one.severity == FAILURE)
-    yield from _missing_data(seen, host)
-    yield from _changed_address(seen, host)
-    if evidence["open_files"] and _is_at_file_limit(host):
-        count, limit = evidence["open_files"]["count"], evidence["open_files"]["limit"]
-        message = f"{name} has {count} open files and a limit of {limit}, so it accepts no more client connections."
-        apply = Advice(advise("run {}", terms.playbook("deploy")), foreign="restart the member")
-        close = f"Close the idle connections (ss -tnp on {host.host})."
-        remedies = either(close, advise("Raise LimitNOFILE {}, and {}.", exits.IN_UNIT, apply))
-        yield Finding(
-            "limit_reached", message, remedies, evidence=(f"etcd reserves {_RESERVED_FILES} for its own use",)
-        )
-    if seen.responds(host):
+    yield from (finding for finding in disk_findings(name, host.observed) if finding.severity == FAILURE)
+    yield from _data_findings(observation, host)
+    yield from _address_findings(observation, host)
+    yield from _file_limit_findings(host)
+    if not observation.responds(host):
+        yield from _process_findings(host)
+
+
+def _file_limit_findings(host: MemberHost) -> t.Iterator[Finding]:
+    """Yields a finding if the member has too many open files to accept client connections."""
+    files = host.evidence["open_files"]
+    if not (files and _is_at_file_limit(host)):
         return
+    message = (
+        f"{host.name} has {files['count']} open files and a limit of {files['limit']}, so it accepts no more client "
+        "connections."
+    )
+    apply = Advice(advise("run {}", terms.playbook("deploy")), foreign="restart the member")
+    close = f"Close the idle connections (ss -tnp on {host.host})."
+    remedies = either(close, advise("Raise LimitNOFILE {}, and {}.", exits.IN_UNIT, apply))
+    yield Finding("limit_reached", message, remedies, evidence=(f"etcd reserves {_RESERVED_FILES} for its own use",))
+
+
+def _process_findings(host: MemberHost) -> t.Iterator[Finding]:
+    """Yields why a member does not respond: its process is suspended, waits for a lock, cannot start or has exited."""
+    evidence = host.evidence
     if evidence["frozen"]:
         step = f"Resume it: run kill -CONT {evidence['pid']} on {host.host}."
-        yield Finding("member_frozen", f"The process of {name} is suspended.", step, evidence=_state(host))
-    for line in (line for line in evidence["complaints"][-1:] if LOCKED in line):
+        yield Finding("member_frozen", f"The process of {host.name} is suspended.", step, evidence=_service_state(host))
+    complaints = evidence["complaints"]
+    if complaints and LOCKED in complaints[-1]:
         step = f"Stop any other process that has it locked (lslocks on {host.host}). A large one may only need time."
-        yield Finding("data_in_use", f"{name} is waiting to open its database.", step, evidence=(line,))
+        yield Finding("data_in_use", f"{host.name} is waiting to open its database.", step, evidence=(complaints[-1],))
     if evidence["binary_fault"]:
-        yield binaries.binary_finding(host, evidence["binary_fault"], evidence["exit_reason"], *_state(host))
-    yield from _exit(host)
+        yield binaries.binary_finding(host, evidence["binary_fault"], evidence["exit_reason"], *_service_state(host))
+    yield from _exit_findings(host)
 
 
 def _is_at_file_limit(host: MemberHost) -> bool:
@@ -156,91 +189,116 @@ def _is_at_file_limit(host: MemberHost) -> bool:
     return bool(files and files["count"] >= files["limit"] - _RESERVED_FILES)
 
 
-def _missing_data(seen: Observation, host: MemberHost) -> t.Iterator[Finding]:
-    data, copy = host.data, seen.copies.get(host.name)
-    if stored_data.has_not_joined(seen, host):
-        evidence = tuple(filter(None, (host.evidence["exit_reason"], *_state(host))))
+def _data_findings(observation: Observation, host: MemberHost) -> t.Iterator[Finding]:
+    """Yields findings if the member has no data yet, has lost its data, or has damaged data."""
+    data = host.data
+    copy = observation.copies.get(host.name)
+    if stored_data.has_not_joined(observation, host):
+        evidence = tuple(filter(None, (host.evidence["exit_reason"], *_service_state(host))))
         yield Finding(UNSTARTED, f"{host.name} has not joined the cluster, and has no data yet.", evidence=evidence)
-    if stored_data.is_missing(seen, host):
+    if stored_data.is_missing(observation, host):
         message = f"{host.name} has lost its data: {data['reason'] or data['path'] + ' is empty'}."
         step = "Check first whether its disk only needs to be mounted."
-        yield Finding("data_lost", message, step, evidence=_state(host))
+        yield Finding("data_lost", message, step, evidence=_service_state(host))
     if data["state"] == UNREADABLE:
         yield _cannot_run(host, exits.DAMAGED, str(data["reason"]))
     if copy and copy.damage:
         yield Finding(exits.DAMAGED.code, f"The database of {host.name} is damaged.", evidence=(copy.damage,))
 
 
-def _changed_address(seen: Observation, host: MemberHost) -> t.Iterator[Finding]:
-    """By what the host has and what the member is configured with. Another address in the inventory is drift."""
-    member, missing = seen.member_of(host), host.evidence["missing_addresses"]
-    if not member or host.data["state"] != DATA or seen.is_healthy(host):
+def _address_findings(observation: Observation, host: MemberHost) -> t.Iterator[Finding]:
+    """Yields a finding if an unhealthy member's host has lost its address, or is configured with another one."""
+    member = observation.member_of(host)
+    if not member or host.data["state"] != DATA or observation.is_healthy(host):
         return
+    missing = host.evidence["missing_addresses"]
+    # The member's configuration comes first. Another address that only the inventory has is drift.
     urls = host.evidence["peer_urls"] or host.observed["host"]["peer_urls"]
-    if missing or not addresses(urls) & addresses(member["peer_urls"]):
-        evidence = (
-            f"{host.host} has the data of member {member['id']}, whose peer URL is {', '.join(member['peer_urls'])}",
-            f"the host does not have {', '.join(missing)}" if missing else f"it is to use {', '.join(urls)}",
-        )
-        yield Finding("address_changed", f"The address of {host.name} has changed.", evidence=evidence)
+    if missing:
+        change = f"the host does not have {', '.join(missing)}"
+    elif addresses(urls).isdisjoint(addresses(member["peer_urls"])):
+        change = f"it is to use {', '.join(urls)}"
+    else:
+        return
+    stored = f"{host.host} has the data of member {member['id']}, whose peer URL is {', '.join(member['peer_urls'])}"
+    yield Finding("address_changed", f"The address of {host.name} has changed.", evidence=(stored, change))
 
 
-def _has_new_address(seen: Observation, host: MemberHost) -> bool:
-    """Whether the inventory has another address than the member list."""
-    return not addresses(host.observed["host"]["peer_urls"]) & addresses(seen.peer_urls_of(host))
+def _has_new_address(observation: Observation, host: MemberHost) -> bool:
+    """Returns whether the host's peer address in the inventory differs from that in the member list."""
+    return not addresses(host.observed["host"]["peer_urls"]) & addresses(observation.peer_urls_of(host))
 
 
-def _exit(host: MemberHost) -> t.Iterator[Finding]:
-    evidence, line = host.evidence, host.evidence["exit_reason"]
-    known = exits.exit_of(line)
-    if evidence["inaccessible"] and known in (exits.WRONG_OWNERSHIP, exits.UNKNOWN):
+def _exit_findings(host: MemberHost) -> t.Iterator[Finding]:
+    """Yields the explanations for a member's exit that its log and files support, the most specific first."""
+    evidence = host.evidence
+    line = evidence["exit_reason"]
+    reason = exits.exit_of(line)
+    if evidence["inaccessible"] and reason in (exits.WRONG_OWNERSHIP, exits.UNKNOWN):
         command = f"chown -R {shlex.quote(evidence['user'])} {shlex.join(evidence['inaccessible'])}"
-        owned = exits.WRONG_OWNERSHIP._replace(remedy=f"Run {command} on {host.host}.")
-        yield _cannot_run(host, owned, line, f"another user owns files in {', '.join(evidence['inaccessible'])}")
+        wrong_owner = exits.WRONG_OWNERSHIP._replace(remedy=f"Run {command} on {host.host}.")
+        yield _cannot_run(host, wrong_owner, line, f"another user owns files in {', '.join(evidence['inaccessible'])}")
     if evidence["damage"]:
         yield _cannot_run(host, exits.DAMAGED, line, *evidence["damage"])
-    if known in exits.OF_DATA and not stored_data.is_about_these_files(host, known):
+    if reason in exits.OF_DATA and not stored_data.is_about_these_files(host, reason):
         message = f"{host.name} is stopped. Its last failure was with other data than it has now."
         if not host.is_running:
-            yield Finding(STOPPED, message, evidence=(line, *_state(host)))
+            yield Finding(STOPPED, message, evidence=(line, *_service_state(host)))
         return
-    if known is not exits.UNKNOWN:
-        yield _cannot_run(host, known, line)
+    if reason is not exits.UNKNOWN:
+        yield _cannot_run(host, reason, line)
     # The crashes are reported for a member that systemd keeps starting after a kill.
     if "=9/KILL" in line and evidence["crashes"] and host.observed["service"]["state"].startswith("activ"):
         return
     if line:
-        yield _cannot_run(host, exits.UNKNOWN._replace(remedy=_read_log(host)), line)
+        yield _cannot_run(host, exits.UNKNOWN._replace(remedy=_read_log_step(host)), line)
     if not host.is_running:
-        yield Finding(STOPPED, f"{host.name} is stopped, and no failure is logged.", evidence=_state(host))
+        yield Finding(STOPPED, f"{host.name} is stopped, and no failure is logged.", evidence=_service_state(host))
 
 
-def _cannot_run(host: MemberHost, known: exits.Exit, *lines: str) -> Finding:
-    evidence = (*filter(None, lines), *_state(host))
-    return Finding(known.code, f"{host.name} cannot run: {known.summary}.", known.remedy, evidence=evidence)
+def _cannot_run(host: MemberHost, reason: exits.Exit, *lines: str) -> Finding:
+    """Returns the finding for a member that exits for this reason. The non-empty `lines` become its evidence."""
+    evidence = (*filter(None, lines), *_service_state(host))
+    return Finding(reason.code, f"{host.name} cannot run: {reason.summary}.", reason.remedy, evidence=evidence)
 
 
-def _state(host: MemberHost) -> tuple[str, ...]:
-    runner = f"the unit {host.unit}" if host.unit else "the pod" if host.manifest else "the process"
+def _service_state(host: MemberHost) -> tuple[str, ...]:
+    """Returns one line of evidence with the state of the member's unit, pod or process."""
+    if host.unit:
+        runner = f"the unit {host.unit}"
+    elif host.manifest:
+        runner = "the pod"
+    else:
+        runner = "the process"
     return (f"{runner} on {host.host} is {host.observed['service']['state']}",)
 
 
-def _read_log(host: MemberHost) -> str:
-    log = (
-        f"journalctl --unit {shlex.quote(host.unit)}" if host.unit else "/var/log/pods" if host.manifest else "its log"
-    )
+def _read_log_step(host: MemberHost) -> str:
+    """Returns the next step that sends the operator to the member's log."""
+    if host.unit:
+        log = f"journalctl --unit {shlex.quote(host.unit)}"
+    elif host.manifest:
+        log = "/var/log/pods"
+    else:
+        log = "its log"
     return f"Find the cause in {log} on {host.host}, and correct it."
 
 
-def _crashes(roster: Roster, host: MemberHost) -> t.Iterator[Finding]:
+def _crash_findings(roster: Roster, host: MemberHost) -> t.Iterator[Finding]:
+    """Yields a finding if the member has crashed or was killed within the last day."""
     crashes = host.evidence["crashes"]
     if not crashes:
         return
     count = f"{len(crashes)} times" if len(crashes) > 1 else "once"
-    kills = [one for one in crashes if exits.exit_of(one["reason"]) is exits.OUT_OF_MEMORY]
-    evidence = tuple(f"{one['time']}: {one['reason']}" for one in (kills or crashes)[-_CRASH_LIMIT:])
-    code = "out_of_memory" if kills else "member_crashing" if len(crashes) >= _CRASH_LIMIT else "member_restarted"
     message = f"{host.name} has crashed or was killed {count} within a day"
-    message += f": {exits.OUT_OF_MEMORY.summary}." if kills else "."
-    step = in_order(exits.OUT_OF_MEMORY.remedy if kills else _read_log(host), repairs.restart(roster, host))
-    yield Finding(code, message, step, host.name, evidence)
+    oom_kills = [crash for crash in crashes if exits.exit_of(crash["reason"]) is exits.OUT_OF_MEMORY]
+    if oom_kills:
+        code = "out_of_memory"
+        message += f": {exits.OUT_OF_MEMORY.summary}"
+        remedy = exits.OUT_OF_MEMORY.remedy
+    else:
+        code = "member_crashing" if len(crashes) >= _CRASH_LIMIT else "member_restarted"
+        remedy = _read_log_step(host)
+    latest = (oom_kills or crashes)[-_CRASH_LIMIT:]
+    evidence = tuple(f"{crash['time']}: {crash['reason']}" for crash in latest)
+    yield Finding(code, f"{message}.", in_order(remedy, repairs.restart(roster, host)), host.name, evidence)

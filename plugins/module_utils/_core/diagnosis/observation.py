@@ -52,12 +52,17 @@ class MemberHost(t.NamedTuple):
 
 
 class Uninspected(t.NamedTuple):
+    """The member name of a host whose inspection has failed, and the error."""
+
     name: str
     error: str
 
 
 class Copy(t.NamedTuple):
-    """A member's database. `was_copied`: it has come from a leader, or None if that is unknown."""
+    """A member's copy of the database, with its digests by revision.
+
+    `was_copied` says whether the member has received it from a leader, and is None if that is unknown.
+    """
 
     digests: t.Mapping[int, str]
     damage: str = ""
@@ -66,6 +71,8 @@ class Copy(t.NamedTuple):
 
 @dataclass(frozen=True)
 class Observation:
+    """Everything that the cluster and its hosts have reported, as the input of the diagnosis."""
+
     # The result of etcd_cluster_info, even if it failed.
     cluster: Result
     # The results of etcd_host_info, and those of them with evidence about a member.
@@ -107,7 +114,7 @@ class Observation:
     @property
     def is_corrupt(self) -> bool:
         """Whether the CORRUPT alarm is active."""
-        return any(CORRUPT in one.get("alarms", ()) for one in self.cluster.get("members", ()))
+        return any(CORRUPT in member.get("alarms", ()) for member in self.cluster.get("members", ()))
 
     @property
     def unseen(self) -> list[str]:
@@ -116,28 +123,42 @@ class Observation:
 
     @property
     def wals(self) -> list[WalSpan]:
-        spans = ((one, one.evidence["wal_span"]) for one in self.hosts)
-        return [WalSpan(one.name, one.data["cluster_id"], *span) for one, span in spans if span]
+        """The range of Raft entries in each WAL that was read."""
+        wals = []
+        for host in self.hosts:
+            span = host.evidence["wal_span"]
+            if span:
+                wals.append(WalSpan(host.name, host.data["cluster_id"], *span))
+        return wals
 
     @cached_property
     def members(self) -> list[KnownMember]:
-        """The cluster's member list, or else that of the newest data. Any host may know of a promotion."""
+        """The member list that the cluster has returned, or else the list in the newest data on the hosts."""
         if self.cluster.get("members"):
             return list(self.cluster["members"])
-        hosts = sorted(self.hosts, key=lambda one: -(one.observed["history"]["revision"] or 0))
-        lists = [one.evidence["members"] for one in hosts if one.evidence["members"]]
-        voters = {one["id"] for some in lists for one in some if not one["is_learner"]}
-        return [{**one, "is_learner": one["id"] not in voters} for some in lists[:1] for one in some]
+        newest_first = sorted(self.hosts, key=lambda host: -(host.observed["history"]["revision"] or 0))
+        stored_lists = [host.evidence["members"] for host in newest_first if host.evidence["members"]]
+        if not stored_lists:
+            return []
+        # Any host may know of a promotion.
+        voter_ids: set[str] = set()
+        for members in stored_lists:
+            voter_ids.update(member["id"] for member in members if not member["is_learner"])
+        return [{**member, "is_learner": member["id"] not in voter_ids} for member in stored_lists[0]]
 
     @property
     def voters(self) -> int:
-        return sum(not one.get("is_learner") for one in self.members) or len(self.hosts) + len(self.unseen)
+        """The number of voting members. Without a member list, every configured or uninspected host counts."""
+        listed = sum(not member.get("is_learner") for member in self.members)
+        return listed or len(self.hosts) + len(self.unseen)
 
     def member_of(self, host: MemberHost) -> KnownMember | None:
+        """Returns the host's entry in the member list, or None if it has none."""
         return self.member_on(host.observed["host"])
 
     def member_on(self, host: HostData) -> KnownMember | None:
-        """Finds the member by the ID in the host's data, which a new address or name does not change."""
+        """Returns the host's member, if any: by the ID in its data or, without an ID, by its name or peer URLs."""
+        # A new address or name does not change the ID.
         member_id = host["data_dir"]["member_id"]
         if member_id:
             return next((member for member in self.members if member["id"] == member_id), None)
@@ -147,12 +168,12 @@ class Observation:
         return None
 
     def objection_to(self, step: Text, code: str = "") -> Objection | None:
-        """Returns the refusal of a playbook in the next step of the finding `code`, if there is one."""
+        """Returns why a playbook that `step` suggests would refuse, or None. `code` is that of the step's finding."""
         offers = offers_in(step, self.context, code)
         return next((self.objections[offer] for offer in offers if offer in self.objections), None)
 
     def peer_urls_of(self, host: MemberHost) -> list[str]:
-        """Where the other members expect it, whatever the inventory says."""
+        """Returns the host's peer URLs from the member list. The inventory's count only if the host has no member."""
         return (self.member_of(host) or host.observed["host"])["peer_urls"]
 
     def is_healthy(self, host: MemberHost) -> bool:

@@ -27,11 +27,14 @@ _PREPARED = frozenset(
     )
 )
 # A playbook waits for these.
-_PASSING = (codes.CLUSTER_UNSETTLED, codes.LEARNER_NOT_READY)
+_TRANSIENT = (codes.CLUSTER_UNSETTLED, codes.LEARNER_NOT_READY)
 
 
 class Offer(t.NamedTuple):
-    """A playbook, and its variables without their prefix. `is_prepared`: it runs in another state than the observed."""
+    """A playbook run that a next step suggests, with its variables without their prefix.
+
+    `is_prepared` means that the playbook would run in another state than the observed one.
+    """
 
     playbook: str
     variables: tuple[tuple[str, str], ...] = ()
@@ -39,7 +42,7 @@ class Offer(t.NamedTuple):
 
 
 class Objection(t.NamedTuple):
-    """A planner's refusal."""
+    """The refusal with which a suggested playbook would fail."""
 
     code: str
     message: str
@@ -50,23 +53,27 @@ Objections = t.Mapping[Offer, Objection]
 
 
 def offer_in(remedy: Remedy, code: str = "") -> Offer | None:
-    """Returns the first planned playbook of a remedy for the finding `code`. Later ones act on another state."""
+    """Returns the first playbook in a remedy whose plan can be checked, or None. `code` is that of its finding."""
     for position, command in enumerate(remedy.commands):
         if command.action in _PLANNED:
             has_placeholder = terms.NAME in command.targets or terms.ID in command.targets
-            return Offer(command.action, command.variables, position > 0 or has_placeholder or code in _PREPARED)
+            # A later command acts on the state that the earlier ones leave.
+            is_prepared = position > 0 or has_placeholder or code in _PREPARED
+            return Offer(command.action, command.variables, is_prepared)
     return None
 
 
 def offers_in(step: Text, context: str, code: str = "") -> list[Offer]:
+    """Returns the first playbook whose plan can be checked from each remedy of a next step."""
     offers = (offer_in(remedy, code) for remedy in remedies_of(step, context))
     return [offer for offer in offers if offer]
 
 
 def objection_in(result: t.Mapping[str, t.Any], context: str) -> Objection | None:
-    """Reads the result of a planner. An error shows only that it could not be asked."""
+    """Returns the refusal in the result of a playbook's planner, or None if there is none or it is transient."""
+    # An error shows only that the planner could not be asked.
     refusal = result.get("refusal")
-    if not refusal or refusal["code"] in _PASSING:
+    if not refusal or refusal["code"] in _TRANSIENT:
         return None
     # Only the diagnosis has the evidence for a remedy that discards data or a member.
     safe = without(remedies_of(next_step_in(refusal), context), lambda remedy: remedy.discards)
@@ -74,12 +81,12 @@ def objection_in(result: t.Mapping[str, t.Any], context: str) -> Objection | Non
 
 
 def is_waiting(finding: Finding, context: str) -> bool:
-    """Returns whether another finding must be resolved first."""
+    """Returns whether a finding's next step is to resolve another finding first."""
     return any(command.action == actions.WAIT for command in commands_of(finding.next_step, context))
 
 
 def without_refused(findings: t.Sequence[Finding], objections: Objections, context: str) -> list[Finding]:
-    """Drops each refused remedy, and adds the refusal to the evidence.
+    """Returns the findings without the remedies whose playbooks would refuse, and with those refusals as evidence.
 
     A finding that is left without a way out waits for another finding, or else gets the remedies of the refusal.
     """
@@ -93,10 +100,13 @@ def without_refused(findings: t.Sequence[Finding], objections: Objections, conte
         if not offers:
             checked.append(finding)
             continue
-        step = _accepted(finding.next_step, objections, context, finding.code)
+        step = _accepted_remedies(finding.next_step, objections, context, finding.code)
         if all(command.action in _UNCERTAIN for command in commands_of(step, context)):
-            step = in_order(step, LATER if has_other_step else _instead(objections[offers[0]], objections, context))
-        reasons = [_reason(offer, objections[offer]) for offer in offers]
+            if has_other_step:
+                step = in_order(step, LATER)
+            else:
+                step = in_order(step, _objection_step(objections[offers[0]], objections, context))
+        reasons = [_describe_objection(offer, objections[offer]) for offer in offers]
         checked.append(finding._replace(next_step=step, evidence=(*finding.evidence, *reasons)))
     return checked
 
@@ -105,15 +115,18 @@ def _refused_offers(finding: Finding, objections: Objections, context: str) -> l
     return [offer for offer in offers_in(finding.next_step, context, finding.code) if offer in objections]
 
 
-def _accepted(step: Text, objections: Objections, context: str, code: str = "") -> Advice:
+def _accepted_remedies(step: Text, objections: Objections, context: str, code: str = "") -> Advice:
+    """Returns a next step without the remedies whose playbooks would refuse."""
     return Advice(without(remedies_of(step, context), lambda remedy: offer_in(remedy, code) in objections))
 
 
-def _instead(objection: Objection, objections: Objections, context: str) -> Text:
-    """Returns the remedies of a refusal, unless they are refused in turn."""
-    step = _accepted(objection.next_step, objections, context)
-    return step if remedies_of(step, context) else f"See docs/reference/refusals.md#{objection.code}."
+def _objection_step(objection: Objection, objections: Objections, context: str) -> Text:
+    """Returns the remedies of a refusal that are not refused in turn, or else a link to its documentation."""
+    step = _accepted_remedies(objection.next_step, objections, context)
+    if remedies_of(step, context):
+        return step
+    return f"See docs/reference/refusals.md#{objection.code}."
 
 
-def _reason(offer: Offer, objection: Objection) -> str:
+def _describe_objection(offer: Offer, objection: Objection) -> str:
     return f"the playbook {offer.playbook} would refuse with {objection.code}: {objection.message}"

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The next step if the members on the inspected hosts are too few for a quorum. Its remedies lose more and more."""
+"""The next step if the members on the inspected hosts are too few for a quorum."""
 
 from __future__ import annotations
 
@@ -19,10 +19,11 @@ from .roster import Roster
 
 
 def outage_step(roster: Roster) -> Text:
+    """Returns the remedies for a cluster that has too few members left for a quorum, by increasing data loss."""
     awaited = _awaited_voter(roster)
     if awaited and roster.stopped:
         return LATER
-    remedies = _without_loss(roster, awaited)
+    remedies = _lossless_remedies(roster, awaited)
     running = [member["name"] for member in roster.running_elsewhere]
     if running:
         # A recovery could neither read their data nor stop them.
@@ -42,42 +43,53 @@ def _awaited_voter(roster: Roster) -> KnownMember | None:
     return next((member for member in roster.joining if not member["is_learner"]), None)
 
 
-def _without_loss(roster: Roster, awaited: KnownMember | None) -> list[Content]:
-    """Returns the remedies that bring more members or more data."""
-    seen = roster.seen
+def _lossless_remedies(roster: Roster, awaited: KnownMember | None) -> list[Content]:
+    """Returns the remedies for lost quorum that lose nothing, because they bring more members or more data.
+
+    `awaited` is an unstarted member whose first start would restore the quorum, if there is one.
+    """
+    observation = roster.seen
     remedies: list[Content] = []
-    if seen.unreachable:
-        remedies.append(manual.bring_back(seen.unreachable))
+    if observation.unreachable:
+        remedies.append(manual.bring_back(observation.unreachable))
     outside = [member for member in roster.unclaimed if member["name"]]
     if outside:
         remedies.append(manual.add_hosts(roster, outside))
-    first_start = _first_start(roster, awaited) if awaited else ""
+    first_start = _first_start_step(roster, awaited) if awaited else ""
     if first_start:
         remedies.append(first_start)
-    if not seen.members:
-        if not (roster.lost or seen.unreachable):
+    if not observation.members:
+        if not (roster.lost or observation.unreachable):
             remedies.append(advise("For a new cluster, run {}.", terms.playbook("deploy")))
         remedies.append(terms.IF_HOSTS_ARE_MISSING)
     return remedies
 
 
-def _first_start(roster: Roster, member: KnownMember) -> Text:
-    """Returns how to start the member. Without quorum, `deploy` can do that only if it needs no login."""
-    seen = roster.seen
-    if seen.context == FOREIGN:
+def _first_start_step(roster: Roster, member: KnownMember) -> Text:
+    """Returns the step that starts a new member in a cluster without quorum. Empty if that cannot be done now."""
+    observation = roster.seen
+    if observation.context == FOREIGN:
         return manual.first_start(roster, member)
-    if roster.lost or roster.blocked or seen.unreachable or roster.joining != [member] or "members" not in seen.cluster:
+    has_other_problem = roster.lost or roster.blocked or observation.unreachable or roster.joining != [member]
+    # Without quorum, `deploy` can start the member only if it needs no login.
+    if has_other_problem or "members" not in observation.cluster:
         return ""
     if member in roster.absent:
         return manual.first_start(roster, member)
     step = advise("Start the new member, which restores the quorum ({}).", terms.playbook("deploy"))
-    return "" if seen.objection_to(step) else step
+    if observation.objection_to(step):
+        return ""
+    return step
 
 
 def _last_resort(roster: Roster, is_alternative: bool) -> Text:
-    seen = roster.seen
-    with_data = [result for result in seen.results if result["host"]["data_dir"]["state"] not in (ABSENT, EMPTY)]
-    for host in seen.hosts:
+    """Returns the step for a quorum that cannot return: recover from the remaining data, or restore a backup.
+
+    `is_alternative` words the step to follow other remedies.
+    """
+    observation = roster.seen
+    with_data = [result for result in observation.results if result["host"]["data_dir"]["state"] not in (ABSENT, EMPTY)]
+    for host in observation.hosts:
         if host.distribution:
             condition = "Otherwise: " if is_alternative else ""
             return condition + host.distribution.alternative("recover" if with_data else "restore")
@@ -85,24 +97,26 @@ def _last_resort(roster: Roster, is_alternative: bool) -> Text:
         return _restoration(roster)
     condition = "If the quorum cannot return, recover" if is_alternative else "The quorum cannot return. Recover"
     recovery = advise("{} the cluster from the best remaining data ({}).", condition, terms.RECOVER)
-    objection = seen.objection_to(recovery)
+    objection = observation.objection_to(recovery)
     lost = [host.observed for host in roster.lost]
-    if any(result not in lost for result in with_data) or (objection and objection.code != codes.NO_SURVIVOR):
+    has_usable_data = any(result not in lost for result in with_data)
+    if has_usable_data or (objection and objection.code != codes.NO_SURVIVOR):
         return recovery
     return in_order(recovery, _restoration(roster))
 
 
 def _restoration(roster: Roster) -> Text:
-    seen = roster.seen
-    newest = newest_of(seen.backups)
-    if newest and continuing(newest, seen.wals):
+    """Returns the step that restores a backup, with the later writes if a WAL or an archive has them."""
+    observation = roster.seen
+    newest = newest_of(observation.backups)
+    if newest and continuing(newest, observation.wals):
         replay = terms.playbook("restore", restore_from=newest.path, restore_until=END)
         restore = advise("restore the newest backup with the later writes ({})", replay)
-    elif any(map(has_archive, seen.results)):
+    elif any(map(has_archive, observation.results)):
         replay = terms.playbook("restore", restore_from="FILE", restore_until=END)
         restore = advise("restore a scheduled backup with its increments ({})", replay)
     else:
         restore = advise("restore a backup ({})", terms.RESTORE)
-    if seen.unreachable:
-        restore = advise("{}, and {}", manual.drop_hosts(seen.unreachable), restore)
+    if observation.unreachable:
+        restore = advise("{}, and {}", manual.drop_hosts(observation.unreachable), restore)
     return advise("If no member has usable data, {}.", restore)

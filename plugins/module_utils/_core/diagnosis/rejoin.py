@@ -17,6 +17,7 @@ from .roster import Roster, label_of, responds
 
 
 def removal(roster: Roster, member: KnownMember) -> Advice:
+    """Returns the playbook command that removes the member."""
     return terms.playbook("remove", member=roster.selector(member))
 
 
@@ -24,31 +25,39 @@ def before_removal(roster: Roster, member: KnownMember) -> Text:
     """Returns the step that must precede the removal of a member that is down. Empty if there is none."""
     if not roster.joining or member in roster.joining:
         return ""
-    return _end_join(roster, roster.joining[0])
+    return _end_join_step(roster, roster.joining[0])
 
 
 def before_join(roster: Roster) -> Text:
-    """Returns the step that must precede a join. The playbooks need every host, and add one member at a time."""
-    seen = roster.seen
-    if not seen.has_quorum or seen.unseen or roster.missing or roster.stopped or roster.blocked or roster.is_disputed:
+    """Returns the step that must be taken before a host can join the cluster. Empty if there is none."""
+    observation = roster.seen
+    # The playbooks need every host, and add one member at a time.
+    if (
+        not observation.has_quorum
+        or observation.unseen
+        or roster.missing
+        or roster.stopped
+        or roster.blocked
+        or roster.is_disputed
+    ):
         return LATER
     if roster.renamed:
         return manual.restore_names(roster)
-    if seen.context == FOREIGN and seen.blank_hosts:
-        return manual.install_elsewhere(seen.blank_hosts)
+    if observation.context == FOREIGN and observation.blank_hosts:
+        return manual.install_elsewhere(observation.blank_hosts)
     if not roster.joining:
         return ""
-    first = roster.joining[0]
+    joiner = roster.joining[0]
     removed_first = roster.members_of(_to_remove_first(roster))
     if removed_first[:1] == roster.joining:
         return ""
     # The playbook itself finishes a single join on a host of the group.
-    if len(roster.joining) == 1 and first not in roster.absent and not removed_first:
+    if len(roster.joining) == 1 and joiner not in roster.absent and not removed_first:
         return ""
-    return _end_join(roster, first)
+    return _end_join_step(roster, joiner)
 
 
-def _end_join(roster: Roster, member: KnownMember) -> Text:
+def _end_join_step(roster: Roster, member: KnownMember) -> Text:
     """Returns the step that finishes or cancels a join."""
     if member in roster.missing or member in roster.members_of([*roster.stopped, *roster.blocked]):
         return LATER
@@ -63,41 +72,50 @@ def join_commands(roster: Roster, name: str) -> Advice:
     """Returns the commands that give every host without usable data a member. `name` is the member of one of them."""
     removed_first = _to_remove_first(roster)
     commands = [removal(roster, member) for member in roster.members_of(removed_first)]
-    rebuilt = _rebuilt_host(roster)
-    name = rebuilt.name if rebuilt else name
+    rebuilt = _host_to_replace(roster)
+    if rebuilt:
+        name = rebuilt.name
     hosts = [*roster.lost, *roster.removed, *roster.unjoined]
     if roster.lost or roster.seen.context == FOREIGN:
-        consents = _consents([host for host in hosts if host.name != name])
+        consents = _consent_variables([host for host in hosts if host.name != name])
         commands.append(terms.playbook("replace", member=name, **consents))
     else:
-        commands.append(terms.playbook("deploy", **_consents(hosts)))
+        commands.append(terms.playbook("deploy", **_consent_variables(hosts)))
     return joined(" and then ", commands)
 
 
 def after_join(roster: Roster) -> Advice:
+    """Returns the advice to enable the units that will be disabled once the hosts have joined."""
     disabled = [host for host in (*roster.removed, *roster.unjoined) if not host.observed["service"]["enabled"]]
     return manual.enable([*_to_remove_first(roster), *disabled])
 
 
 def _is_voter(roster: Roster, host: MemberHost) -> bool:
+    """Returns whether the host's member is neither a learner nor unstarted."""
     return roster.seen.member_of(host) not in roster.joining
 
 
-def _rebuilt_host(roster: Roster) -> MemberHost | None:
-    """Returns the host to name to `replace`, which can remove one voting member that still has a WAL."""
-    with_wal = [host for host in roster.lost if host.data["state"] == DATA and _is_voter(roster, host)]
-    return next(iter([*with_wal, *roster.lost]), None)
+def _host_to_replace(roster: Roster) -> MemberHost | None:
+    """Returns the host without usable data to pass to the `replace` playbook, or None if no member has lost data."""
+    if not roster.lost:
+        return None
+    # The playbook can remove one voting member that still has a WAL.
+    for host in roster.lost:
+        if host.data["state"] == DATA and _is_voter(roster, host):
+            return host
+    return roster.lost[0]
 
 
 def _to_remove_first(roster: Roster) -> list[MemberHost]:
-    """Returns the other lost members with a WAL, which `replace` would try to start. A learner comes first."""
+    """Returns the hosts with unusable data whose members must be removed before `replace` runs, learners first."""
     with_wal = [host for host in roster.lost if host.data["state"] == DATA]
     voters = [host for host in with_wal if _is_voter(roster, host)]
     learners = [host for host in with_wal if not _is_voter(roster, host)]
+    # The playbook removes one voting member itself, and would try to start the other members that have a WAL.
     return [*learners, *voters[1:]]
 
 
-def _consents(hosts: list[MemberHost]) -> dict[str, str]:
+def _consent_variables(hosts: list[MemberHost]) -> dict[str, str]:
     """Returns the variables that let these hosts join without their data."""
     consents = {}
     if any(host.data["state"] != DATA and not host.observed["host"]["past"]["unfinished"] for host in hosts):

@@ -1,7 +1,9 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Selects the next step for a member. The repairs have one order, so that no two of them wait for each other:
+"""Selects the next step for a member.
+
+The repairs have one order, so that no two of them wait for each other:
 
 1. Repair and start the members that have their data.
 2. If those are too few for a quorum, follow `outage.py`.
@@ -35,39 +37,42 @@ _WITH_ITS_TOOL = "with the tool that installed it"
 
 def start(roster: Roster, host: MemberHost, code: str) -> Text:
     """Returns the step that starts a member, once the cause with this code is repaired."""
-    seen = roster.seen
-    if seen.is_resumable:
+    observation = roster.seen
+    if observation.is_resumable:
         return _RESUME
     # A recovery starts it.
     if host in roster.stopped and roster.is_outage and not roster.surviving_quorum.holds:
         return LATER
     # `restart` starts every stopped member, and restarts only those that it is given.
     playbook = Advice(terms.playbook("deploy"), foreign=terms.playbook("restart", members=host.name))
-    if host.is_operable and _can_start_all(roster, host) and not seen.objection_to(playbook, code):
+    if host.is_operable and _can_start_all(roster, host) and not observation.objection_to(playbook, code):
         return advise("Start the member ({}).", playbook)
-    return advise("Start the member ({}).", manual.start(host, seen.has_quorum))
+    return advise("Start the member ({}).", manual.start(host, observation.has_quorum))
 
 
 def _is_only_problem(roster: Roster, host: MemberHost) -> bool:
-    """The playbooks need every host, and start every stopped member."""
-    others = [other for other in (*roster.lost, *roster.blocked, *roster.removed) if other is not host]
-    return not (roster.seen.unseen or others)
+    """Returns whether all hosts were inspected, and no other member needs more than a start."""
+    # The playbooks need every host, and start every stopped member.
+    broken_peers = [peer for peer in (*roster.lost, *roster.blocked, *roster.removed) if peer is not host]
+    return not (roster.seen.unseen or broken_peers)
 
 
 def _can_start_all(roster: Roster, host: MemberHost) -> bool:
-    """If no member responds, a playbook plans again after the start, and its planner cannot be asked about that."""
-    seen = roster.seen
+    """Returns whether a playbook can be expected to start the host's member, along with all other stopped members."""
+    observation = roster.seen
     if roster.is_outage or not _is_only_problem(roster, host):
         return False
-    if "members" in seen.cluster:
+    if "members" in observation.cluster:
         return True
-    if roster.missing or roster.joining or roster.renamed or roster.unjoined or seen.blank_hosts:
+    # If no member responds, a playbook plans again after the start, and its planner cannot be asked about that.
+    if roster.missing or roster.joining or roster.renamed or roster.unjoined or observation.blank_hosts:
         return False
     # `restart` would go on to restart the member, which it refuses for one of two.
-    return seen.context != FOREIGN or seen.voters != 2
+    return observation.context != FOREIGN or observation.voters != 2
 
 
 def restart(roster: Roster, host: MemberHost) -> Text:
+    """Returns the step that clears the finding about a member's crashes. Suggests a restart only if it is safe."""
     is_safe = roster.seen.cluster.get("healthy") and roster.surviving_quorum.fault_tolerance
     # The playbook would be refused for a finding of the identification.
     if is_safe and not roster.seen.identity and host.is_operable and _is_only_problem(roster, host):
@@ -84,11 +89,13 @@ def rebuild(roster: Roster, host: MemberHost) -> Text:
     if not roster.surviving_quorum.holds:
         return "Restart no member. Take a backup now (quorum.etcd.backup), and restore it."
     # The operator first decides whether the host of a removed member joins too.
-    earlier = LATER if roster.removed else before_join(roster)
-    return earlier or _rebuild_now(roster, host)
+    if roster.removed:
+        return LATER
+    return before_join(roster) or _rebuild_now(roster, host)
 
 
 def _rebuild_now(roster: Roster, host: MemberHost) -> Text:
+    """Returns the step that rebuilds a member from the others, assuming that nothing else must be repaired first."""
     if host.distribution:
         return host.distribution.alternative("replace")
     if not _can_join(host):
@@ -114,73 +121,93 @@ def restore_vote(roster: Roster, host: MemberHost) -> Text:
 
 
 def resolve(roster: Roster, wrong: t.Container[str]) -> Text:
-    """Returns the step for the members whose data differs from the right side's. A rebuild sets their data aside."""
+    """Returns the step that rebuilds the members named in `wrong`, whose data differs, and sets that data aside."""
     hosts = [host for host in roster.lost if host.name in wrong]
     if roster.seen.is_corrupt and not roster.seen.unseen:
-        removals = joined(" and ", (terms.playbook("remove", member=host.name) for host in hosts))
-        disarm = terms.playbook("maintain", accept=codes.CORRUPTION_PASSED)
-        is_rebuilt = len(hosts) == 1 and _can_join(hosts[0])
-        rejoin = terms.rebuild(hosts[0].name) if is_rebuilt else "quorum.etcd.status shows how"
-        template = "Remove the wrong members ({}), disarm the alarm ({}), and join them again ({})."
-        return advise(template, removals, disarm, rejoin)
+        return _corrupt_alarm_step(hosts)
     running = [host for host in hosts if host.is_running and not host.evidence["exit_reason"]]
     blocked = [host for host in roster.blocked if host not in roster.held]
     if not (roster.held and running):
         return rebuild(replace(roster, blocked=blocked), hosts[0])
-    is_ready = not (roster.seen.unseen or blocked or roster.removed)
+    # etcd's initial corruption check keeps the right members from starting while a wrong one runs.
+    follow_up: Text = "Then run quorum.etcd.status again."
+    if not (roster.seen.unseen or blocked or roster.removed):
+        follow_up = _rebuild_now(roster, hosts[0])
     return advise(
         "Stop the wrong members ({}), and start the right ones ({}). Writes fail until a quorum runs. {}",
         joined(", ", map(manual.stop, running)),
         joined(", ", (manual.start(host, has_quorum=len(roster.held) == 1) for host in roster.held)),
-        _rebuild_now(roster, hosts[0]) if is_ready else "Then run quorum.etcd.status again.",
+        follow_up,
     )
+
+
+def _corrupt_alarm_step(wrong_hosts: t.Sequence[MemberHost]) -> Advice:
+    """Returns the step that replaces the members with wrong data while the CORRUPT alarm is active."""
+    removals = joined(" and ", (terms.playbook("remove", member=host.name) for host in wrong_hosts))
+    disarm = terms.playbook("maintain", accept=codes.CORRUPTION_PASSED)
+    rejoin: Text = "quorum.etcd.status shows how"
+    if len(wrong_hosts) == 1 and _can_join(wrong_hosts[0]):
+        rejoin = terms.rebuild(wrong_hosts[0].name)
+    template = "Remove the wrong members ({}), disarm the alarm ({}), and join them again ({})."
+    return advise(template, removals, disarm, rejoin)
 
 
 def readmit(roster: Roster, host: MemberHost) -> Text:
     """Returns the step for a host with the data of a removed member."""
     leave = manual.drop_hosts([host.host], "Remove")
-    earlier = before_join(roster)
-    if earlier:
-        return in_order(advise("{}, unless it is to join again.", leave), earlier)
+    prerequisite = before_join(roster)
+    if prerequisite:
+        return in_order(advise("{}, unless it is to join again.", leave), prerequisite)
     commands = join_commands(roster, host.name) if _can_join(host) else _WITH_ITS_TOOL
-    others = ", together with the other hosts without usable data" if len([*roster.lost, *roster.removed]) > 1 else ""
+    others = ""
+    if len(roster.lost) + len(roster.removed) > 1:
+        others = ", together with the other hosts without usable data"
     rejoin = advise("Wipe its data and join it again{} ({}).{}", others, commands, after_join(roster))
     return either(advise("{}.", leave), rejoin)
 
 
 def join(roster: Roster, name: str, member: KnownMember | None) -> Text:
-    """Returns the step for a host without data, whose member is called `name`, and may be registered already."""
-    seen = roster.seen
-    if seen.is_resumable:
+    """Returns the step that joins a host without data as `name`. `member` is its entry in the member list, if any."""
+    observation = roster.seen
+    if observation.is_resumable:
         return _RESUME
     if roster.is_incomplete:
         return _INSPECT
     if roster.is_outage:
         return outage_step(roster)
-    is_operable = seen.context != FOREIGN or any(host.name == name and _can_join(host) for host in roster.unjoined)
-    if not is_operable and member and seen.has_quorum:
+    is_operable = observation.context != FOREIGN or any(
+        host.name == name and _can_join(host) for host in roster.unjoined
+    )
+    if not is_operable and member and observation.has_quorum:
         remove = advise("Remove the member ({}), and join its host {}.", removal(roster, member), _WITH_ITS_TOOL)
         return before_removal(roster, member) or remove
-    if not is_operable and seen.has_quorum:
+    if not is_operable and observation.has_quorum:
         inoperable = [host.host for host in roster.unjoined if not _can_join(host)]
-        return manual.install_elsewhere([*seen.blank_hosts, *inoperable] or [name])
-    earlier = LATER if roster.lost or roster.removed else before_join(roster)
-    return earlier or advise("Join it to the cluster ({}).{}", join_commands(roster, name), after_join(roster))
+        return manual.install_elsewhere([*observation.blank_hosts, *inoperable] or [name])
+    if roster.lost or roster.removed:
+        return LATER
+    prerequisite = before_join(roster)
+    if prerequisite:
+        return prerequisite
+    return advise("Join it to the cluster ({}).{}", join_commands(roster, name), after_join(roster))
 
 
 def readdress(roster: Roster, host: MemberHost, is_configured: bool) -> Text:
-    """`is_configured`: the inventory, or the other tool, already has the new address."""
+    """Returns the step for a member whose address has changed.
+
+    `is_configured` says whether the inventory, or the tool that manages the cluster, already has the new address.
+    """
     if roster.seen.context == FOREIGN:
         command = f"etcdctl member update {host.data['member_id']} --peer-urls=URL"
         return f"Restore the address, or change the member's URLs and certificates, and run {command}."
-    first = ""
+    set_address = ""
     if not is_configured:
         address = host.address or "its address"
-        first = f"Set etcd_cluster_address of {host.host} to {address}, also in any URLs that the inventory sets."
+        set_address = f"Set etcd_cluster_address of {host.host} to {address}, also in any URLs that the inventory sets."
     if roster.seen.has_quorum and _is_only_problem(roster, host):
-        return in_order(first, advise("Run {}.", terms.playbook("deploy")))
+        return in_order(set_address, advise("Run {}.", terms.playbook("deploy")))
     if roster.seen.has_quorum and (roster.seen.unseen or len(roster.blocked) > roster.moved):
-        return in_order(first, LATER)
+        return in_order(set_address, LATER)
     if roster.seen.has_quorum:
         # `deploy` would fail for the other members, whose repair waits for this one.
         remove = advise(
@@ -189,37 +216,40 @@ def readdress(roster: Roster, host: MemberHost, is_configured: bool) -> Text:
         return in_order("Restore the old address if you can.", remove)
     available = roster.surviving_quorum if roster.is_outage else roster.available_quorum
     if Quorum(available.voters, available.healthy - roster.moved).holds:
-        return in_order(first, LATER)
+        return in_order(set_address, LATER)
     recover = advise("Run {}.", terms.playbook("recover", accept=codes.QUORUM_CAN_RETURN))
-    return in_order("Restore the old addresses if you can.", joined(" ", ("Otherwise:", first, recover)))
+    return in_order("Restore the old addresses if you can.", joined(" ", ("Otherwise:", set_address, recover)))
 
 
 def unreachable(roster: Roster, host: str) -> Text:
     """Returns the step for a host that Ansible cannot connect to."""
-    seen = roster.seen
-    hosted = roster.members_of(seen.hosts)
-    named = [member for member in seen.members if member["name"] == seen.unreachable[host] and member not in hosted]
+    observation = roster.seen
+    hosted = roster.members_of(observation.hosts)
+    own_members = [
+        member
+        for member in observation.members
+        if member["name"] == observation.unreachable[host] and member not in hosted
+    ]
     bring_back = manual.bring_back([host])
-    if any(map(responds, named)):
+    if any(map(responds, own_members)):
         return "Its member still responds, so check Ansible's address and login for it."
     if roster.is_outage:
         return outage_step(roster)
-    if not seen.has_quorum:
-        return in_order(bring_back, _INSPECT if roster.is_incomplete else LATER)
-    if named:
-        return in_order(bring_back, _retire(roster, named[0], "If it is lost"))
+    if not observation.has_quorum:
+        follow_up = _INSPECT if roster.is_incomplete else LATER
+        return in_order(bring_back, follow_up)
+    if own_members:
+        return in_order(bring_back, _retire(roster, own_members[0], "If it is lost"))
     if not (roster.unclaimed or roster.is_incomplete):
         # After a recovery, it has the data of the previous cluster.
         leave = advise("The cluster has no member there, so {}.", manual.drop_hosts([host]))
         return in_order(leave, advise("If it is to join, {}.", bring_back._replace(text="bring it back")))
     # The inventory may have another name for its member.
-    steps = [
-        _retire(
-            roster, member, f"If it is lost, and is the host of {label_of(member)} ({', '.join(member['peer_urls'])})"
-        )
-        for member in roster.unclaimed
-        if member in roster.missing and before_removal(roster, member) != LATER
-    ]
+    steps = []
+    for member in roster.unclaimed:
+        if member in roster.missing and before_removal(roster, member) != LATER:
+            condition = f"If it is lost, and is the host of {label_of(member)} ({', '.join(member['peer_urls'])})"
+            steps.append(_retire(roster, member, condition))
     return in_order(bring_back, *steps, advise("If it has no member, {}.", manual.drop_hosts([host])))
 
 
@@ -229,18 +259,18 @@ def outside_group(roster: Roster, member: KnownMember) -> Text:
         return outage_step(roster)
     if not roster.seen.has_quorum:
         return LATER
-    first = manual.add_hosts(roster, [member]) if member["name"] else manual.first_start(roster, member)
-    return in_order(first, _retire(roster, member, "Otherwise"))
+    keep_member = manual.add_hosts(roster, [member]) if member["name"] else manual.first_start(roster, member)
+    return in_order(keep_member, _retire(roster, member, "Otherwise"))
 
 
 def _retire(roster: Roster, member: KnownMember, condition: str) -> Text:
-    """Returns the step for a member whose host will not return."""
+    """Returns the step that removes or moves a member whose host will not return. `condition` begins the sentence."""
     for host in roster.seen.hosts:
         if host.distribution:
             return f"{condition}: {host.distribution.alternative('remove')}"
-    earlier = before_removal(roster, member)
-    if earlier:
-        return earlier
+    prerequisite = before_removal(roster, member)
+    if prerequisite:
+        return prerequisite
     remove = advise("{}, remove the member ({}).", condition, removal(roster, member))
     if not _can_swap(roster, member):
         return remove
@@ -249,8 +279,9 @@ def _retire(roster: Roster, member: KnownMember, condition: str) -> Text:
 
 
 def _can_swap(roster: Roster, member: KnownMember) -> bool:
-    """Returns whether `replace` can move the member to a new host. It would remove any other absent member too."""
-    seen = roster.seen
-    is_only_absence = roster.absent == [member] and list(seen.unreachable.values()) == [member["name"]]
-    others = [*roster.lost, *roster.blocked, *roster.removed, *roster.unjoined, *roster.renamed]
-    return seen.context != FOREIGN and is_only_absence and not others
+    """Returns whether the `replace` playbook can move the member to a new host."""
+    observation = roster.seen
+    # The playbook would remove any other absent member too.
+    is_only_absence = roster.absent == [member] and list(observation.unreachable.values()) == [member["name"]]
+    other_problems = [*roster.lost, *roster.blocked, *roster.removed, *roster.unjoined, *roster.renamed]
+    return observation.context != FOREIGN and is_only_absence and not other_problems

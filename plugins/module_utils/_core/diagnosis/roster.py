@@ -16,7 +16,7 @@ from .observation import MemberHost, Observation
 
 
 def label_of(member: KnownMember) -> str:
-    """Returns the member's name in findings. One that has not started has only an ID."""
+    """Returns the member's name, or its ID if the member has never started."""
     return member["name"] or member["id"]
 
 
@@ -26,16 +26,18 @@ def responds(member: KnownMember) -> bool:
 
 @dataclass(frozen=True)
 class Roster:
+    """The hosts of the group, sorted by the repair that each needs. `seen` is the observation that this is based on."""
+
     seen: Observation
-    # They only need to be started.
+    # The hosts whose members only need to be started.
     stopped: t.Sequence[MemberHost]
-    # They need a repair on their host before they can start.
+    # The hosts that need a repair before their members can start.
     blocked: t.Sequence[MemberHost]
-    # They cannot start again with their data.
+    # The hosts whose members cannot start again with their data.
     lost: t.Sequence[MemberHost]
-    # They have the data of a removed member.
+    # The hosts that have the data of a removed member.
     removed: t.Sequence[MemberHost]
-    # They are configured as members, but have yet to join.
+    # The hosts that are configured as members, but have yet to join.
     unjoined: t.Sequence[MemberHost]
     # Those of `blocked` whose data is not where the inventory says, and that match no member by name or address.
     unidentified: t.Sequence[MemberHost]
@@ -62,22 +64,24 @@ class Roster:
 
     @property
     def unclaimed(self) -> list[KnownMember]:
-        """The absent members that no host of the group is named after."""
+        """The members that have no inspected host, and whose names match no unreachable host either."""
         return [member for member in self.absent if member["name"] not in self.seen.unreachable.values()]
 
     @property
     def missing(self) -> list[KnownMember]:
-        """The absent members that show no sign of running."""
+        """The members that have no inspected host, and show no sign of running."""
         return [member for member in self.absent if not self._runs_elsewhere(member)]
 
     @property
     def running_elsewhere(self) -> list[KnownMember]:
+        """The members that have no inspected host, but appear to be running."""
         return [member for member in self.absent if self._runs_elsewhere(member)]
 
     @property
     def joining(self) -> list[KnownMember]:
-        """The members whose join blocks other membership changes. An unstarted voter also blocks a promotion."""
+        """The members whose join blocks other membership changes: unstarted voters, then learners."""
         members = [member for member in self.seen.members if member["is_learner"] or not member["name"]]
+        # An unstarted voter also blocks a promotion.
         return sorted(members, key=lambda member: member["is_learner"])
 
     @property
@@ -88,7 +92,7 @@ class Roster:
 
     @property
     def renamed(self) -> dict[str, str]:
-        """The name of the member on each host to which the inventory gives another one."""
+        """The member's name in the cluster, for each host whose member name in the inventory differs from it."""
         hosts = {**{host.host: host.observed["host"] for host in self.seen.hosts}, **self.seen.blank_hosts}
         names = {}
         for host, observed in hosts.items():
@@ -136,22 +140,29 @@ class Roster:
 
     def selector(self, member: KnownMember) -> str:
         """Returns the value of etcd_cluster_member for the member: its name if that is unique, or else its ID."""
-        names = [other["name"] for other in self.seen.members]
-        return member["name"] if member["name"] and names.count(member["name"]) == 1 else f"0x{member['id']}"
+        names = [listed["name"] for listed in self.seen.members]
+        if member["name"] and names.count(member["name"]) == 1:
+            return member["name"]
+        return f"0x{member['id']}"
 
     def _quorum_without(self, hosts: t.Sequence[MemberHost], members: t.Sequence[KnownMember]) -> Quorum:
-        """Without a member list, every host counts as a voting member."""
+        """Returns the quorum if only the given members and those on the given hosts are down."""
         if self.seen.members:
             down = {member["id"] for member in (*self.members_of(hosts), *members) if not member["is_learner"]}
         else:
+            # Without a member list, every host counts as a voting member.
             down = {host.name for host in hosts}
         return Quorum(self.seen.voters, self.seen.voters - len(down))
 
     def _runs_elsewhere(self, member: KnownMember) -> bool:
-        """Without quorum, a running member may not respond to clients, but it listens on its peer URL."""
-        if responds(member) or self.seen.has_quorum:
-            return responds(member)
-        ports = (port for host in self.seen.hosts for port in host.evidence["ports"])
-        return any(
-            port["url"] in member["peer_urls"] and not (port["unreachable"] or port["tls_error"]) for port in ports
-        )
+        """Returns whether a member that has no inspected host appears to be running."""
+        if responds(member):
+            return True
+        if self.seen.has_quorum:
+            return False
+        # Without quorum, a running member may not respond to clients, but it listens on its peer URL.
+        for host in self.seen.hosts:
+            for port in host.evidence["ports"]:
+                if port["url"] in member["peer_urls"] and not (port["unreachable"] or port["tls_error"]):
+                    return True
+        return False

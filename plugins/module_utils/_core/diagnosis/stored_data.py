@@ -1,7 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether a member's data is missing or damaged. Those findings discard it, so each needs evidence from the files."""
+"""Decides whether a member's data is missing or damaged.
+
+The repair of either discards the data, so each needs evidence from the files.
+"""
 
 from __future__ import annotations
 
@@ -23,8 +26,12 @@ _ACKNOWLEDGED = re.compile(r"tocommit\((\d+)\)")
 
 
 def other_directory(host: MemberHost) -> t.Iterator[Finding]:
-    """The inventory names a directory that the member does not use, so the inspection says nothing about its data."""
-    data, past = host.observed["host"]["data_dir"], host.observed["host"]["past"]
+    """Yields a finding if the inventory names a data or WAL directory that the member does not use.
+
+    The inspection of that directory then says nothing about the member's data.
+    """
+    data = host.observed["host"]["data_dir"]
+    past = host.observed["host"]["past"]
     prior = PriorConfig(
         data_dir=past["data_dir"] or "",
         process_data_dir=past["process_data_dir"] or "",
@@ -34,8 +41,8 @@ def other_directory(host: MemberHost) -> t.Iterator[Finding]:
         holds_log=past["holds_log"],
         is_unfinished=past["unfinished"],
     )
-    inspected = DataDir(data["state"], path=data["path"], wal_dir=data["wal_dir"])
-    refusal = check_dirs_unchanged([Host(host.name, (), inspected, past=prior)], Overrides())
+    inspected_dir = DataDir(data["state"], path=data["path"], wal_dir=data["wal_dir"])
+    refusal = check_dirs_unchanged([Host(host.name, (), inspected_dir, past=prior)], Overrides())
     if refusal:
         variable = terms.option("data_dir" if refusal.code == codes.DATA_DIR_CHANGED else "wal_dir")
         step = advise(
@@ -52,27 +59,30 @@ def other_directory(host: MemberHost) -> t.Iterator[Finding]:
         )
 
 
-def has_not_joined(seen: Observation, host: MemberHost) -> bool:
+def has_not_joined(observation: Observation, host: MemberHost) -> bool:
     """Returns whether the host is not expected to have data, and lacks the settings for a first start."""
     observed = host.observed["host"]
     if host.data["state"] not in (ABSENT, EMPTY) or observed["first_start"]:
         return False
-    member = seen.member_of(host)
+    member = observation.member_of(host)
     return observed["past"]["unfinished"] or bool(member and not member["name"])
 
 
-def is_missing(seen: Observation, host: MemberHost) -> bool:
-    """etcd reports a member that runs on deleted files as healthy."""
-    is_member = (seen.member_of(host) or not seen.members) and not host.observed["host"]["past"]["unfinished"]
+def is_missing(observation: Observation, host: MemberHost) -> bool:
+    """Returns whether the host should have a member's data, but its data directory is absent, empty or incomplete."""
+    # The member's health is ignored, because etcd reports a member that runs on deleted files as healthy.
+    is_member = (observation.member_of(host) or not observation.members) and not host.observed["host"]["past"][
+        "unfinished"
+    ]
     return bool(is_member) and host.data["state"] in _MISSING
 
 
-def is_about_these_files(host: MemberHost, known: exits.Exit) -> bool:
-    """Whether an exit that blames the data concerns the files that are there now, and the current process."""
+def is_about_these_files(host: MemberHost, reason: exits.Exit) -> bool:
+    """Returns whether a logged exit that blames the data concerns the member's current files and process."""
     evidence = host.evidence
     if evidence["data_is_newer"] or host.observed["service"]["state"] == "active":
         return False
-    if known is not exits.OUTDATED or host.data["state"] != DATA:
+    if reason is not exits.OUTDATED or host.data["state"] != DATA:
         return True
     # etcd logs the same after a start without these files, as before their disk was mounted.
     acknowledged = _ACKNOWLEDGED.search(evidence["exit_reason"])

@@ -46,9 +46,9 @@ _RUNNING = "Its process is running. Check its log, and the network to its client
 _ALL_RUNNING = "etcd is running on all inspected hosts. If they do not form a quorum within a minute, read their logs."
 
 
-def reported(seen: Observation) -> list[Finding]:
+def reported(observation: Observation) -> list[Finding]:
     """Returns the findings of etcd_cluster_info, or its failure."""
-    cluster = seen.cluster
+    cluster = observation.cluster
     if "concerns" in cluster:
         return list(map(finding_of, cluster.get("findings", cluster["concerns"])))
     reason = cluster.get("refusal") or cluster.get("error")
@@ -56,22 +56,23 @@ def reported(seen: Observation) -> list[Finding]:
         return [Finding("query_failed", f"The cluster cannot be queried: {cluster['msg']}")]
     code = reason["code"] if reason["code"] in ("no_quorum", *LOGIN_ERRORS) else "query_failed"
     message = f"The cluster cannot be queried: {reason['message']}."
-    return [Finding(code, message, next_step_in(reason), evidence=tuple(_running(seen)))]
+    return [Finding(code, message, next_step_in(reason), evidence=tuple(_describe_running_members(observation)))]
 
 
-def of_slow_login(seen: Observation) -> tuple[Symptom, ...]:
+def of_slow_login(observation: Observation) -> tuple[Symptom, ...]:
     """Returns the symptoms of a query that failed because no member issued a token in time.
 
     The refusal's code depends on how many members then passed their health check, which varies while a disk stalls.
     """
-    refusal = seen.cluster.get("refusal") or {}
-    if "members" in seen.cluster or refusal.get("code") not in (codes.NO_QUORUM, codes.CLUSTER_UNSETTLED):
+    refusal = observation.cluster.get("refusal") or {}
+    if "members" in observation.cluster or refusal.get("code") not in (codes.NO_QUORUM, codes.CLUSTER_UNSETTLED):
         return ()
     return tuple(map(Symptom, _OF_OUTAGE))
 
 
-def _running(seen: Observation) -> t.Iterator[str]:
-    for host in seen.hosts:
+def _describe_running_members(observation: Observation) -> t.Iterator[str]:
+    """Yields a line of evidence for each running member: its state, and the last complaint in its log."""
+    for host in observation.hosts:
         if host.is_running and not host.evidence["exit_reason"]:
             is_waiting = host.observed["service"]["state"] == "activating"
             state = "is loading its data or waiting for quorum" if is_waiting else "is running"
@@ -79,38 +80,45 @@ def _running(seen: Observation) -> t.Iterator[str]:
 
 
 def after_split(findings: t.Sequence[Finding], context: str) -> list[Finding]:
-    """Makes a split the cause of all that follows from the member list. No member is started or rebuilt before it."""
+    """Returns the findings with any split brain first, as the cause of all findings that rely on the member list."""
     splits = [finding for finding in findings if finding.code == codes.SPLIT_BRAIN]
     if not splits:
         return list(findings)
     result = [split._replace(explains=tuple(map(Symptom, _OF_SPLIT))) for split in splits]
     for finding in findings:
-        if finding not in splits:
-            result.append(finding._replace(next_step=LATER) if commands_of(finding.next_step, context) else finding)
+        if finding in splits:
+            continue
+        if commands_of(finding.next_step, context):
+            # No member is started or rebuilt before the split is resolved.
+            result.append(finding._replace(next_step=LATER))
+        else:
+            result.append(finding)
     return result
 
 
 def with_symptoms(roster: Roster, cause: Finding, causes: t.Sequence[Finding]) -> Finding:
-    """Sets the findings that one of the causes explains, alone or together with the others."""
-    seen = roster.seen
-    symptoms = [Symptom(code, label) for label in _labels(roster, cause) for code in _OF_MEMBER]
+    """Returns `cause` with `explains` set to the findings that it explains, alone or with the other `causes`."""
+    observation = roster.seen
+    symptoms = []
+    for label in _member_labels(roster, cause):
+        symptoms += [Symptom(code, label) for code in _OF_MEMBER]
     is_between_hosts = cause.code in BETWEEN_HOSTS
     if is_between_hosts:
         symptoms.append(Symptom("peer_url_unreachable", cause.member))
-    if cause.code == DIFFERS and seen.is_corrupt:
+    if cause.code == DIFFERS and observation.is_corrupt:
         symptoms.append(Symptom("alarm"))
     if is_between_hosts or _explains_lost_quorum(roster, cause, causes):
-        working = [member for member in seen.members if member not in (*roster.missing, *roster.on_blank_hosts)]
+        working = [member for member in observation.members if member not in (*roster.missing, *roster.on_blank_hosts)]
         symptoms += [Symptom("member_unhealthy", label_of(member)) for member in working]
         symptoms += map(Symptom, _OF_CLUSTER)
-    elif seen.has_quorum and seen.hosts:
+    elif observation.has_quorum and observation.hosts:
         symptoms += map(Symptom, _OF_CLUSTER)
     itself = Symptom(cause.code, cause.member)
     return cause._replace(explains=tuple(symptom for symptom in symptoms if symptom != itself))
 
 
-def _labels(roster: Roster, cause: Finding) -> list[str]:
-    """Returns what the cluster may call the member of this cause."""
+def _member_labels(roster: Roster, cause: Finding) -> list[str]:
+    """Returns the names and IDs by which the cluster's findings may refer to the member that `cause` concerns."""
     hosts = [host for host in roster.seen.hosts if host.name == cause.member]
     members = [*roster.members_of(hosts), *roster.registered_for(hosts)]
     is_named = any(member["name"] == cause.member for member in roster.seen.members)
@@ -121,22 +129,26 @@ def _labels(roster: Roster, cause: Finding) -> list[str]:
 
 
 def _explains_lost_quorum(roster: Roster, cause: Finding, causes: t.Sequence[Finding]) -> bool:
-    """One failed member does not explain why two others have no quorum. An outage ends only with its own step."""
-    seen = roster.seen
-    if seen.has_quorum or not (seen.hosts or seen.blank_hosts):
+    """Returns whether `cause`, together with the other causes, explains why the cluster has no quorum."""
+    observation = roster.seen
+    if observation.has_quorum or not (observation.hosts or observation.blank_hosts):
         return False
     if roster.is_outage:
-        return set(remedies_of(outage_step(roster), seen.context)) <= set(remedies_of(cause.next_step, seen.context))
-    names = {other.member for other in causes}
-    return not roster.quorum_without([host for host in seen.hosts if host.name in names]).holds
+        # An outage ends only with its own step, so the cause must include that step.
+        outage_remedies = set(remedies_of(outage_step(roster), observation.context))
+        return outage_remedies.issubset(remedies_of(cause.next_step, observation.context))
+    # One failed member does not explain why two others have no quorum.
+    failed_names = {finding.member for finding in causes}
+    failed_hosts = [host for host in observation.hosts if host.name in failed_names]
+    return not roster.quorum_without(failed_hosts).holds
 
 
 def with_host_evidence(roster: Roster, symptom: Finding, has_causes: bool) -> Finding:
-    """Corrects a next step that the cluster has guessed without seeing the hosts."""
-    seen = roster.seen
+    """Returns a finding of the cluster with its next step, a guess until now, corrected by what the hosts show."""
+    observation = roster.seen
     if symptom.code in _OF_OUTAGE and _is_known_outage(roster):
         return symptom._replace(next_step=outage_step(roster))
-    if not seen.hosts:
+    if not observation.hosts:
         return symptom
     if symptom.code == "no_quorum" and not roster.is_incomplete:
         return symptom._replace(next_step=_UNEXPLAINED if has_causes else _ALL_RUNNING)
@@ -144,10 +156,10 @@ def with_host_evidence(roster: Roster, symptom: Finding, has_causes: bool) -> Fi
         return symptom._replace(next_step=_query_step(roster, symptom.next_step))
     if symptom.code in _IMPROVEMENTS and has_causes:
         return symptom._replace(next_step=LATER)
-    for host in seen.hosts:
-        member = seen.member_of(host)
+    for host in observation.hosts:
+        member = observation.member_of(host)
         if symptom.code == "member_unhealthy" and member and member["name"] == symptom.member:
-            step = _without_playbooks(symptom.next_step, seen.context) or _RUNNING
+            step = _without_playbooks(symptom.next_step, observation.context) or _RUNNING
             return symptom._replace(next_step=step, evidence=(*symptom.evidence, *host.evidence["complaints"][-1:]))
     return symptom
 
@@ -162,14 +174,18 @@ def _query_step(roster: Roster, guess: Text) -> Text:
 
 
 def _is_known_outage(roster: Roster) -> bool:
-    """A host without a recognized member may still run one, unless nothing listens at its client URL."""
-    seen = roster.seen
-    is_refused = (seen.cluster.get("error") or {}).get("code") == "connection_refused"
-    are_blank = bool(seen.results) and len(seen.blank_hosts) == len(seen.results)
-    return bool(seen.hosts or (are_blank and is_refused)) and roster.is_outage
+    """Returns whether the inspected hosts prove that too few members are left for a quorum."""
+    observation = roster.seen
+    # A host without a recognized member may still run one, unless nothing listens at its client URL.
+    is_refused = (observation.cluster.get("error") or {}).get("code") == "connection_refused"
+    are_blank = bool(observation.results) and len(observation.blank_hosts) == len(observation.results)
+    return bool(observation.hosts or (are_blank and is_refused)) and roster.is_outage
 
 
 def _without_playbooks(step: Text, context: str) -> Text:
-    """A member that needs a start or a recovery has a finding of its own."""
+    """Returns a next step without the remedies that run a repair playbook, or an empty string if none remain."""
+    # A member that needs a start or a recovery has a finding of its own.
     remedies = without(remedies_of(step, context), lambda remedy: offer_in(remedy) is not None)
-    return Advice(remedies) if remedies else ""
+    if remedies:
+        return Advice(remedies)
+    return ""
