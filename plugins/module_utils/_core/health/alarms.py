@@ -26,7 +26,7 @@ from .defragmentation import check_all_ready, check_defrag_bug, is_defragmented,
 from .sides import sides_of
 
 _DISARM: t.Mapping[str, str] = {NOSPACE: DISARM_NOSPACE, CORRUPT: DISARM_CORRUPT}
-_FIND = (
+_FIND_RIGHT_SIDE = (
     f"Find the right side as described in {GUIDE}, remove the other members, and retry. Or restore a snapshot taken "
     "before the alarm."
 )
@@ -42,7 +42,7 @@ class Hash(t.NamedTuple):
 
 
 class DisarmOptions(t.NamedTuple):
-    """`compact` allows discarding key history; `accept` holds refusal codes to override."""
+    """The user's choices for disarming alarms: whether key history may be discarded, and refusal codes to override."""
 
     compact: bool = False
     accept: t.Container[str] = ()
@@ -57,50 +57,56 @@ def plan_disarming(
     space is freed as soon as a member exceeds the limit, even before NOSPACE is raised.
     """
     refusal = check_changeable(cluster)
+    if refusal:
+        return refusal
     alarms = alarms_of(cluster)
     needs_space = has_alarm(cluster, NOSPACE) or (
         options.compact and any(exceeds_limit(cluster, member) for member in cluster.members)
     )
-    if refusal or not (alarms or needs_space):
-        return refusal or Plan()
-    corrupt = run_checks((lambda: _check_corruption(cluster, hashes),), options.accept)
-    if isinstance(corrupt, Refusal):
-        return corrupt
-    space = _plan_free_space(cluster, options, done) if needs_space else Plan()
-    if isinstance(space, Refusal):
-        return space
+    if not (alarms or needs_space):
+        return Plan()
+    corruption_outcome = run_checks((lambda: _check_corruption(cluster, hashes),), options.accept)
+    if isinstance(corruption_outcome, Refusal):
+        return corruption_outcome
+    space_plan = _plan_free_space(cluster, options, done) if needs_space else Plan()
+    if isinstance(space_plan, Refusal):
+        return space_plan
     disarming = tuple(_disarm_step(cluster, alarm) for alarm in alarms)
     still_active = [step for step in disarming if step in done]
     if still_active:
-        return _still_active(cluster, still_active[0])
-    return Plan((*space.steps, *disarming), warnings=(*corrupt, *space.warnings))
+        return _alarm_still_active(cluster, still_active[0])
+    return Plan((*space_plan.steps, *disarming), warnings=(*corruption_outcome, *space_plan.warnings))
 
 
 # CORRUPT
 
 
 def _check_corruption(cluster: Cluster, hashes: t.Sequence[Hash]) -> Refusal | None:
+    """Refuses to disarm an active CORRUPT alarm, with what the voting members' hashes show about their data."""
     if not has_alarm(cluster, CORRUPT):
         return None
-    undecided = _not_comparable(cluster, hashes)
-    if undecided:
+    obstacle = _why_not_comparable(cluster, hashes)
+    if obstacle:
         step = "Bring every voting member back and retry. If this persists, restore a snapshot taken before the alarm."
-        return _undecided(cluster, undecided, step)
-    by_member = {one.member_id: one.hash for one in hashes}
-    sides = sides_of(by_member, lambda one, other: by_member[one] == by_member[other])
-    largest = max(sides, key=len)
-    hash_, count = by_member[largest[0]], len(largest)
+        return _corruption_undecided(cluster, obstacle, step)
+    hash_by_id = {reported.member_id: reported.hash for reported in hashes}
+    sides = sides_of(hash_by_id, lambda first, second: hash_by_id[first] == hash_by_id[second])
+    largest_side = max(sides, key=len)
+    common_hash = hash_by_id[largest_side[0]]
+    count = len(largest_side)
     if len(sides) == 1:
-        return _hashes_match(cluster, hash_, count)
+        return _corruption_passed(cluster, common_hash, count)
     wrong = [member for member in cluster.members if member.member_id in wrong_members(cluster, sides)]
     if not wrong:
-        names = sides_text([_label(cluster, number) for number in side] for side in sides)
-        return _undecided(cluster, f"the hashes differ ({names}), and no majority of independent copies agrees", _FIND)
+        names = sides_text([_member_label(cluster, member_id) for member_id in side] for side in sides)
+        return _corruption_undecided(
+            cluster, f"the hashes differ ({names}), and no majority of independent copies agrees", _FIND_RIGHT_SIDE
+        )
     names = " and ".join(member.label for member in wrong)
     return Refusal(
         codes.MEMBER_CORRUPT,
         f"cannot disarm CORRUPT: the keyspace of {names} differs from the majority; {count} of {len(hashes)} voters "
-        f"have the hash {hash_}",
+        f"have the hash {common_hash}",
         advise(
             "Remove {} ({}), then run this again with {}. After that, {} can join again with an empty data "
             "directory ({}).",
@@ -114,19 +120,23 @@ def _check_corruption(cluster: Cluster, hashes: t.Sequence[Hash]) -> Refusal | N
     )
 
 
-def _not_comparable(cluster: Cluster, hashes: t.Sequence[Hash]) -> str:
+def _why_not_comparable(cluster: Cluster, hashes: t.Sequence[Hash]) -> str:
+    """Returns why the members' hashes cannot be compared, or an empty string if they can."""
     if len(hashes) < max(len(cluster.voters), 2):
         return (
             f"{len(hashes)} of {len(cluster.voters)} voters returned a keyspace hash, but the comparison needs all of "
             "them, and at least 2"
         )
-    if len({one.compact_revision for one in hashes}) > 1:
-        revisions = ", ".join(f"{_label(cluster, one.member_id)} up to {one.compact_revision}" for one in hashes)
+    if len({reported.compact_revision for reported in hashes}) > 1:
+        revisions = ", ".join(
+            f"{_member_label(cluster, reported.member_id)} up to {reported.compact_revision}" for reported in hashes
+        )
         return f"the hashes are not comparable because the members are compacted at different revisions: {revisions}"
     return ""
 
 
-def _hashes_match(cluster: Cluster, hash_: int, count: int) -> Refusal:
+def _corruption_passed(cluster: Cluster, hash_: int, count: int) -> Refusal:
+    """Returns the refusal that asks for consent to disarm CORRUPT when all members now have the same hash."""
     return Refusal(
         codes.CORRUPTION_PASSED,
         f"CORRUPT was raised, but now all {count} of {len(cluster.voters)} voters have the same keyspace (hash "
@@ -140,7 +150,7 @@ def _hashes_match(cluster: Cluster, hash_: int, count: int) -> Refusal:
     )
 
 
-def _undecided(cluster: Cluster, why: str, next_step: str) -> Refusal:
+def _corruption_undecided(cluster: Cluster, why: str, next_step: str) -> Refusal:
     return Refusal(
         codes.CORRUPTION_UNDECIDED,
         f"cannot disarm CORRUPT: it is unknown which members have the correct data: {why}",
@@ -153,44 +163,50 @@ def _undecided(cluster: Cluster, why: str, next_step: str) -> Refusal:
 
 
 def _plan_free_space(cluster: Cluster, options: DisarmOptions, done: t.Sequence[Step]) -> Verdict:
-    """Plans the steps that bring every member below the limit. Refuses if no remaining step can do that."""
+    """Plans the steps that bring every database below the quota limit. Refuses if no remaining step can do that."""
     compaction = Step(COMPACT)
-    over = [member for member in cluster.members if exceeds_limit(cluster, member)]
-    will_compact = options.compact and bool(over) and compaction not in done
-    found = run_checks(
+    over_limit = [member for member in cluster.members if exceeds_limit(cluster, member)]
+    will_compact = options.compact and bool(over_limit) and compaction not in done
+    outcome = run_checks(
         (
             lambda: check_all_ready(cluster),
             lambda: _check_quota_known(cluster),
-            lambda: _check_space_freed(cluster, over, options, will_compact, done),
+            lambda: _check_space_freed(cluster, over_limit, options, will_compact, done),
         ),
         options.accept,
     )
-    if isinstance(found, Refusal):
-        return found
-    steps = steps_for(cluster, [member for member in over if member.is_voter and not is_defragmented(member, done)])
-    bug = run_checks((lambda: check_defrag_bug(cluster) if steps else None,), options.accept)
-    if isinstance(bug, Refusal):
-        return bug
-    return Plan((*((compaction,) if will_compact else ()), *steps), warnings=(*found, *bug))
+    if isinstance(outcome, Refusal):
+        return outcome
+    warnings = outcome
+    due = [member for member in over_limit if member.is_voter and not is_defragmented(member, done)]
+    steps = steps_for(cluster, due)
+    if steps:
+        outcome = run_checks((lambda: check_defrag_bug(cluster),), options.accept)
+        if isinstance(outcome, Refusal):
+            return outcome
+        warnings += outcome
+    if will_compact:
+        steps = (compaction, *steps)
+    return Plan(steps, warnings=warnings)
 
 
 def exceeds_limit(cluster: Cluster, member: Member) -> bool:
-    """Whether the member's database uses too much of its quota for NOSPACE to be disarmed."""
+    """Returns whether the member's database uses too much of its quota for NOSPACE to be disarmed."""
     status = cluster.status_of(member.member_id)
-    return status is not None and status.db_size_quota > 0 and not _fits(status, status.db_size)
+    return status is not None and status.db_size_quota > 0 and not _is_below_quota_limit(status, status.db_size)
 
 
-def _fits(status: Status, size: int) -> bool:
+def _is_below_quota_limit(status: Status, size: int) -> bool:
     return 100 * size < QUOTA_LIMIT_PERCENT * status.db_size_quota
 
 
 def _check_quota_known(cluster: Cluster) -> Refusal | None:
-    unknown = [
-        member.label
-        for member in cluster.members
-        for status in (cluster.status_of(member.member_id),)
-        if status is not None and status.db_size_quota <= 0
-    ]
+    """Refuses if a member that responds does not report its quota."""
+    unknown = []
+    for member in cluster.members:
+        status = cluster.status_of(member.member_id)
+        if status is not None and status.db_size_quota <= 0:
+            unknown.append(member.label)
     if not unknown:
         return None
     return Refusal(
@@ -212,6 +228,7 @@ def _learner_remedy(learner: Member) -> Advice:
 
 
 def _space_remedy(options: DisarmOptions) -> Advice:
+    """Returns the next step for a database that stays too large: delete data, or raise the quota."""
     history = advise("Allow discarding key history ({}), or delete", terms.setting("compact", "true"))
     quota = Advice(
         "--quota-backend-bytes and restart the members",
@@ -222,16 +239,20 @@ def _space_remedy(options: DisarmOptions) -> Advice:
 
 
 def _check_space_freed(
-    cluster: Cluster, over: t.Sequence[Member], options: DisarmOptions, will_compact: bool, done: t.Sequence[Step]
+    cluster: Cluster, over_limit: t.Sequence[Member], options: DisarmOptions, will_compact: bool, done: t.Sequence[Step]
 ) -> Refusal | None:
     """Refuses if defragmentation cannot bring a member below the limit, or has failed to.
 
     The in-use size reflects a compaction only after the next write (bbolt releases pages with the next transaction),
     which NOSPACE blocks. After a compaction, only defragmenting reveals how much space was freed.
     """
-    is_stale = will_compact or Step(COMPACT) in done
-    learners = [member for member in over if member.is_learner]
-    full = [member for member in over if is_defragmented(member, done) or not (is_stale or _would_fit(cluster, member))]
+    is_size_stale = will_compact or Step(COMPACT) in done
+    learners = [member for member in over_limit if member.is_learner]
+    full = [
+        member
+        for member in over_limit
+        if is_defragmented(member, done) or not (is_size_stale or _would_fit(cluster, member))
+    ]
     if not learners and not full:
         return None
     usage = "; ".join(describe_usage(cluster, member) for member in learners or full)
@@ -246,9 +267,9 @@ def _check_space_freed(
 
 
 def _would_fit(cluster: Cluster, member: Member) -> bool:
-    """Whether defragmentation would bring the member below the limit."""
+    """Returns whether defragmentation would bring the member's database below the quota limit."""
     status = t.cast(Status, cluster.status_of(member.member_id))
-    return _fits(status, status.db_size_in_use)
+    return _is_below_quota_limit(status, status.db_size_in_use)
 
 
 # Disarming
@@ -259,7 +280,7 @@ def _disarm_step(cluster: Cluster, alarm: Alarm) -> Step:
     return Step(_DISARM[alarm.kind], alarm.member_id, member.name if member else "")
 
 
-def _still_active(cluster: Cluster, step: Step) -> Refusal:
+def _alarm_still_active(cluster: Cluster, step: Step) -> Refusal:
     return Refusal(
         codes.CLUSTER_UNSETTLED,
         f"the alarm is still active after the request to {step}",
@@ -272,8 +293,8 @@ def _still_active(cluster: Cluster, step: Step) -> Refusal:
 
 
 def alarms_text(cluster: Cluster) -> str:
-    """The active alarms and each member's quota usage, one per line."""
-    alarms = [f"{alarm.kind} raised by {_label(cluster, alarm.member_id)}" for alarm in alarms_of(cluster)]
+    """Returns the active alarms and each member's quota usage, one per line."""
+    alarms = [f"{alarm.kind} raised by {_member_label(cluster, alarm.member_id)}" for alarm in alarms_of(cluster)]
     members = sorted(
         describe_usage(cluster, member) for member in cluster.members if cluster.status_of(member.member_id)
     )
@@ -281,15 +302,14 @@ def alarms_text(cluster: Cluster) -> str:
 
 
 def describe_usage(cluster: Cluster, member: Member) -> str:
+    """Describes the database size and quota usage of a member, which must have responded."""
     status = t.cast(Status, cluster.status_of(member.member_id))
-    quota = (
-        f"{100 * status.db_size // status.db_size_quota}% of a quota of {status.db_size_quota}"
-        if status.db_size_quota > 0
-        else "quota unknown"
-    )
+    quota = "quota unknown"
+    if status.db_size_quota > 0:
+        quota = f"{100 * status.db_size // status.db_size_quota}% of a quota of {status.db_size_quota}"
     return f"{member.label} has {status.db_size} bytes, {status.db_size_in_use} in use, {quota}"
 
 
-def _label(cluster: Cluster, member_id: int) -> str:
+def _member_label(cluster: Cluster, member_id: int) -> str:
     member = cluster.member(member_id)
     return member.label if member else hex_id(member_id)

@@ -22,16 +22,19 @@ def causes_first(findings: t.Sequence[Finding]) -> list[Finding]:
 
 
 def is_explained(finding: Finding, findings: t.Iterable[Finding]) -> bool:
-    return any(other.is_cause_of(finding) for other in findings)
+    """Returns whether one of the findings is a cause of `finding`."""
+    return any(candidate.is_cause_of(finding) for candidate in findings)
 
 
 def _is_urgent(finding: Finding, findings: t.Iterable[Finding]) -> bool:
-    """Returns whether it is a failure, or a warning that causes one."""
-    effects = [other for other in findings if finding.is_cause_of(other)]
-    return any(other.severity == FAILURE for other in (finding, *effects))
+    """Returns whether a finding is a failure, or a warning that causes a failure."""
+    if finding.severity == FAILURE:
+        return True
+    return any(effect.severity == FAILURE for effect in findings if finding.is_cause_of(effect))
 
 
 def _without_competing_step(finding: Finding, findings: t.Iterable[Finding]) -> Finding:
+    """Returns the finding, with its next step replaced by a pointer to its cause if another finding explains it."""
     if is_explained(finding, findings):
         return finding._replace(next_step=FOLLOWS)
     return finding

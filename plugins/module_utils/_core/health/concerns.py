@@ -14,7 +14,7 @@ from ..refusals.peer_urls import describe_unreachable, unreachable_remedy
 from ..refusals.quorum import describe_disconnected, no_quorum_remedy, vote_remedy
 from ..refusals.refusal import Refusal
 from ..state.finding import Finding
-from ..state.model import BROKEN, NOSPACE, REJECTIONS, UNKNOWN, Cluster, Member, Status, hex_id
+from ..state.model import BROKEN, NOSPACE, REJECTIONS, UNKNOWN, Cluster, Link, Member, Status, hex_id
 from ..state.quorum import (
     ALARMED,
     FOREIGN,
@@ -35,6 +35,8 @@ from ..tls.expiry import Expiring, expiry_lines
 QUOTA_LIMIT_PERCENT = 90
 # A smaller database is not worth defragmenting, however much of it is free.
 FRAGMENTED_BYTES = 100 * 1024 * 1024
+# A member that lags by more entries gets a warning, long before it counts as unhealthy.
+_LAG_WARNING = LAG_LIMIT // 5
 
 _REPAIR_MEMBERS = "Repair the unhealthy members before you stop any other."
 _REPAIR_LINKS = "Repair the connections between the members before you stop the leader."
@@ -45,18 +47,22 @@ _RENEW = "Renew it, or run quorum.etcd.rotate_certificates if the role has issue
 
 
 def concerns(cluster: Cluster, expiring: t.Iterable[Expiring] = ()) -> tuple[Finding, ...]:
-    """All concerns, most severe first, followed by expiring certificates."""
-    found = tuple(concern for find in _FINDERS for concern in find(cluster))
+    """Returns the cluster's health problems, the most severe first, followed by expiring certificates."""
+    findings: list[Finding] = []
+    for find in _FINDERS:
+        findings += find(cluster)
     renew = Advice(_RENEW, foreign="Renew it with the tool that manages the cluster.")
-    return (*found, *(Finding("certificate_expires", line, renew) for line in expiry_lines(expiring)))
+    findings += (Finding("certificate_expires", line, renew) for line in expiry_lines(expiring))
+    return tuple(findings)
 
 
 def split_concern(refusal: Refusal) -> Finding:
+    """Converts a refusal about a split cluster into a finding."""
     return Finding(refusal.code, f"The cluster is split: {refusal.message}.", refusal.next_step)
 
 
 def unverified_links(cluster: Cluster) -> t.Iterator[Finding]:
-    """Reports a fault tolerance that rests on the assumption that the followers can reach each other."""
+    """Yields a warning if the fault tolerance rests on connections between followers that could not be verified."""
     followers = {voter.member_id for voter in cluster.voters} - {cluster.leader_id}
     unknown = {(link.source_id, link.target_id) for link in cluster.links if link.state == UNKNOWN}
     member_ids = {source for source, target in unknown if (target, source) in unknown and {source, target} <= followers}
@@ -71,21 +77,24 @@ def unverified_links(cluster: Cluster) -> t.Iterator[Finding]:
 
 
 def name_of(cluster: Cluster, member_id: int) -> str:
-    """The ID stands for a member that has no name yet, or has been removed."""
+    """Returns a member's name, or its hexadecimal ID if it has no name yet or has been removed."""
     member = cluster.member(member_id)
-    return member.name if member and member.name else hex_id(member_id)
+    if member and member.name:
+        return member.name
+    return hex_id(member_id)
 
 
-def _identity(cluster: Cluster) -> t.Iterator[Finding]:
+def _identity_findings(cluster: Cluster) -> t.Iterator[Finding]:
+    """Yields findings for endpoints of other clusters, a split brain, and removed members that still respond."""
     if cluster.foreign_cluster_ids:
-        ids = ", ".join(hex_id(number) for number in cluster.foreign_cluster_ids)
+        ids = ", ".join(map(hex_id, cluster.foreign_cluster_ids))
         yield Finding(
             "cluster_id_mismatch",
             f"Some endpoints belong to other clusters ({ids}), not to {hex_id(cluster.cluster_id)}.",
             advise("List only the members of one cluster in {}.", Advice("endpoints", "the inventory group")),
         )
     if cluster.rival_leader_ids:
-        ids = ", ".join(hex_id(number) for number in cluster.rival_leader_ids)
+        ids = ", ".join(map(hex_id, cluster.rival_leader_ids))
         yield Finding(
             "split_brain",
             f"The cluster is split; both halves accept writes. Their leaders are {ids}.",
@@ -95,16 +104,17 @@ def _identity(cluster: Cluster) -> t.Iterator[Finding]:
     duplicated = check_endpoints_distinct(cluster)
     if duplicated:
         yield split_concern(duplicated)
-    for number in map(hex_id, cluster.removed_ids):
+    for member_id in map(hex_id, cluster.removed_ids):
         yield Finding(
             "removed_member_answers",
-            f"The removed member {number} still responds.",
+            f"The removed member {member_id} still responds.",
             "Stop it and delete its data directory.",
-            number,
+            member_id,
         )
 
 
-def _quorum(cluster: Cluster) -> t.Iterator[Finding]:
+def _quorum_findings(cluster: Cluster) -> t.Iterator[Finding]:
+    """Yields findings if the quorum is lost or at risk, and if the number of voting members is even."""
     quorum = quorum_of(cluster)
     unhealthy = ", ".join(voter.label for voter in cluster.voters if diagnosis(cluster, voter))
     evidence = (f"unhealthy voters: {unhealthy or 'none'}", *describe_disconnected(cluster))
@@ -132,14 +142,15 @@ def _quorum(cluster: Cluster) -> t.Iterator[Finding]:
         )
 
 
-def _members(cluster: Cluster) -> t.Iterator[Finding]:
+def _member_findings(cluster: Cluster) -> t.Iterator[Finding]:
+    """Yields a finding for each member that is unhealthy, has not started, or is still a learner."""
     for member in cluster.members:
-        found = diagnosis(cluster, member)
-        if found and cluster.is_receiving_snapshot(member.member_id):
-            message = f"{member.label} {found.description}."
+        problem = diagnosis(cluster, member)
+        if problem and cluster.is_receiving_snapshot(member.member_id):
+            message = f"{member.label} {problem.description}."
             yield Finding("receiving_snapshot", message, _AWAIT_SNAPSHOT, name_of(cluster, member.member_id))
-        elif found and found.kind == VOTE_LOST:
-            yield Finding("vote_lost", f"{member.label} {found.description}.", vote_remedy(member), member.name)
+        elif problem and problem.kind == VOTE_LOST:
+            yield Finding("vote_lost", f"{member.label} {problem.description}.", vote_remedy(member), member.name)
         elif not member.is_started:
             yield Finding(
                 "member_unstarted",
@@ -147,17 +158,21 @@ def _members(cluster: Cluster) -> t.Iterator[Finding]:
                 terms.or_removal(advise("Start it ({}).", terms.managed(terms.START)), member),
                 hex_id(member.member_id),
             )
-        elif found and found.kind != ALARMED:
-            message, remedy = f"{member.label} {found.description}.", _remedy(cluster, member, found.kind)
-            yield Finding("member_unhealthy", message, remedy, member.name, _position(cluster, member.member_id))
+        elif problem and problem.kind != ALARMED:
+            message = f"{member.label} {problem.description}."
+            remedy = _unhealthy_remedy(cluster, member, problem.kind)
+            yield Finding("member_unhealthy", message, remedy, member.name, _raft_position(cluster, member.member_id))
         elif member.is_learner:
             yield Finding(
                 "learner_waiting",
                 f"{member.label} is a learner, which does not count towards quorum until it is promoted.",
                 terms.or_removal(advise("Promote it ({}).", terms.promotion(member)), member),
                 member.name,
-                _position(cluster, member.member_id),
+                _raft_position(cluster, member.member_id),
             )
+
+
+def _duplicate_name_findings(cluster: Cluster) -> t.Iterator[Finding]:
     names = [member.name for member in cluster.members if member.is_started]
     for name in sorted({name for name in names if names.count(name) > 1}):
         namesakes = (member for member in cluster.members if member.name == name)
@@ -165,36 +180,42 @@ def _members(cluster: Cluster) -> t.Iterator[Finding]:
             "duplicate_name",
             f"{names.count(name)} members are named {name}; etcd allows that, but they cannot be selected by name.",
             "Select them by ID, or restart each with a name of its own.",
-            evidence=tuple(f"{hex_id(one.member_id)} at {', '.join(one.peer_urls)}" for one in namesakes),
+            evidence=tuple(
+                f"{hex_id(namesake.member_id)} at {', '.join(namesake.peer_urls)}" for namesake in namesakes
+            ),
         )
 
 
-def _links(cluster: Cluster) -> t.Iterator[Finding]:
-    broken = [one for one in cluster.links if one.state == BROKEN]
-    closed = {(one.source_id, one.target_id) for one in broken if not one.loses_messages}
-    # etcd also marks a peer as inactive when that peer's own connection ends, while the other direction may work.
-    certain = [
-        one
-        for one in broken
-        if not (one.loses_messages and one.has_connected and (one.target_id, one.source_id) in closed)
-    ]
-    for member in sorted(cluster.members, key=lambda one: one.name):
-        sources = [one.source_id for one in certain if one.target_id == member.member_id]
-        if sources:
-            yield Finding(
-                "peer_url_unreachable",
-                f"{describe_unreachable(cluster, member, sources)}.",
-                unreachable_remedy(cluster, member),
-                name_of(cluster, member.member_id),
-                tuple(
-                    f"{member.label} and {one.label} cannot reach each other"
-                    for one in cluster.disconnected_from(member.member_id)
-                ),
-            )
+def _link_findings(cluster: Cluster) -> t.Iterator[Finding]:
+    """Yields a finding for each member whose peer URL other members cannot reach."""
+    broken = list(_certainly_broken_links(cluster))
+    for member in sorted(cluster.members, key=lambda member: member.name):
+        source_ids = [link.source_id for link in broken if link.target_id == member.member_id]
+        if not source_ids:
+            continue
+        disconnected = cluster.disconnected_from(member.member_id)
+        yield Finding(
+            "peer_url_unreachable",
+            f"{describe_unreachable(cluster, member, source_ids)}.",
+            unreachable_remedy(cluster, member),
+            name_of(cluster, member.member_id),
+            tuple(f"{member.label} and {peer.label} cannot reach each other" for peer in disconnected),
+        )
 
 
-def _remedy(cluster: Cluster, member: Member, kind: str) -> Text:
-    """What can be said without evidence from the member's host."""
+def _certainly_broken_links(cluster: Cluster) -> t.Iterator[Link]:
+    """Yields the broken links between members, except those that a fault in the opposite direction can explain."""
+    broken = [link for link in cluster.links if link.state == BROKEN]
+    closed = {(link.source_id, link.target_id) for link in broken if not link.loses_messages}
+    for link in broken:
+        # etcd also marks a peer as inactive when that peer's own connection ends, while the other direction may work.
+        may_work = link.loses_messages and link.has_connected and (link.target_id, link.source_id) in closed
+        if not may_work:
+            yield link
+
+
+def _unhealthy_remedy(cluster: Cluster, member: Member, kind: str) -> Text:
+    """Returns the next step for an unhealthy member, as far as it is known without evidence from its host."""
     if kind == LAGGING:
         return _CATCH_UP
     if kind == FOREIGN:
@@ -207,25 +228,32 @@ def _remedy(cluster: Cluster, member: Member, kind: str) -> Text:
     return advise("If it is stopped, start it ({}). Otherwise, check its log and the network to it.", terms.START)
 
 
-def _position(cluster: Cluster, member_id: int) -> tuple[str, ...]:
+def _raft_position(cluster: Cluster, member_id: int) -> tuple[str, ...]:
+    """Returns a line of evidence with the member's Raft term and index, or none if it did not respond."""
     status = cluster.status_of(member_id)
-    return (f"raft term {status.raft_term}, index {status.raft_index}",) if status else ()
+    if not status:
+        return ()
+    return (f"raft term {status.raft_term}, index {status.raft_index}",)
 
 
-def _sizes(cluster: Cluster, status: Status) -> str:
-    name, quota = name_of(cluster, status.member_id), status.db_size_quota or "unknown"
+def _describe_sizes(cluster: Cluster, status: Status) -> str:
+    name = name_of(cluster, status.member_id)
+    quota = status.db_size_quota or "unknown"
     return f"{name}: database {status.db_size} bytes, in use {status.db_size_in_use}, quota {quota}"
 
 
-def _alarms(cluster: Cluster) -> t.Iterator[Finding]:
+def _alarm_findings(cluster: Cluster) -> t.Iterator[Finding]:
+    """Yields one finding for each kind of active alarm."""
     active = alarms_of(cluster)
     for kind in sorted({alarm.kind for alarm in active}):
-        ids = {alarm.member_id for alarm in active if alarm.kind == kind}
-        names = sorted(name_of(cluster, number) for number in ids if number)
+        member_ids = {alarm.member_id for alarm in active if alarm.kind == kind}
+        names = sorted(name_of(cluster, member_id) for member_id in member_ids if member_id)
         message = f"The {kind} alarm is active on {', '.join(names) or 'the cluster'} and blocks writes."
         member = names[0] if len(names) == 1 else ""
         if kind == NOSPACE:
-            sizes = tuple(_sizes(cluster, status) for status in cluster.statuses if status.member_id in ids)
+            sizes = tuple(
+                _describe_sizes(cluster, status) for status in cluster.statuses if status.member_id in member_ids
+            )
             yield Finding("alarm", message, alarms.disarm_step(kind), member, sizes)
         elif alarms.has_outlived_members(cluster):
             yield Finding(
@@ -236,13 +264,15 @@ def _alarms(cluster: Cluster) -> t.Iterator[Finding]:
             yield Finding("alarm", message, advise(_COMPARE, terms.DISARM), member)
 
 
-def _versions(cluster: Cluster) -> t.Iterator[Finding]:
+def _version_findings(cluster: Cluster) -> t.Iterator[Finding]:
+    """Yields findings if the members run different etcd versions, or a downgrade is in progress."""
     skew = describe_skew(cluster)
-    finish = (
-        advise("Complete the downgrade ({}), or cancel it ({}).", terms.COMPLETE_DOWNGRADE, terms.CANCEL_DOWNGRADE)
-        if cluster.downgrade_target
-        else advise("Upgrade the older members ({}).", terms.upgrade())
-    )
+    if cluster.downgrade_target:
+        finish = advise(
+            "Complete the downgrade ({}), or cancel it ({}).", terms.COMPLETE_DOWNGRADE, terms.CANCEL_DOWNGRADE
+        )
+    else:
+        finish = advise("Upgrade the older members ({}).", terms.upgrade())
     if skew:
         yield Finding("version_skew", f"The members run different etcd versions: {skew}.", finish)
     if cluster.downgrade_target:
@@ -253,13 +283,19 @@ def _versions(cluster: Cluster) -> t.Iterator[Finding]:
         )
 
 
-def _databases(cluster: Cluster) -> t.Iterator[Finding]:
+def _database_findings(cluster: Cluster) -> t.Iterator[Finding]:
+    """Yields findings for members whose database is near its quota, is fragmented, or lags behind the leader."""
     for status in cluster.statuses:
-        name, lag = name_of(cluster, status.member_id), lag_of(cluster, status)
+        name = name_of(cluster, status.member_id)
+        lag = lag_of(cluster, status)
         if status.db_size_quota > 0 and 100 * status.db_size >= QUOTA_LIMIT_PERCENT * status.db_size_quota:
             message = f"{name} uses {100 * status.db_size // status.db_size_quota}% of its database quota."
             yield Finding(
-                "quota", message, advise("Free space ({}).", alarms.FREE_SPACE), name, (_sizes(cluster, status),)
+                "quota",
+                message,
+                advise("Free space ({}).", alarms.FREE_SPACE),
+                name,
+                (_describe_sizes(cluster, status),),
             )
         if status.db_size >= FRAGMENTED_BYTES and status.db_size_in_use < status.db_size // 2:
             yield Finding(
@@ -268,17 +304,18 @@ def _databases(cluster: Cluster) -> t.Iterator[Finding]:
                 advise("Defragment it ({}).", Advice("etcd_defrag", terms.playbook("maintain"))),
                 name,
             )
-        if LAG_LIMIT // 5 < lag <= LAG_LIMIT:
+        if _LAG_WARNING < lag <= LAG_LIMIT:
             message = f"{name} is {lag} raft entries behind the leader."
-            yield Finding("lag", message, _CATCH_UP, name, _position(cluster, status.member_id))
+            yield Finding("lag", message, _CATCH_UP, name, _raft_position(cluster, status.member_id))
 
 
 _FINDERS: tuple[t.Callable[[Cluster], t.Iterator[Finding]], ...] = (
-    _identity,
-    _links,
-    _quorum,
-    _alarms,
-    _members,
-    _versions,
-    _databases,
+    _identity_findings,
+    _link_findings,
+    _quorum_findings,
+    _alarm_findings,
+    _member_findings,
+    _duplicate_name_findings,
+    _version_findings,
+    _database_findings,
 )

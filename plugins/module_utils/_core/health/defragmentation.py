@@ -32,7 +32,7 @@ MIB = 1024 * 1024
 
 
 class Threshold(t.NamedTuple):
-    """A database is defragmented if more than `percent` of it is free and it has at least `min_size` bytes."""
+    """The condition to defragment a database: more than `percent` is free, and it has at least `min_size` bytes."""
 
     percent: float = 50
     min_size: int = 100 * MIB
@@ -59,36 +59,41 @@ def plan_defragmentation(
 
     `done` lists the steps already applied in this run.
     """
-    refusal = check_changeable(cluster) or _no_such_member(cluster, names)
+    refusal = check_changeable(cluster) or _check_names_exist(cluster, names)
     if refusal:
         return refusal
     due = [
         member
-        for member in _chosen(cluster, names)
+        for member in _selected_members(cluster, names)
         if not _reason_to_skip(cluster, member, threshold) and not is_defragmented(member, done)
     ]
     # An unresponsive member may also need defragmenting, so let the health check report it.
-    if not due and all(cluster.status_of(member.member_id) for member in _chosen(cluster, names)):
+    if not due and all(cluster.status_of(member.member_id) for member in _selected_members(cluster, names)):
         return Plan()
-    found = run_checks(
-        (lambda: check_all_ready(cluster), lambda: check_defrag_bug(cluster), lambda: _stops_writes(cluster, due)),
+    outcome = run_checks(
+        (
+            lambda: check_all_ready(cluster),
+            lambda: check_defrag_bug(cluster),
+            lambda: _check_not_only_voter(cluster, due),
+        ),
         accept,
     )
-    if isinstance(found, Refusal):
-        return found
-    return Plan(steps_for(cluster, due), warnings=found)
+    if isinstance(outcome, Refusal):
+        return outcome
+    return Plan(steps_for(cluster, due), warnings=outcome)
 
 
 def skipped_members(
     cluster: Cluster, names: t.Sequence[str], threshold: Threshold, done: t.Sequence[Step]
 ) -> tuple[Skip, ...]:
-    chosen = (member for member in _chosen(cluster, names) if not is_defragmented(member, done))
-    found = (Skip(member, _reason_to_skip(cluster, member, threshold)) for member in chosen)
-    return tuple(skip for skip in found if skip.reason)
+    """Returns the members in `names` (all if empty) that are not defragmented in this run, each with the reason."""
+    chosen = (member for member in _selected_members(cluster, names) if not is_defragmented(member, done))
+    skips = (Skip(member, _reason_to_skip(cluster, member, threshold)) for member in chosen)
+    return tuple(skip for skip in skips if skip.reason)
 
 
 def steps_for(cluster: Cluster, due: t.Sequence[Member]) -> tuple[Step, ...]:
-    """The steps that defragment these members. The leader goes last, after a leadership transfer.
+    """Returns the steps that defragment these members. The leader goes last, after a leadership transfer.
 
     `check_all_ready` must have passed, so that any member that has a vote can take over.
     """
@@ -116,17 +121,18 @@ def check_all_ready(cluster: Cluster) -> Refusal | None:
         return None
     quorum = quorum_of(cluster)
     details = "; ".join(f"{member.label} {reason}" for member, reason in unhealthy.items())
+    remedy = (
+        snapshot_remedy(cluster, cluster.members) or endpoints_remedy(cluster, cluster.members) or links_remedy(cluster)
+    )
+    if not remedy:
+        first_unhealthy = next(iter(unhealthy))
+        bring_back = terms.or_removal(advise("Bring it back ({}).", terms.START), first_unhealthy)
+        remedy = in_order(bring_back, "Then run this again.")
     return Refusal(
         codes.MEMBER_UNHEALTHY,
         f"cannot defragment while a member is unhealthy: {details}; {quorum}, and each member is unavailable while it "
         "is being defragmented",
-        snapshot_remedy(cluster, cluster.members)
-        or endpoints_remedy(cluster, cluster.members)
-        or links_remedy(cluster)
-        or in_order(
-            terms.or_removal(advise("Bring it back ({}).", terms.START), next(iter(unhealthy))),
-            "Then run this again.",
-        ),
+        remedy,
         before=quorum,
         passing=all(is_catching_up(cluster, member) for member in unhealthy),
     )
@@ -150,12 +156,13 @@ def is_defragmented(member: Member, done: t.Sequence[Step]) -> bool:
     return any(step.action == DEFRAGMENT and step.member_id == member.member_id for step in done)
 
 
-def _chosen(cluster: Cluster, names: t.Sequence[str]) -> list[Member]:
+def _selected_members(cluster: Cluster, names: t.Sequence[str]) -> list[Member]:
+    """Returns the members with these names, or all members if no name is given."""
     return [member for member in cluster.members if not names or member.name in names]
 
 
 def _reason_to_skip(cluster: Cluster, member: Member, threshold: Threshold) -> str:
-    """Empty if the member should be defragmented."""
+    """Returns why the member is not defragmented, as text to follow its name. Empty if it should be defragmented."""
     if member.is_learner:
         return "is a learner, and etcd defragments only voting members"
     status = cluster.status_of(member.member_id)
@@ -171,7 +178,7 @@ def _reason_to_skip(cluster: Cluster, member: Member, threshold: Threshold) -> s
     )
 
 
-def _no_such_member(cluster: Cluster, names: t.Sequence[str]) -> Refusal | None:
+def _check_names_exist(cluster: Cluster, names: t.Sequence[str]) -> Refusal | None:
     known = [member.name for member in cluster.members]
     unknown = [name for name in names if name not in known]
     if not unknown:
@@ -185,7 +192,8 @@ def _no_such_member(cluster: Cluster, names: t.Sequence[str]) -> Refusal | None:
     )
 
 
-def _stops_writes(cluster: Cluster, due: t.Sequence[Member]) -> Refusal | None:
+def _check_not_only_voter(cluster: Cluster, due: t.Sequence[Member]) -> Refusal | None:
+    """Refuses to defragment the only voting member, which would block all requests."""
     due = [member for member in due if member.member_id == cluster.leader_id]
     if quorum_of(without_nospace(cluster)).voters > 1 or not due:
         return None

@@ -29,18 +29,20 @@ _OF_UNHEALTHY_MEMBERS = (codes.WOULD_LOSE_QUORUM, codes.REMOVE_UNHEALTHY_FIRST, 
 
 
 class DiskWatch(t.NamedTuple):
-    """The first and the latest reading of one process."""
+    """The first and the latest metrics of one etcd process, whose difference shows how fast its disk is now."""
 
     first: EndpointMetrics
     latest: EndpointMetrics
 
     def updated(self, reading: EndpointMetrics) -> DiskWatch:
-        """Ignores a failed reading, and one of another process, as after a restart or behind a load balancer."""
+        """Returns the watch with a new latest reading, unless the reading has failed or is from another process."""
+        # Another process may respond after a restart, or behind a load balancer.
         if (reading.member_id, reading.started_at) != (self.first.member_id, self.first.started_at):
             return self
         return self._replace(latest=reading)
 
     def slow_disk(self) -> SlowDisk | None:
+        """Returns the evidence that the disk was slow between the two readings, or None if it was not."""
         fsyncs = since(self.first.fsyncs, self.latest.fsyncs)
         commits = since(self.first.commits, self.latest.commits)
         figures = (
@@ -53,12 +55,18 @@ class DiskWatch(t.NamedTuple):
         return SlowDisk(self.first.member_id, tuple(filter(None, figures)), is_stalling)
 
     def needs_reading(self, seconds: float, has_symptom: bool) -> bool:
-        """Whether the watch continues after so many seconds. A member that receives no entries never syncs."""
+        """Returns whether the disk's speed is still undecided after watching it for `seconds`.
+
+        `has_symptom` says whether the cluster has a problem that a slow disk could cause.
+        """
         slowest = max(upper_bound(self.first.fsyncs), upper_bound(self.first.commits))
-        if self.slow_disk() or seconds >= min(1 + _SLOW.events * slowest, MAX_WATCH_SECONDS):
+        # A member that receives no entries never syncs.
+        time_limit = min(1 + _SLOW.events * slowest, MAX_WATCH_SECONDS)
+        if self.slow_disk() or seconds >= time_limit:
             return False
         fsyncs = since(self.first.fsyncs, self.latest.fsyncs)
-        if total(fsyncs) == slower_than(fsyncs, _SLOW.seconds):
+        fast_fsyncs = total(fsyncs) - slower_than(fsyncs, _SLOW.seconds)
+        if not fast_fsyncs:
             return True
         # The database may be on another disk than the WAL. An idle member need not commit, so this takes a symptom.
         has_committed = total(self.latest.commits) > total(self.first.commits)
@@ -67,7 +75,7 @@ class DiskWatch(t.NamedTuple):
 
 
 def has_been_slow(metrics: EndpointMetrics) -> bool:
-    """Whether the disk is worth watching."""
+    """Returns whether a member has had enough slow syncs since its start for its disk to be worth watching."""
     return (
         slower_than(metrics.fsyncs, _SLOW.seconds) >= _SLOW.events
         or slower_than(metrics.fsyncs, _VERY_SLOW.seconds) > 0
@@ -76,10 +84,12 @@ def has_been_slow(metrics: EndpointMetrics) -> bool:
 
 
 def has_symptom(cluster: Cluster) -> bool:
+    """Returns whether the cluster has a problem that a slow disk could cause."""
     return not cluster.has_quorum or any(may_wait_for_disk(cluster, member) for member in cluster.members)
 
 
 def remedy(names: str) -> str:
+    """Returns the next step for the slow disks of the named members."""
     return f"Move other workloads off the disk of {names}, or give etcd a faster one."
 
 
@@ -90,7 +100,8 @@ def delaying_writes(name: str, evidence: t.Sequence[str], explains: tuple[Sympto
 
 
 def symptoms_of(cluster: Cluster, owner: Member) -> tuple[Symptom, ...]:
-    """Returns the findings that the member's disk explains. The evidence for a broken link depends on no disk."""
+    """Returns the findings that a slow disk of the member `owner` explains."""
+    # A broken link is never among them, because its evidence depends on no disk.
     if owner not in delaying_disks(cluster, owner):
         return ()
     symptoms = [Symptom("lag", owner.name), Symptom("leader_changes")]
@@ -108,25 +119,32 @@ def symptoms_of(cluster: Cluster, owner: Member) -> tuple[Symptom, ...]:
 
 
 def may_explain(cluster: Cluster, refusal: Refusal) -> bool:
-    """Whether the disks are worth watching for this refusal."""
+    """Returns whether a slow disk could be the cause of this refusal, so that the disks are worth watching."""
     if refusal.code in _OF_TARGET:
         return True
     return refusal.code in (codes.NO_QUORUM, *_OF_UNHEALTHY_MEMBERS) and has_symptom(cluster)
 
 
 def with_disk_as_cause(cluster: Cluster, refusal: Refusal, target: Member | None, leaves: bool) -> Refusal | None:
-    """Returns the refusal with the slow disks that cause it, if any do. `leaves`: `target` is to stop or be removed."""
+    """Returns the refusal with the stalling disks that cause it, or None if none do.
+
+    `target` is the member that the refused change concerns, and `leaves` says whether it is to stop or be removed.
+    """
     if refusal.code == codes.NO_QUORUM:
         owners = disks_delaying_quorum(cluster)
     else:
-        waiting = _obstacles(cluster, refusal, target, leaves)
-        owners = [owner for member in waiting for owner in delaying_disks(cluster, member)]
+        owners = []
+        for member in _blocking_members(cluster, refusal, target, leaves):
+            owners += delaying_disks(cluster, member)
     slow = {disk.member_id: disk for disk in cluster.slow_disks}
     return blaming(refusal, {owner.label: slow[owner.member_id] for owner in owners})
 
 
 def blaming(refusal: Refusal, disks: t.Mapping[str, SlowDisk]) -> Refusal | None:
-    """Returns the refusal with the figures and the next step for the disks that stall, which are by name or URL."""
+    """Returns the refusal with the evidence and the next step for the disks that stall, or None if none stalls.
+
+    `disks` is keyed by member name or URL.
+    """
     names = sorted(name for name, disk in disks.items() if disk.is_stalling)
     if not names:
         return None
@@ -134,9 +152,11 @@ def blaming(refusal: Refusal, disks: t.Mapping[str, SlowDisk]) -> Refusal | None
     return refusal._replace(message="; ".join((refusal.message, *figures)), next_step=remedy(" and ".join(names)))
 
 
-def _obstacles(cluster: Cluster, refusal: Refusal, target: Member | None, leaves: bool) -> list[Member]:
+def _blocking_members(cluster: Cluster, refusal: Refusal, target: Member | None, leaves: bool) -> list[Member]:
     """Returns the members that the refusal is about, and that may be waiting for a disk."""
     if refusal.code in _OF_TARGET and target is not None:
-        return [] if cluster.is_receiving_snapshot(target.member_id) else [target]
+        if cluster.is_receiving_snapshot(target.member_id):
+            return []
+        return [target]
     remaining = [voter for voter in cluster.voters if not (leaves and voter == target)]
     return [voter for voter in remaining if may_wait_for_disk(cluster, voter)]

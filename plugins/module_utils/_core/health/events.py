@@ -65,15 +65,18 @@ class WatchState:
 
 
 def current_conditions(cluster: Cluster, expiring: t.Iterable[Expiring] = ()) -> tuple[Event, ...]:
-    """The current conditions that need attention."""
-    return (
-        *(state for find in _FINDERS for state in find(cluster)),
-        *(Event(CERTIFICATE_EXPIRES, f"{one.host}: {one.file}", *expiry_lines([one])) for one in expiring),
-    )
+    """Returns the conditions of the cluster and its certificates that need attention now."""
+    conditions: list[Event] = []
+    for find in _FINDERS:
+        conditions += find(cluster)
+    for certificate in expiring:
+        subject = f"{certificate.host}: {certificate.file}"
+        conditions.append(Event(CERTIFICATE_EXPIRES, subject, *expiry_lines([certificate])))
+    return tuple(conditions)
 
 
 def unreachable_conditions(known: WatchState, kind: str, reason: str) -> tuple[Event, ...]:
-    """The conditions of a cluster that cannot be queried. Those already reported are kept.
+    """Returns the conditions of a cluster that cannot be queried. Those already reported are kept.
 
     `kind` is QUORUM_LOST if no endpoint responds, so writes from this host fail. It is ACCESS_LOST if the connection
     settings need fixing, in which case the cluster may still have quorum.
@@ -82,46 +85,46 @@ def unreachable_conditions(known: WatchState, kind: str, reason: str) -> tuple[E
 
 
 def detect_events(
-    known: WatchState, found: t.Iterable[Event], leader: tuple[int, str] = (0, ""), members: t.Container[str] = ()
+    known: WatchState, conditions: t.Iterable[Event], leader: tuple[int, str] = (0, ""), members: t.Container[str] = ()
 ) -> tuple[WatchState, list[Event]]:
-    """Returns the updated state and the events to report.
+    """Compares a poll's conditions with the known state, and returns the updated state and the events to report.
 
     `leader` is the leader's ID and name, if any. `members` holds the current member labels, so that a removed member is
     not reported as healthy again.
     """
-    states = {state: state for state in found}
-    pending = {state: known.pending.get(state, 0) + 1 for state in known.reported ^ frozenset(states)}
-    confirmed = {state for state, times in pending.items() if times >= CONFIRMATION_POLLS}
-    events = [states[state] for state in states if state in confirmed]
-    events += [
-        Event(MEMBER_BACK, state.subject, f"{state.subject} is healthy again.")
-        for state in sorted(confirmed - set(states), key=lambda state: state.subject)
-        if state.kind == MEMBER_DOWN and state.subject in members
-    ]
+    current = {condition: condition for condition in conditions}
+    started_or_ended = known.reported ^ frozenset(current)
+    polls = {condition: known.pending.get(condition, 0) + 1 for condition in started_or_ended}
+    confirmed = {condition for condition, count in polls.items() if count >= CONFIRMATION_POLLS}
+
+    events = [condition for condition in current.values() if condition in confirmed]
+    for ended in sorted(confirmed - set(current), key=lambda condition: condition.subject):
+        if ended.kind == MEMBER_DOWN and ended.subject in members:
+            events.append(Event(MEMBER_BACK, ended.subject, f"{ended.subject} is healthy again."))
     leader_id, name = leader
     if known.leader_id and leader_id not in (0, known.leader_id):
         events.append(Event(LEADER_CHANGED, name, f"{name} is now the leader."))
-    return (
-        WatchState(
-            reported=known.reported ^ confirmed,
-            leader_id=leader_id or known.leader_id,
-            pending={state: times for state, times in pending.items() if state not in confirmed},
-        ),
-        events,
+
+    state = WatchState(
+        reported=known.reported ^ confirmed,
+        leader_id=leader_id or known.leader_id,
+        pending={condition: count for condition, count in polls.items() if condition not in confirmed},
     )
+    return state, events
 
 
-def _members(cluster: Cluster) -> t.Iterator[Event]:
+def _member_conditions(cluster: Cluster) -> t.Iterator[Event]:
+    """Yields a condition for each member that is down, and for each learner that can be promoted."""
     for member in cluster.members:
-        found = diagnosis(cluster, member)
+        problem = diagnosis(cluster, member)
         status = cluster.status_of(member.member_id)
-        if found and member.is_started and found.kind != ALARMED:
-            yield Event(MEMBER_DOWN, member.label, f"{member.label} {found.description}: {quorum_of(cluster)}.")
-        elif member.is_learner and not found and status and lag_of(cluster, status) <= READY_LAG:
+        if problem and member.is_started and problem.kind != ALARMED:
+            yield Event(MEMBER_DOWN, member.label, f"{member.label} {problem.description}: {quorum_of(cluster)}.")
+        elif member.is_learner and not problem and status and lag_of(cluster, status) <= READY_LAG:
             yield Event(LEARNER_READY, member.label, f"{member.label} has caught up and can be promoted.")
 
 
-def _quorum(cluster: Cluster) -> t.Iterator[Event]:
+def _quorum_conditions(cluster: Cluster) -> t.Iterator[Event]:
     quorum = quorum_of(cluster)
     if not cluster.has_quorum:
         yield Event(QUORUM_LOST, message=f"The cluster cannot accept writes: {quorum}.")
@@ -130,19 +133,27 @@ def _quorum(cluster: Cluster) -> t.Iterator[Event]:
         yield Event(QUORUM_AT_RISK, message=f"{risk}: {quorum}.")
 
 
-def _alarms(cluster: Cluster) -> t.Iterator[Event]:
+def _alarm_conditions(cluster: Cluster) -> t.Iterator[Event]:
     for alarm in alarms_of(cluster):
         member = cluster.member(alarm.member_id)
         label = member.label if member else hex_id(alarm.member_id)
         yield Event(ALARM, f"{alarm.kind} {label}", f"{label} raised the alarm {alarm.kind}, which blocks writes.")
 
 
-def _versions(cluster: Cluster) -> t.Iterator[Event]:
+def _version_conditions(cluster: Cluster) -> t.Iterator[Event]:
+    """Yields a condition for each critical bug in the etcd versions that the members run."""
     for rule in CRITICAL_BUGS:
         releases = ", ".join(affected(rule, cluster.versions))
         if releases:
-            remedy = f" It is fixed in {rule.fixed_versions}." if rule.fixed_versions else ""
+            remedy = ""
+            if rule.fixed_versions:
+                remedy = f" It is fixed in {rule.fixed_versions}."
             yield Event(VERSION_RULE, rule.summary, f"With etcd {releases} {rule.summary}.{remedy}")
 
 
-_FINDERS: tuple[t.Callable[[Cluster], t.Iterator[Event]], ...] = (_quorum, _alarms, _members, _versions)
+_FINDERS: tuple[t.Callable[[Cluster], t.Iterator[Event]], ...] = (
+    _quorum_conditions,
+    _alarm_conditions,
+    _member_conditions,
+    _version_conditions,
+)

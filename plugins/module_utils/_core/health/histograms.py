@@ -11,7 +11,11 @@ from ..state.model import Histogram
 
 
 class Limit(t.NamedTuple):
-    """It is reached when so many events, and this share of all, took longer than `seconds`, a bound of a bucket."""
+    """A threshold for slow events in a histogram.
+
+    It is reached when at least `events` events, and at least the fraction `share` of all, took longer than `seconds`,
+    which must be the bound of a bucket.
+    """
 
     seconds: float
     events: int
@@ -22,11 +26,15 @@ class Limit(t.NamedTuple):
 
 
 def total(histogram: Histogram) -> int:
+    """Returns the number of events in a cumulative histogram."""
     return max((count for _bound, count in histogram), default=0)
 
 
 def slower_than(histogram: Histogram, seconds: float) -> int:
-    return total(histogram) - min((count for bound, count in histogram if bound >= seconds), default=total(histogram))
+    """Returns the number of events that took longer than `seconds`, rounded up to the bound of a bucket."""
+    all_events = total(histogram)
+    fast_events = min((count for bound, count in histogram if bound >= seconds), default=all_events)
+    return all_events - fast_events
 
 
 def upper_bound(histogram: Histogram, share: float = 1.0) -> float:
@@ -35,13 +43,13 @@ def upper_bound(histogram: Histogram, share: float = 1.0) -> float:
 
 
 def since(earlier: Histogram, later: Histogram) -> Histogram:
-    """Returns the events between two readings of one process."""
+    """Returns the histogram of the events between two readings of one process."""
     before = dict(earlier)
     return tuple((bound, count - before.get(bound, 0)) for bound, count in later)
 
 
 def excess(events: str, histogram: Histogram, limits: t.Sequence[Limit]) -> str:
-    """Returns the figures for the first limit that is reached, if any."""
+    """Describes the first limit that is reached, as in `3 of 5 WAL fsyncs took over 128 ms`. Empty if none is."""
     for limit in limits:
         if limit.is_reached(histogram):
             slow = slower_than(histogram, limit.seconds)

@@ -18,32 +18,41 @@ _LONGEST_SKIP_SECONDS = 20 * 3600
 
 
 def is_overdue(status: Status) -> bool:
-    """A run has not ended in time, or runs on two days were skipped with no success in between."""
+    """Returns whether a job's run has not ended in time, or runs on two days were skipped with no success between."""
     skipped_for = status.get("skipped_at", 0) - status.get("first_skipped_at", 0)
     return bool(status["late"] or skipped_for > _LONGEST_SKIP_SECONDS)
 
 
-def job_concerns(found: Status) -> t.Iterator[Finding]:
-    """From a result of etcd_host_info."""
-    for name, status in (item for item in found.get("jobs", {}).items() if item[1]):
-        member = found["host"]["name"]
-        subject = f"{KINDS[name].title} on {member}"
-        again = f"To repeat it, run systemctl start {status['unit']} on its host."
-        if name == ARCHIVE and not found["host"]["running"]:
+def job_concerns(host_info: Status) -> t.Iterator[Finding]:
+    """Yields at most one finding for each scheduled job in a result of etcd_host_info."""
+    for job, status in host_info.get("jobs", {}).items():
+        if not status:
+            continue
+        if job == ARCHIVE and not host_info["host"]["running"]:
             # It has nothing to save, and a stopped member is reported separately.
             continue
-        of_archive = archive_finding(member, status) if name == ARCHIVE else None
-        if of_archive:
-            yield of_archive
-        elif status["error"]:
-            yield Finding("job_failed", f"The last {subject} failed: {status['error']}", again, member)
-        # The maintenance timer stops with its member, and a stopped member is reported separately.
-        elif not status["active"] and (found["host"]["running"] or name == METRICS):
-            yield Finding(
-                "job_inactive", f"The timer of the {subject} is not active.", "Run its playbook again.", member
-            )
-        elif is_overdue(status):
-            cause = f"see journalctl --unit {status['unit']}." if status["late"] else status["skipped"]
-            yield Finding("job_overdue", f"The {subject} is overdue: {cause}", again, member)
-        elif status.get("skipped"):
-            yield Finding("job_skipped", f"The last {subject} was skipped: {status['skipped']}", again, member)
+        finding = _job_problem(job, status, host_info["host"])
+        if finding:
+            yield finding
+
+
+def _job_problem(job: str, status: Status, host: t.Mapping[str, t.Any]) -> Finding | None:
+    """Returns the most important problem of a scheduled job on a host, or None if it has none."""
+    member = host["name"]
+    subject = f"{KINDS[job].title} on {member}"
+    repeat = f"To repeat it, run systemctl start {status['unit']} on its host."
+    if job == ARCHIVE:
+        finding = archive_finding(member, status)
+        if finding:
+            return finding
+    if status["error"]:
+        return Finding("job_failed", f"The last {subject} failed: {status['error']}", repeat, member)
+    # The maintenance timer stops with its member, and a stopped member is reported separately.
+    if not status["active"] and (host["running"] or job == METRICS):
+        return Finding("job_inactive", f"The timer of the {subject} is not active.", "Run its playbook again.", member)
+    if is_overdue(status):
+        cause = f"see journalctl --unit {status['unit']}." if status["late"] else status["skipped"]
+        return Finding("job_overdue", f"The {subject} is overdue: {cause}", repeat, member)
+    if status.get("skipped"):
+        return Finding("job_skipped", f"The last {subject} was skipped: {status['skipped']}", repeat, member)
+    return None

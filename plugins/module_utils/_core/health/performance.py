@@ -25,7 +25,8 @@ _COMMIT = (Limit(0.256, 10, 0.01),)
 # etcd records two smoothed round-trip times for each peer every 30 seconds. Its default heartbeat interval is 0.1 s.
 # The first two are from a single probe, while the members are still starting.
 _ROUND_TRIP = (Limit(0.1024, 4, 0.25),)
-_LEADER_CHANGES, _LEADER_CHANGES_PER_HOUR = 4, 1
+_LEADER_CHANGES = 4
+_LEADER_CHANGES_PER_HOUR = 1
 
 # etcd rejects an election timeout above 50 s.
 _MAX_HEARTBEAT_MS = 5000
@@ -41,14 +42,16 @@ _DEFAULTS = Advice("100 and 1000", "100 and 1000, or 300 and 3000 with the prese
 
 
 def performance_findings(cluster: Cluster, now: float) -> list[Finding]:
-    """`now` is in seconds since the epoch."""
-    named = ((name_of(cluster, number), metrics) for number, metrics in cluster.metrics if cluster.member(number))
+    """Returns the findings about slow disks, slow peers and frequent elections. `now` is a Unix time."""
+    named = (
+        (name_of(cluster, member_id), metrics) for member_id, metrics in cluster.metrics if cluster.member(member_id)
+    )
     members = sorted(named, key=lambda pair: pair[0])
-    return [*_disks(cluster), *_peers(cluster, members), *_elections(members, now)]
+    return [*_slow_disk_findings(cluster), *_slow_peer_findings(cluster, members), *_election_findings(members, now)]
 
 
-def _disks(cluster: Cluster) -> t.Iterator[Finding]:
-    """Only a disk that is slow now explains other findings."""
+def _slow_disk_findings(cluster: Cluster) -> t.Iterator[Finding]:
+    """Yields a finding for each member whose disk is slow now, or has been slow since the member started."""
     slow_now = {disk.member_id: disk.evidence for disk in cluster.slow_disks}
     metrics_of = dict(cluster.metrics)
     for member in sorted(cluster.members, key=lambda member: member.name):
@@ -58,40 +61,57 @@ def _disks(cluster: Cluster) -> t.Iterator[Finding]:
         evidence = tuple(filter(None, figures))
         if member.member_id in slow_now:
             evidence = (*slow_now[member.member_id], *evidence)
+            # Only a disk that is slow now explains other findings.
             yield disks.delaying_writes(name, evidence, disks.symptoms_of(cluster, member))
         elif evidence:
             message = f"The disk of {name} has delayed writes since the member started."
             yield Finding("slow_disk", message, disks.remedy(name), name, evidence)
 
 
-def _peers(cluster: Cluster, members: t.Sequence[tuple[str, EndpointMetrics]]) -> t.Iterator[Finding]:
-    # The metrics also keep removed members.
-    peers = {hex_id(member.member_id): member.name for member in cluster.members if member.is_started}
-    links = {
-        (name, peers[peer]): histogram
-        for name, metrics in members
-        for peer, histogram in metrics.round_trips
-        if peer in peers
+def _slow_peer_findings(cluster: Cluster, members: t.Sequence[tuple[str, EndpointMetrics]]) -> t.Iterator[Finding]:
+    """Yields one finding if round trips between members have been slow. `members` has each name with its metrics."""
+    round_trips = _round_trips_by_link(cluster, members)
+    evidence = {
+        (source, target): excess(f"round trips from {source} to {target}", histogram, _ROUND_TRIP)
+        for (source, target), histogram in round_trips.items()
     }
-    figures = {link: excess("round trips from {} to {}".format(*link), links[link], _ROUND_TRIP) for link in links}
-    slow = sorted(link for link in links if figures[link])
-    if slow:
-        heartbeat = max(_heartbeat_for(links[link]) for link in slow)
-        common = set(slow[0]).intersection(*slow)
-        member = common.pop() if len(common) == 1 else ""
-        yield Finding(
-            "slow_peer",
-            f"Round trips between {f'{member} and its peers' if member else 'members'} have been slow.",
-            advise(
-                "Check the network and the load of the hosts. If they are far apart, they need at least "
-                "heartbeat-interval: {} and election-timeout: {}. If either is lower, raise it {}.",
-                str(heartbeat),
-                str(_HEARTBEATS_PER_ELECTION * heartbeat),
-                _WHERE,
-            ),
-            member,
-            tuple(figures[link] for link in slow),
-        )
+    slow_links = sorted(link for link in round_trips if evidence[link])
+    if not slow_links:
+        return
+    heartbeat = max(_heartbeat_for(round_trips[link]) for link in slow_links)
+    in_every_link = set(slow_links[0]).intersection(*slow_links)
+    member = ""
+    parties = "members"
+    if len(in_every_link) == 1:
+        member = in_every_link.pop()
+        parties = f"{member} and its peers"
+    yield Finding(
+        "slow_peer",
+        f"Round trips between {parties} have been slow.",
+        advise(
+            "Check the network and the load of the hosts. If they are far apart, they need at least "
+            "heartbeat-interval: {} and election-timeout: {}. If either is lower, raise it {}.",
+            str(heartbeat),
+            str(_HEARTBEATS_PER_ELECTION * heartbeat),
+            _WHERE,
+        ),
+        member,
+        tuple(evidence[link] for link in slow_links),
+    )
+
+
+def _round_trips_by_link(
+    cluster: Cluster, members: t.Sequence[tuple[str, EndpointMetrics]]
+) -> dict[tuple[str, str], Histogram]:
+    """Returns the round-trip times between current members, by the names of the source and the target."""
+    names_by_id = {hex_id(member.member_id): member.name for member in cluster.members if member.is_started}
+    round_trips = {}
+    for name, metrics in members:
+        for peer_id, histogram in metrics.round_trips:
+            # The metrics also keep removed members.
+            if peer_id in names_by_id:
+                round_trips[name, names_by_id[peer_id]] = histogram
+    return round_trips
 
 
 def _heartbeat_for(round_trips: Histogram) -> int:
@@ -100,11 +120,13 @@ def _heartbeat_for(round_trips: Histogram) -> int:
     return 100 * math.ceil(milliseconds / 100)
 
 
-def _elections(members: t.Sequence[tuple[str, EndpointMetrics]], now: float) -> t.Iterator[Finding]:
+def _election_findings(members: t.Sequence[tuple[str, EndpointMetrics]], now: float) -> t.Iterator[Finding]:
+    """Yields one finding if any member has seen frequent leader changes since its start."""
     evidence = []
     for name, metrics in members:
         # The first leader that a process sees is no change.
-        changes, minutes = metrics.leaders_seen - 1, max((now - metrics.started_at) / 60, 1)
+        changes = metrics.leaders_seen - 1
+        minutes = max((now - metrics.started_at) / 60, 1)
         if changes >= max(_LEADER_CHANGES, _LEADER_CHANGES_PER_HOUR * minutes / 60):
             evidence.append(f"{name} has seen {changes} changes in {minutes:.0f} min")
     if evidence:

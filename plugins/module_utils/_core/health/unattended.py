@@ -35,26 +35,33 @@ TURN_SECONDS = 5
 
 
 def check_no_run(lease: Lease | None, now: Instant) -> Refusal | None:
+    """Refuses scheduled maintenance while a playbook run may be changing the cluster, by the host's run lease."""
     if lease is None or lease.renewed_at.boot_id != now.boot_id:
-        cause = "the host has just booted, and may be part of a rolling reboot" if now.uptime < _BOOT_SECONDS else ""
+        if now.uptime >= _BOOT_SECONDS:
+            return None
+        cause = "the host has just booted, and may be part of a rolling reboot"
+    elif lease.is_released or now.uptime > lease.renewed_at.uptime + lease.ttl + _LONGEST_TASK_SECONDS:
+        return None
     else:
-        is_over = lease.is_released or now.uptime > lease.renewed_at.uptime + lease.ttl + _LONGEST_TASK_SECONDS
-        cause = "" if is_over else f"another run is changing this cluster: {lease.holder}"
+        cause = f"another run is changing this cluster: {lease.holder}"
     next_step = "Wait until that run has finished. If it was killed, run its playbook again."
-    return Refusal(codes.RUN_IN_PROGRESS, cause, next_step, final=True) if cause else None
+    return Refusal(codes.RUN_IN_PROGRESS, cause, next_step, final=True)
 
 
 def check_not_corrupt(cluster: Cluster) -> Refusal | None:
-    """Only an operator can resolve this alarm, and the hashes that it needs can crash a damaged member."""
+    """Refuses scheduled maintenance while the CORRUPT alarm is active."""
+    if not has_alarm(cluster, CORRUPT):
+        return None
+    # Only an operator can resolve this alarm, and the hashes that it needs can crash a damaged member.
     next_step = "Run quorum.etcd.maintain, which compares the members' data."
-    refusal = Refusal(codes.CORRUPTION_UNDECIDED, "the CORRUPT alarm is active", next_step, final=True)
-    return refusal if has_alarm(cluster, CORRUPT) else None
+    return Refusal(codes.CORRUPTION_UNDECIDED, "the CORRUPT alarm is active", next_step, final=True)
 
 
 def own_part(verdict: Verdict, cluster: Cluster, member: str, unchanged_for: float) -> Verdict:
-    """The steps for the timer on the host of `member`, of a plan that has not changed for so many seconds.
+    """Returns the part of a maintenance plan for the timer on the host of `member`. Refuses until its turn has come.
 
-    An alarm blocks the cluster's lock, so timers that run at once keep the order of the plan. The last one disarms it.
+    `unchanged_for` is the number of seconds for which the plan has not changed. An alarm blocks the cluster's lock, so
+    timers that run at once keep the order of the plan. The last timer disarms the alarm.
     """
     if isinstance(verdict, Refusal):
         return verdict
@@ -69,24 +76,35 @@ def own_part(verdict: Verdict, cluster: Cluster, member: str, unchanged_for: flo
         message = f"the timers of {', '.join(earlier)} have not defragmented their members yet"
         next_step = "Start those timers' services, or run quorum.etcd.maintain."
         return Refusal(codes.CLUSTER_UNSETTLED, message, next_step, final=not waits)
-    shared = (COMPACT, MOVE_LEADER) if cluster.leader and cluster.leader.name == member else (COMPACT,)
+    cluster_actions = [COMPACT]
+    if cluster.leader and cluster.leader.name == member:
+        cluster_actions.append(MOVE_LEADER)
     steps = (
-        step for step in verdict.steps if step.action in shared or (step.action, step.name) == (DEFRAGMENT, member)
+        step
+        for step in verdict.steps
+        if step.action in cluster_actions or (step.action, step.name) == (DEFRAGMENT, member)
     )
     return verdict._replace(steps=tuple(steps))
 
 
 def unattended(verdict: Verdict, cluster: Cluster, other_run: Refusal | None, accept: t.Container[str]) -> Verdict:
-    """Whether a timer may apply the plan now."""
+    """Returns a maintenance plan if a timer may apply it now, or else a refusal.
+
+    `other_run` is the refusal for a playbook run that may be in progress, if there is one.
+    """
     if not isinstance(verdict, Refusal) and not verdict.steps:
         return verdict
     if other_run:
         return other_run
     if isinstance(verdict, Refusal):
         # A member does not respond while another timer defragments it.
-        return verdict._replace(passing=True) if verdict.code in (codes.MEMBER_UNHEALTHY, codes.NO_QUORUM) else verdict
-    quorum, blocks = quorum_of(cluster), any(step.action == DEFRAGMENT for step in verdict.steps)
-    if blocks and quorum.fault_tolerance < 1 and not alarms_of(cluster) and codes.WOULD_STOP_WRITES not in accept:
+        if verdict.code in (codes.MEMBER_UNHEALTHY, codes.NO_QUORUM):
+            return verdict._replace(passing=True)
+        return verdict
+    quorum = quorum_of(cluster)
+    defragments = any(step.action == DEFRAGMENT for step in verdict.steps)
+    would_stop_writes = defragments and quorum.fault_tolerance < 1 and not alarms_of(cluster)
+    if would_stop_writes and codes.WOULD_STOP_WRITES not in accept:
         return Refusal(
             codes.WOULD_STOP_WRITES,
             f"the cluster cannot spare a member for its defragmentation: {quorum}",
