@@ -24,9 +24,10 @@ _SHOWN_WRITES = 10
 
 
 class Accidents:
-    """Starts with the backup's keys, its Kubernetes prefixes, and the keys that it has as marked for deletion.
+    """A search of the writes since a backup for groups of deletions that may be accidental.
 
-    With a `selection`, only the groups that have its keys are listed. `selected` has those keys of the backup.
+    It starts with the backup's keys, its Kubernetes prefixes (`roots`), and its keys that are `marked` for deletion.
+    With the patterns `selection`, only groups with matching keys are listed; `selected` has the backup's matching keys.
     """
 
     def __init__(
@@ -46,6 +47,7 @@ class Accidents:
         self._objects = Window(cascades.divide, cascades.summarize, self._ranking)
 
     def add(self, write: Write) -> None:
+        """Processes the next write of the WAL."""
         if write.is_put:
             self._marks.put(write, is_new=self._existing.put(write))
             return
@@ -60,7 +62,7 @@ class Accidents:
             self._plain_keys.add(deletion._replace(prefixes=plain.prefixes_of(write.key, write.range_end)))
 
     def finish(self) -> tuple[list[DeletionData], HiddenData]:
-        """Returns the listed groups, the most notable one first, and a summary of the others."""
+        """Returns the groups of deletions to list, the most notable first, and a summary of the others."""
         for write in self._marks.unfinished():
             if self._existing.was_deleted(write.key):
                 continue
@@ -73,7 +75,7 @@ class Accidents:
 
 
 class SelectedWrites:
-    """Counts the writes to the selected keys, and keeps the first and the last ones."""
+    """A count of the writes to the keys that match some patterns, with the first and the last of those writes."""
 
     def __init__(self, patterns: t.Iterable[str]) -> None:
         self.count = 0
@@ -91,6 +93,7 @@ class SelectedWrites:
             self._last.append(write)
 
     def shown(self) -> list[WriteData]:
+        """Returns the first and the last writes, in the form of a module's result."""
         return [
             {
                 "index": write.entry,

@@ -49,6 +49,7 @@ class Burst:
 
     @property
     def is_series(self) -> bool:
+        """Whether there are too many deletions to be a coincidence."""
         return len(self.deletions) >= SERIES
 
     @property
@@ -65,10 +66,11 @@ class Burst:
         return max(deletion.lifetime for deletion in self.deletions)
 
     def coexisted_with(self, burst: Burst) -> bool:
-        """Returns whether one entry restores the keys of both bursts."""
+        """Returns whether the keys of both bursts all existed at one Raft entry, from which they can be restored."""
         return max(self.created, burst.created) < min(self.begun, burst.begun)
 
     def absorb(self, burst: Burst) -> None:
+        """Adds the deletions of another burst to this burst."""
         self.deletions += burst.deletions
         self.begun = min(self.begun, burst.begun)
         self.start = min(self.start, burst.start)
@@ -78,12 +80,12 @@ class Burst:
 
 
 def divide(deletions: Deletions, max_pause: float) -> list[Burst]:
-    """Puts each deletion into one burst. A series ends with a pause that is longer than `max_pause`."""
+    """Divides deletions of similar keys into bursts, and flags the routine ones. No burst pauses over `max_pause`."""
     ordered = sorted(deletions, key=lambda deletion: deletion.begun)
     bursts = []
     for period in _split_at_pauses(ordered, max_pause):
-        for generation in _generations(period, _MAX_DEPTH):
-            pause = _longest_pause(generation, max_pause)
+        for generation in _split_into_generations(period, _MAX_DEPTH):
+            pause = _allowed_pause(generation, max_pause)
             bursts += [Burst(part) for part in _split_at_pauses(generation, pause)]
     _flag_routine(bursts, [deletion.begun for deletion in ordered])
     for earlier, later in zip(bursts, bursts[1:]):
@@ -91,7 +93,8 @@ def divide(deletions: Deletions, max_pause: float) -> list[Burst]:
     return bursts
 
 
-def _longest_pause(deletions: Deletions, in_series: float) -> float:
+def _allowed_pause(deletions: Deletions, in_series: float) -> float:
+    """Returns the longest pause between these deletions that does not end a burst; `in_series` if there are many."""
     if len(deletions) >= SERIES:
         return in_series
     if deletions[0].range_end:
@@ -109,8 +112,11 @@ def _split_at_pauses(deletions: Deletions, max_pause: float) -> list[Deletions]:
     return parts
 
 
-def _generations(deletions: Deletions, depth: int) -> list[Deletions]:
-    """Divides the deletions into sets whose keys existed at the same time. The heaviest set is chosen first."""
+def _split_into_generations(deletions: Deletions, depth: int) -> list[Deletions]:
+    """Divides the deletions into sets whose keys existed at the same time, recursing at most `depth` times.
+
+    The heaviest set, which has the most long-lived keys, is chosen first.
+    """
     if depth == 0 or len(deletions) < 2:
         return _generations_in_order(deletions)
     begun = _best_beginning(deletions)
@@ -118,14 +124,17 @@ def _generations(deletions: Deletions, depth: int) -> list[Deletions]:
     speedup = _find_speedup(heaviest)
     if speedup:
         slower = [deletion for deletion in deletions if deletion.begun < speedup]
-        return [*_generations(slower, depth - 1), *_generations(deletions[len(slower) :], depth - 1)]
+        return [
+            *_split_into_generations(slower, depth - 1),
+            *_split_into_generations(deletions[len(slower) :], depth - 1),
+        ]
     earlier = [deletion for deletion in deletions if deletion.begun < begun]
     later = [deletion for deletion in deletions if deletion.created >= begun]
-    return [*_generations(earlier, depth - 1), heaviest, *_generations(later, depth - 1)]
+    return [*_split_into_generations(earlier, depth - 1), heaviest, *_split_into_generations(later, depth - 1)]
 
 
 def _generations_in_order(deletions: Deletions) -> list[Deletions]:
-    """Begins a new set at each key that is newer than the present set."""
+    """Divides the deletions into consecutive sets whose keys all existed before the set's first deletion."""
     generations: list[Deletions] = []
     for deletion in deletions:
         if not generations or not deletion.existed_before(generations[-1][0].begun):
@@ -135,7 +144,7 @@ def _generations_in_order(deletions: Deletions) -> list[Deletions]:
 
 
 def _best_beginning(deletions: Deletions) -> int:
-    """Returns the last entry before which the most keys existed. A key weighs more, the longer it has existed."""
+    """Returns the last Raft entry before which the most deleted keys existed. A longer-lived key weighs more."""
     changes = []
     for deletion in deletions:
         weight = int(min(deletion.lifetime, SHORT_LIFE)).bit_length()
@@ -145,39 +154,45 @@ def _best_beginning(deletions: Deletions) -> int:
     for entry, change in sorted(changes):
         best = max(best, (total, entry))
         total += change
-    return best[1]
+    _weight, best_entry = best
+    return best_entry
 
 
 def _find_speedup(deletions: Deletions) -> int:
-    """Returns the entry at which a much faster series begins, or 0."""
+    """Returns the Raft entry from which the deletions follow each other much faster, or 0 if there is none."""
     gaps = [later.time - earlier.time for earlier, later in zip(deletions, deletions[1:])]
     for start in range(1, len(deletions) - SERIES + 1):
         later_gap = max(1.0, (deletions[start + SERIES - 1].time - deletions[start].time) / (SERIES - 1))
-        limit = later_gap * (_SPEEDUP_AFTER_FEW if start < SERIES else _SPEEDUP_AFTER_SERIES)
+        required_speedup = _SPEEDUP_AFTER_FEW if start < SERIES else _SPEEDUP_AFTER_SERIES
+        limit = later_gap * required_speedup
         if gaps[start - 1] > limit and _usual_gap(gaps[max(0, start - _COMPARED_GAPS) : start]) > limit:
             return deletions[start].begun
     return 0
 
 
 def _usual_gap(gaps: list[float]) -> float:
-    """Returns the mean of a few gaps. For a series it is the median, so that a pause between batches does not count."""
+    """Returns the typical time between deletions: the mean of a few gaps, or the median of many."""
     if len(gaps) < SERIES:
         return sum(gaps) / len(gaps)
+    # The median ignores a pause between batches.
     return sorted(gaps)[len(gaps) // 2]
 
 
 def _flag_routine(bursts: list[Burst], entries: list[int]) -> None:
-    """Flags the usual bursts of a client that keeps creating and deleting keys. `entries` has all deletions."""
+    """Sets `is_routine` on the usual bursts of a client that keeps creating and deleting keys.
+
+    `entries` has the Raft entry at which each deletion of all bursts began, in order.
+    """
     repetitions = [burst for burst in bursts if burst.created > entries[0]]
     repetitions = [burst for burst in repetitions if burst.longest_lifetime < math.inf]
     if len(repetitions) < _REPETITIONS:
         return
     usual_size = sorted(burst.key_count for burst in repetitions)[-_REPETITIONS]
-    usual_lifetime = sorted(_outlived(burst, entries) for burst in repetitions)[-_REPETITIONS]
+    usual_lifetime = sorted(_deletions_outlived(burst, entries) for burst in repetitions)[-_REPETITIONS]
     for burst in bursts:
         # The lifetime in a queue is its length, which a burst can reach.
         has_usual_size = burst.key_count <= _SIZE_TOLERANCE * max(usual_size, usual_lifetime)
-        burst.is_routine = has_usual_size and _outlived(burst, entries) < _LIFETIME_TOLERANCE * usual_lifetime
+        burst.is_routine = has_usual_size and _deletions_outlived(burst, entries) < _LIFETIME_TOLERANCE * usual_lifetime
 
 
 def _continues_queue(earlier: Burst, later: Burst) -> bool:
@@ -192,8 +207,11 @@ def _continues_queue(earlier: Burst, later: Burst) -> bool:
     return later.longest_lifetime < math.inf and 2 * len(replacements) > len(later.deletions)
 
 
-def _outlived(burst: Burst, entries: list[int]) -> float:
-    """Returns the longest lifetime of a key, counted in similar deletions so that other traffic does not matter."""
+def _deletions_outlived(burst: Burst, entries: list[int]) -> float:
+    """Returns how many similar deletions the burst's longest-lived key has outlived. `entries` has their Raft indexes.
+
+    Unlike a lifetime in Raft entries, this does not depend on other traffic.
+    """
     oldest = max(burst.deletions, key=lambda deletion: deletion.lifetime)
     if oldest.lifetime == math.inf:
         return math.inf

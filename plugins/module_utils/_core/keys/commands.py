@@ -18,7 +18,7 @@ _CANDIDATES = 20
 
 
 def join(bursts: t.Sequence[Burst]) -> list[Burst]:
-    """Returns one burst for each command. The given bursts absorb each other."""
+    """Merges the bursts of deletions into one for each client command. Modifies the given bursts."""
     # Series come first, so that a stray deletion cannot keep two of them apart.
     series = _join_neighbors([burst for burst in bursts if burst.is_series])
     joined = _join_neighbors([*series, *(burst for burst in bursts if not burst.is_series)])
@@ -27,6 +27,7 @@ def join(bursts: t.Sequence[Burst]) -> list[Burst]:
 
 
 def _join_neighbors(bursts: list[Burst]) -> list[Burst]:
+    """Merges each burst into a recent earlier burst of the same command, if any, and returns those that remain."""
     joined: list[Burst] = []
     for burst in sorted(bursts, key=lambda burst: burst.begun):
         for earlier in reversed(joined[-_CANDIDATES:]):
@@ -39,7 +40,8 @@ def _join_neighbors(bursts: list[Burst]) -> list[Burst]:
 
 
 def _belong_together(earlier: Burst, later: Burst) -> bool:
-    if later.start - earlier.end > _reach(earlier, later) or not earlier.coexisted_with(later):
+    """Returns whether two bursts of deletions appear to come from one client command."""
+    if later.start - earlier.end > _allowed_pause(earlier, later) or not earlier.coexisted_with(later):
         return False
     if earlier.deletions[0].range_end or later.deletions[0].range_end:
         # The deletion of a range is a whole command, unless it is part of a transaction.
@@ -47,8 +49,8 @@ def _belong_together(earlier: Burst, later: Burst) -> bool:
     return not (_is_background(earlier, later) or _is_background(later, earlier))
 
 
-def _reach(first: Burst, second: Burst) -> float:
-    """Returns the longest pause between two bursts of one command."""
+def _allowed_pause(first: Burst, second: Burst) -> float:
+    """Returns the longest pause that may separate two bursts of deletions if they come from one command."""
     return max(NEAR, _PACE_TOLERANCE * min(_pace(first), _pace(second)))
 
 
@@ -60,8 +62,11 @@ def _is_background(slow: Burst, fast: Burst) -> bool:
     after = slow.end - fast.end
     if not fast.is_series:
         return min(before, after) > NEAR
-    return max(before, after) > _reach(slow, fast)
+    return max(before, after) > _allowed_pause(slow, fast)
 
 
 def _pace(burst: Burst) -> float:
-    return burst.pace if burst.is_series else _ASSUMED_PACE
+    """Returns the mean time between a burst's deletions, or an assumed value if they are too few to measure it."""
+    if burst.is_series:
+        return burst.pace
+    return _ASSUMED_PACE

@@ -18,7 +18,7 @@ _MAX_BELOW_WIDEST = 50
 
 
 class Target(t.NamedTuple):
-    """A pattern, and the prefixes that may replace it, the longest first."""
+    """A pattern for deleted keys, and the wider key prefixes that may replace it in a summary, the longest first."""
 
     pattern: str
     prefixes: tuple[bytes, ...] = ()
@@ -29,35 +29,38 @@ def prefix_pattern(prefix: bytes) -> str:
 
 
 def target_of(deletion: Deletion) -> Target:
+    """Returns the pattern that selects a deleted key, or covers a deleted range."""
     if deletion.range_end:
         return Target(prefix_pattern(covering_prefix(deletion.key, deletion.range_end)), deletion.prefixes)
     return Target(escaped(deletion.key), deletion.prefixes)
 
 
 def cover(targets: t.Iterable[Target]) -> tuple[Target, ...]:
-    """Replaces the targets with their prefix wherever there are too many to name."""
+    """Returns few patterns that cover all targets, by using a shared prefix wherever there are too many to list."""
     chosen = {target.pattern: target for target in targets}
-    below: dict[bytes, list[Target]] = defaultdict(list)
+    targets_by_prefix: dict[bytes, list[Target]] = defaultdict(list)
     for target in chosen.values():
         for prefix in target.prefixes:
-            below[prefix].append(target)
+            targets_by_prefix[prefix].append(target)
 
-    for prefix in sorted(below, key=len, reverse=True):
-        remaining = [target for target in below[prefix] if target.pattern in chosen]
+    for prefix in sorted(targets_by_prefix, key=len, reverse=True):
+        remaining = [target for target in targets_by_prefix[prefix] if target.pattern in chosen]
         pattern = prefix_pattern(prefix)
-        parents = tuple(parent for parent in below[prefix][0].prefixes if len(parent) < len(prefix))
+        parents = tuple(parent for parent in targets_by_prefix[prefix][0].prefixes if len(parent) < len(prefix))
         if pattern not in chosen and not _are_too_many(remaining, prefix, is_widest=not parents):
             continue
         for target in remaining:
             chosen.pop(target.pattern, None)
         chosen[pattern] = Target(pattern, parents)
         for parent in parents:
-            below[parent].append(chosen[pattern])
+            targets_by_prefix[parent].append(chosen[pattern])
     return tuple(chosen.values())
 
 
 def _are_too_many(targets: list[Target], prefix: bytes, is_widest: bool) -> bool:
+    """Returns whether the patterns below a prefix should be replaced by it. A widest prefix has no parent."""
     own_keys = [target for target in targets if target.prefixes[0] == prefix and not target.pattern.endswith("*")]
     if prefix and len(own_keys) > _MAX_KEYS:
         return True
-    return len(targets) > (_MAX_BELOW_WIDEST if is_widest else _MAX_BELOW_PREFIX)
+    limit = _MAX_BELOW_WIDEST if is_widest else _MAX_BELOW_PREFIX
+    return len(targets) > limit

@@ -21,7 +21,7 @@ Value = t.TypeVar("Value")
 
 
 class Recent(t.Generic[Key, Value]):
-    """Keeps the values that were stored last."""
+    """A mapping that keeps only the `limit` most recently stored items."""
 
     def __init__(self, limit: int = _MAX_RECENT) -> None:
         self.items: OrderedDict[Key, Value] = OrderedDict()
@@ -35,14 +35,14 @@ class Recent(t.Generic[Key, Value]):
 
 
 class KeySample:
-    """The existing keys whose checksum is a multiple of `scale`, in order."""
+    """A bounded, sorted sample of the existing keys: those whose checksum is a multiple of `scale`."""
 
     def __init__(self, keys: t.Iterable[bytes] = (), scale: int = 1) -> None:
         self.keys = list(keys)
         self.scale = scale
 
     def put(self, key: bytes) -> bool | None:
-        """Returns whether the key is new, or None if it is outside the sample."""
+        """Adds a key. Returns whether the key is new, or None if it is outside the sample."""
         if not self._is_sampled(key):
             return None
         position = bisect.bisect_left(self.keys, key)
@@ -55,11 +55,13 @@ class KeySample:
         return True
 
     def delete(self, key: bytes, range_end: bytes = b"") -> list[bytes]:
-        """Returns the deleted keys of the sample. A single key outside it is assumed to have existed."""
+        """Deletes a key or range, and returns its sampled keys. A single unsampled key is assumed to have existed."""
         if not range_end and not self._is_sampled(key):
             return [key]
         first = bisect.bisect_left(self.keys, key)
-        end = len(self.keys) if range_end == TO_THE_END else bisect.bisect_left(self.keys, range_end or key + b"\0")
+        end = len(self.keys)
+        if range_end != TO_THE_END:
+            end = bisect.bisect_left(self.keys, range_end or key + b"\0")
         deleted = self.keys[first:end]
         del self.keys[first:end]
         return deleted
@@ -69,7 +71,7 @@ class KeySample:
 
 
 class ExistingKeys:
-    """Follows the writes, to tell which keys a request has deleted, and when those were written.
+    """An estimate of the existing keys, which tells which keys a request has deleted, and when those were written.
 
     `selected` has only the keys of the selection, so that it is exact even in a large database.
     """
@@ -84,7 +86,7 @@ class ExistingKeys:
         self._deleted: Recent[tuple[bytes, bytes], Deletion] = Recent()
 
     def put(self, write: Write) -> bool:
-        """Returns whether the put has created the key."""
+        """Records a put, and returns whether it has created the key."""
         is_missing = self._keys.put(write.key)
         if is_missing is None:
             is_missing = write.key not in self._created.items
@@ -99,18 +101,23 @@ class ExistingKeys:
         return is_new
 
     def was_deleted(self, key: bytes) -> bool:
-        """Returns whether the key was not created again after its deletion. An update of it may have failed."""
+        """Returns whether the key was deleted and not created again. An update does not count: it may have failed."""
         return (key, b"") in self._deleted.items
 
     def delete(self, write: Write) -> Deletion:
+        """Records a delete request, and returns an estimate of how many keys it has deleted and how old they were."""
         keys = self._keys.delete(write.key, write.range_end)
+        key_count = len(keys)
+        if write.range_end:
+            # Each sampled key stands for this many.
+            key_count *= self._keys.scale
         created = max((self._created.items.get(key, 0) for key in keys), default=0)
         deletion = Deletion(
             entry=write.entry,
             user=write.user,
             key=write.key,
             range_end=write.range_end,
-            key_count=len(keys) * (self._keys.scale if write.range_end else 1),
+            key_count=key_count,
             is_selected=self._delete_selected(write),
             # One transaction may put a key in one branch, and delete it in the other.
             created=min(created, write.entry - 1),
@@ -131,7 +138,7 @@ class ExistingKeys:
         return deletion
 
     def _delete_selected(self, write: Write) -> bool:
-        """Returns whether the request may have deleted a selected key."""
+        """Applies a delete request to the keys that the user has selected. Returns whether it may have deleted any."""
         if not self._selection.may_overlap(write.key, write.range_end):
             return False
         return bool(self._selected.delete(write.key, write.range_end)) or self._selected.scale > 1

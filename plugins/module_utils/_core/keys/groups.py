@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A group summarizes the deletions of one command, in constant memory."""
+"""Summarizes the deletions of one client command as a group, in constant memory."""
 
 from __future__ import annotations
 
@@ -20,6 +20,8 @@ _NAMED_KEYS = 3
 
 
 class Group(t.NamedTuple):
+    """A summary of the deletions that one client command has caused."""
+
     # The first entry that belongs to it, or 0 if that precedes the backup.
     begun: int
     last_entry: int
@@ -41,6 +43,7 @@ class Group(t.NamedTuple):
     deleted_namespaces: frozenset[str] = frozenset()
 
     def continued_by(self, rest: Group) -> Group:
+        """Returns this group merged with a later part of the same command."""
         return self._replace(
             begun=min(self.begun, rest.begun),
             last_entry=max(self.last_entry, rest.last_entry),
@@ -48,8 +51,8 @@ class Group(t.NamedTuple):
             targets=cover(self.targets + rest.targets),
             score=self.score + rest.score,
             is_selected=self.is_selected or rest.is_selected,
-            newer=_add(self.newer, rest.newer),
-            pending=_add(self.pending, rest.pending),
+            newer=_add_counts(self.newer, rest.newer),
+            pending=_add_counts(self.pending, rest.pending),
             labels=tuple(dict.fromkeys(self.labels + rest.labels)),
             namespaces=self.namespaces | rest.namespaces,
             deleted_namespaces=self.deleted_namespaces | rest.deleted_namespaces,
@@ -78,17 +81,21 @@ def summarize(burst: Burst) -> Group:
         user=deletions[0].user,
         key_count=burst.key_count,
         targets=cover(map(target_of, deletions)),
-        areas=frozenset(map(_area, deletions)),
-        score=_score(burst),
+        areas=frozenset(map(_widest_pattern, deletions)),
+        score=_accident_score(burst),
         is_selected=any(deletion.is_selected for deletion in deletions),
-        newer=_count([deletion for deletion in deletions if deletion.written > burst.begun]),
-        pending=_count([deletion for deletion in deletions if deletion.is_pending]),
+        newer=_count_deletions([deletion for deletion in deletions if deletion.written > burst.begun]),
+        pending=_count_deletions([deletion for deletion in deletions if deletion.is_pending]),
         labels=_inexact_ranges(deletions),
     )
 
 
-def _score(burst: Burst) -> float:
-    """Returns the key count, lowered if the requests are far apart. A slow end does not lower it."""
+def _accident_score(burst: Burst) -> float:
+    """Returns how much a burst of deletions looks like an accident.
+
+    The score is the number of keys, lowered if the requests are far apart, are routine, or delete a few short-lived
+    keys. A slow end does not lower it.
+    """
     score = 0.0
     key_count = 0
     for requests, deletion in enumerate(sorted(burst.deletions, key=lambda deletion: deletion.begun), 1):
@@ -102,7 +109,8 @@ def _score(burst: Burst) -> float:
     return score
 
 
-def _area(deletion: Deletion) -> str:
+def _widest_pattern(deletion: Deletion) -> str:
+    """Returns the pattern of the deleted key's shortest non-empty prefix, or else that of the key or range itself."""
     prefixes = [prefix for prefix in deletion.prefixes if prefix]
     if not prefixes:
         return target_of(deletion).pattern
@@ -112,13 +120,14 @@ def _area(deletion: Deletion) -> str:
 def _inexact_ranges(deletions: list[Deletion]) -> tuple[str, ...]:
     """Describes the first ranges that no pattern expresses exactly."""
     ranges = [deletion for deletion in deletions if deletion.range_end not in (b"", prefix_end(deletion.key))]
-    return tuple(_count(ranges)["names"])
+    return tuple(_count_deletions(ranges)["names"])
 
 
-def _count(deletions: list[Deletion]) -> KeyCount:
+def _count_deletions(deletions: list[Deletion]) -> KeyCount:
+    """Returns the number of deletions, with the keys or ranges of the first few."""
     names = [range_text(deletion.key, deletion.range_end) for deletion in deletions[:_NAMED_KEYS]]
     return {"count": len(deletions), "names": names}
 
 
-def _add(first: KeyCount, second: KeyCount) -> KeyCount:
+def _add_counts(first: KeyCount, second: KeyCount) -> KeyCount:
     return {"count": first["count"] + second["count"], "names": (first["names"] + second["names"])[:_NAMED_KEYS]}

@@ -20,6 +20,8 @@ _MAX_KEY_CHARS = 40
 
 
 class Pattern:
+    """A pattern for whole keys, in which `*` matches any bytes."""
+
     def __init__(self, text: str) -> None:
         self.text = text
         # The literal bytes before, between and after the wildcards.
@@ -33,32 +35,32 @@ class Pattern:
                 self._parts[-1] += token[-1:]
 
     def matches(self, key: bytes) -> bool:
-        """Matches without backtracking, unlike a regular expression."""
-        first = self._parts[0]
+        """Returns whether the whole key matches. Unlike a regular expression, this never backtracks."""
+        prefix = self._parts[0]
         if len(self._parts) == 1:
-            return key == first
-        if not key.startswith(first):
+            return key == prefix
+        if not key.startswith(prefix):
             return False
-        position = len(first)
+        position = len(prefix)
         for part in self._parts[1:-1]:
-            found = key.find(part, position)
-            if found < 0:
+            part_start = key.find(part, position)
+            if part_start < 0:
                 return False
-            position = found + len(part)
+            position = part_start + len(part)
         return key[position:].endswith(self._parts[-1])
 
     def may_overlap(self, key: bytes, range_end: bytes) -> bool:
-        """Whether a key in the range can match. Only the bytes before the first wildcard are compared with a range."""
+        """Returns whether a key or range can match. For a range, only the bytes before the first wildcard count."""
         if not range_end:
             return self.matches(key)
-        first = self._parts[0]
-        if range_end != TO_THE_END and range_end <= max(first, key):
+        prefix = self._parts[0]
+        if range_end != TO_THE_END and range_end <= max(prefix, key):
             return False
-        return key <= first or (len(self._parts) > 1 and key.startswith(first))
+        return key <= prefix or (len(self._parts) > 1 and key.startswith(prefix))
 
 
 class Selection:
-    """Any number of patterns. Without one, no key is selected."""
+    """The keys that match any of several patterns. Without patterns, no key is selected."""
 
     def __init__(self, patterns: t.Iterable[str]) -> None:
         self.patterns = list(map(Pattern, patterns))
@@ -76,21 +78,25 @@ def escaped(key: bytes) -> str:
 
 
 def prefix_end(prefix: bytes) -> bytes:
+    """Returns the `range_end` that selects all keys with this prefix."""
     stem = prefix.rstrip(b"\xff")
-    return stem[:-1] + bytes([stem[-1] + 1]) if stem else TO_THE_END
+    if not stem:
+        return TO_THE_END
+    return stem[:-1] + bytes([stem[-1] + 1])
 
 
 def covering_prefix(key: bytes, range_end: bytes) -> bytes:
     """Returns the longest prefix that all keys in the range have."""
     if range_end == TO_THE_END:
         return b""
-    size = len(_common_prefix(key, range_end))
-    return key if range_end == prefix_end(key) else key[:size]
+    if range_end == prefix_end(key):
+        return key
+    return _common_prefix(key, range_end)
 
 
 def _common_prefix(first: bytes, second: bytes) -> bytes:
-    for position, (byte, other) in enumerate(zip(first, second)):
-        if byte != other:
+    for position, (first_byte, second_byte) in enumerate(zip(first, second)):
+        if first_byte != second_byte:
             return first[:position]
     return min(first, second)
 
@@ -98,16 +104,22 @@ def _common_prefix(first: bytes, second: bytes) -> bytes:
 def range_text(key: bytes, range_end: bytes) -> str:
     """Describes a key range in the words of etcdctl's options."""
     if range_end == TO_THE_END:
-        return "all keys" if key in (b"", b"\0") else f"from {printable(key)}"
+        if key in (b"", b"\0"):
+            return "all keys"
+        return f"from {printable(key)}"
     if range_end == prefix_end(key):
         return f"prefix {printable(key)}"
-    return f"{printable(key)} to {printable(range_end)}" if range_end else printable(key)
+    if range_end:
+        return f"{printable(key)} to {printable(range_end)}"
+    return printable(key)
 
 
 def printable(content: bytes) -> str:
     """Returns a key as a readable pattern that selects it, unless it is so long that it is shortened."""
     text = _without_controls(re.sub(rb"[*\\]", rb"\\\g<0>", content))
-    return text if len(text) <= 2 * _MAX_KEY_CHARS else f"{text[:_MAX_KEY_CHARS]}...{text[-_MAX_KEY_CHARS:]}"
+    if len(text) <= 2 * _MAX_KEY_CHARS:
+        return text
+    return f"{text[:_MAX_KEY_CHARS]}...{text[-_MAX_KEY_CHARS:]}"
 
 
 def patterns_text(patterns: t.Iterable[str]) -> str:
@@ -115,5 +127,6 @@ def patterns_text(patterns: t.Iterable[str]) -> str:
 
 
 def _without_controls(content: bytes) -> str:
+    """Decodes UTF-8, with hexadecimal escapes for invalid bytes and unprintable characters."""
     text = content.decode("utf-8", "backslashreplace")
     return "".join(character if character.isprintable() else escaped(character.encode()) for character in text)

@@ -21,17 +21,22 @@ _FIRST_WORD = re.compile(rb"/?(?:[A-Za-z]+[-_.]?(?=[-_.0-9])|)")
 
 
 def prefixes_of(key: bytes, range_end: bytes) -> tuple[bytes, ...]:
-    """Returns each prefix that ends with a separator, or else the first word. The longest is first, the empty last."""
+    """Returns the prefixes under which a deleted key or range may be grouped, from the longest to the empty prefix.
+
+    They end with a separator. A key without separators has its first word as a prefix.
+    """
     if range_end:
         # Without the last byte, the prefix of the range itself is left out.
         key = covering_prefix(key, range_end)[:-1]
-    matches = list(_SEPARATOR.finditer(key))[:_MAX_DEPTH] or [next(_FIRST_WORD.finditer(key))]
+    matches = list(_SEPARATOR.finditer(key))[:_MAX_DEPTH]
+    if not matches:
+        matches = [next(_FIRST_WORD.finditer(key))]
     prefixes = [key[: match.end()] for match in reversed(matches)]
     return (*(prefix for prefix in prefixes if prefix.strip(b"/")), b"")
 
 
 def divide(deletions: list[Deletion]) -> list[Burst]:
-    """Puts each deletion into one burst."""
+    """Divides the deletions into bursts: first the routine ones, then one for each other command of a user."""
     routine = []
     by_user = defaultdict(list)
     for similar in _similar_deletions(deletions):
@@ -40,7 +45,10 @@ def divide(deletions: list[Deletion]) -> list[Burst]:
                 routine.append(burst)
             else:
                 by_user[similar[0].user].append(burst)
-    return routine + [command for of_user in by_user.values() for command in commands.join(of_user)]
+    joined = []
+    for user_bursts in by_user.values():
+        joined += commands.join(user_bursts)
+    return routine + joined
 
 
 def _is_temporary(burst: Burst) -> bool:
@@ -49,14 +57,15 @@ def _is_temporary(burst: Burst) -> bool:
 
 
 def _similar_deletions(deletions: list[Deletion]) -> list[list[Deletion]]:
-    """Sorts each user's deletions by the longest prefix that has a series of them, or else by their own prefix."""
+    """Groups each user's deletions by the longest prefix that many of them share, or else by their own prefix."""
     by_prefix = defaultdict(list)
     for deletion in deletions:
         for prefix in deletion.prefixes[:-1]:
             by_prefix[prefix, deletion.user, bool(deletion.range_end)].append(deletion)
 
     series_prefix: dict[Deletion, bytes] = {}
-    for (prefix, _user, _is_range), below in sorted(by_prefix.items(), key=lambda pair: -len(pair[0][0])):
+    longest_prefix_first = sorted(by_prefix.items(), key=lambda pair: -len(pair[0][0]))
+    for (prefix, _user, _is_range), below in longest_prefix_first:
         unassigned = [deletion for deletion in below if deletion not in series_prefix]
         if len(unassigned) >= SERIES:
             series_prefix.update(dict.fromkeys(unassigned, prefix))

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Chooses the groups that are listed, and counts the others."""
+"""Chooses the groups of deletions that are listed as possible accidents, and counts the others."""
 
 from __future__ import annotations
 
@@ -20,7 +20,10 @@ _MAX_AREAS = 1000
 
 
 class Ranking:
-    """Keeps the highest ranked and the latest groups. With a selection, only groups with selected keys count."""
+    """The groups of deletions to list: those most like an accident, and the latest.
+
+    If the user has selected keys, only groups with such keys count.
+    """
 
     def __init__(self, has_selection: bool) -> None:
         self._has_selection = has_selection
@@ -50,7 +53,8 @@ class Ranking:
         return self._groups, hidden
 
     def _hide_surplus(self) -> None:
-        shown = self._shown()
+        """Drops the groups that will not be listed, and adds them to the summary of hidden groups."""
+        shown = self._groups_to_list()
         shown_ids = set(map(id, shown))
         areas = self._hidden_areas
         for group in self._groups:
@@ -63,7 +67,8 @@ class Ranking:
         self._hidden_areas = dict(sorted(areas.items(), key=lambda area: -area[1])[:_MAX_AREAS])
         self._groups = shown
 
-    def _shown(self) -> list[Group]:
+    def _groups_to_list(self) -> list[Group]:
+        """Returns the groups with the highest scores, followed by the latest groups unless keys are selected."""
         # Of two equal groups the later one ranks higher, because the earlier one may have been denied.
         by_entry = sorted(self._groups, key=lambda group: -group.last_entry)
         by_score = sorted(by_entry, key=lambda group: -group.score)
@@ -74,12 +79,13 @@ class Ranking:
 
 
 def _without_repetitions(groups: list[Group]) -> list[Group]:
-    """Keeps a job that regularly deletes the same keys from filling the list."""
-    seen: Counter[str] = Counter()
+    """Returns the groups of deletions, with only the first few for each key pattern."""
+    # A job that regularly deletes the same keys would otherwise fill the list.
+    occurrences: Counter[str] = Counter()
     kept = []
     for group in groups:
         pattern = group.targets[0].pattern
-        seen[pattern] += 1
-        if seen[pattern] <= _SHOWN_PER_PATTERN:
+        occurrences[pattern] += 1
+        if occurrences[pattern] <= _SHOWN_PER_PATTERN:
             kept.append(group)
     return kept

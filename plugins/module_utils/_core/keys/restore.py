@@ -47,7 +47,7 @@ _REQUEST_BYTES = 1536 * 1024
 
 
 class Record(t.NamedTuple):
-    """A key of the source. It is written only while the cluster has it at `mod_revision`, which is 0 if missing."""
+    """A key of the backup. It is written only while the cluster has it at `mod_revision`, which is 0 if missing."""
 
     key: bytes
     value: bytes
@@ -63,14 +63,17 @@ class Record(t.NamedTuple):
 
 
 class Live(t.NamedTuple):
-    """A key in the cluster, compared with its record. The default is a missing key."""
+    """The state of a key in the running cluster, compared with the backup. The default is a missing key."""
 
     mod_revision: int = 0
     has_same_value: bool = False
 
 
 class Source(t.NamedTuple):
-    """The backup. `cluster_id` is None without a record. `has_other_history` is the evidence of the members' data."""
+    """The backup from which keys are restored.
+
+    `cluster_id` is None without a metadata record. `has_other_history` means that the members' data has other writes.
+    """
 
     cluster_id: str | None
     member_ids: t.Sequence[str]
@@ -79,31 +82,34 @@ class Source(t.NamedTuple):
 
 
 class Tally:
-    """Counts the keys by outcome, and keeps the first names."""
+    """The number of keys for each outcome of a restore, with the first few names."""
 
     def __init__(self) -> None:
         self.outcomes: Outcomes = {}
 
     def add(self, outcome: str, key: bytes) -> None:
-        found = self.outcomes.setdefault(outcome, {"count": 0, "names": []})
-        found["count"] += 1
-        if len(found["names"]) < SHOWN_NAMES:
-            found["names"].append(printable(key))
+        keys = self.outcomes.setdefault(outcome, {"count": 0, "names": []})
+        keys["count"] += 1
+        if len(keys["names"]) < SHOWN_NAMES:
+            keys["names"].append(printable(key))
 
 
 def count_text(count: int) -> str:
     return "1 key" if count == 1 else f"{count} keys"
 
 
-def first_names(found: KeyCount, limit: int) -> list[str]:
-    names = found["names"][:limit]
-    hidden = found["count"] - len(names)
-    return [*names, f"and {hidden} more"] if hidden else names
+def first_names(keys: KeyCount, limit: int) -> list[str]:
+    """Returns up to `limit` key names, followed by `and N more` if there are further keys."""
+    names = keys["names"][:limit]
+    hidden = keys["count"] - len(names)
+    if hidden:
+        return [*names, f"and {hidden} more"]
+    return names
 
 
-def listed(found: KeyCount, limit: int = _NAMES_IN_SENTENCE) -> str:
+def listed(keys: KeyCount, limit: int = _NAMES_IN_SENTENCE) -> str:
     """Returns the number of keys, with the first names in parentheses."""
-    return f"{count_text(found['count'])} ({', '.join(first_names(found, limit))})"
+    return f"{count_text(keys['count'])} ({', '.join(first_names(keys, limit))})"
 
 
 def has_writes(outcomes: Outcomes) -> bool:
@@ -111,14 +117,17 @@ def has_writes(outcomes: Outcomes) -> bool:
 
 
 def plan_key(live: Live, is_lease_gone: bool, may_overwrite: bool) -> str:
-    """Decides what becomes of one key. Without its lease, a lock or a leader key would never expire."""
+    """Returns what a restore does with one key of the backup, such as CREATE, given its state in the cluster."""
     if live.has_same_value:
         return SAME
     if is_lease_gone:
+        # Without its lease, a lock or a leader key would never expire.
         return LEASE_GONE
     if not live.mod_revision:
         return CREATE
-    return OVERWRITE if may_overwrite else DIFFERENT
+    if may_overwrite:
+        return OVERWRITE
+    return DIFFERENT
 
 
 def no_keys_selected(patterns: t.Sequence[str]) -> Refusal:
@@ -168,16 +177,20 @@ def check_alarms(cluster: Cluster) -> Refusal | None:
 
 
 def check_quota(cluster: Cluster, size: int, configured_quota: int) -> Refusal | None:
-    """Requires room for records of this size. `configured_quota` applies to a member that does not report its own."""
+    """Refuses to write `size` bytes of keys if a member's database could exceed its quota.
+
+    `configured_quota` applies to a member that does not report its own.
+    """
     needed = _PAGE_FACTOR * size
     for status in cluster.statuses:
         quota = status.db_size_quota or configured_quota
         if needed and 0 < quota < _size_after(status, needed):
             member = cluster.member(status.member_id)
+            label = member.label if member else "a member"
             return Refusal(
                 codes.QUOTA_EXCEEDED,
-                f"the keys need up to {size_text(needed)}, and the database of {member.label if member else 'a member'}"
-                f" already has {size_text(status.db_size)} of its quota of {size_text(quota)}. A NOSPACE alarm would "
+                f"the keys need up to {size_text(needed)}, and the database of {label} already has "
+                f"{size_text(status.db_size)} of its quota of {size_text(quota)}. A NOSPACE alarm would "
                 "stop the writes of all clients",
                 _quota_step(cluster, needed, quota),
             )
@@ -185,11 +198,12 @@ def check_quota(cluster: Cluster, size: int, configured_quota: int) -> Refusal |
 
 
 def _quota_step(cluster: Cluster, needed: int, quota: int) -> Text:
-    """Deleted values take up space until a compaction."""
+    """Returns the next step for keys that exceed the quota: raise it with 25% to spare, or compact the history."""
     sufficient = max(_size_after(status, needed) for status in cluster.statuses) * 5 // 4
     step = f"Set quota-backend-bytes to {sufficient} or more on all members, or restore fewer keys in each run."
     if needed >= quota:
         return step
+    # Deleted values take up space until a compaction.
     revision = min(status.revision for status in cluster.statuses)
     template = "If no client needs the history, you can free its space: run etcdctl compaction --physical {}, then {}."
     defragment = terms.playbook("maintain", defrag_threshold="0", defrag_min_size="0")
@@ -197,6 +211,7 @@ def _quota_step(cluster: Cluster, needed: int, quota: int) -> Text:
 
 
 def _size_after(status: Status, needed: int) -> int:
+    """Returns the largest size that etcd may compare with the member's quota while `needed` bytes are written."""
     # Before 3.4, etcd does not report the size in use.
     in_use = status.db_size_in_use or status.db_size
     return max(status.db_size, in_use + needed) + min(needed, _REQUEST_BYTES)

@@ -18,7 +18,7 @@ _OVERLAP = 100
 
 
 class Window:
-    """Passes each deletion to the ranking in exactly one group."""
+    """A bounded buffer that groups deletions, and passes each deletion to the ranking in exactly one group."""
 
     def __init__(
         self, divide: t.Callable[[list[Deletion]], list[Burst]], summarize: t.Callable[[Burst], Group], ranking: Ranking
@@ -32,6 +32,7 @@ class Window:
         self._heads: dict[tuple[int, bytes], Group] = {}
 
     def add(self, deletion: Deletion) -> None:
+        """Buffers a deletion. Once the buffer is full, passes the finished bursts of deletions to the ranking."""
         self._added.append(deletion)
         if len(self._added) < _MAX_DELETIONS:
             return
@@ -40,18 +41,23 @@ class Window:
             self._keep_or_rank(burst, recent_entry)
 
     def close(self) -> None:
+        """Passes all buffered deletions to the ranking."""
         for burst in self._take_bursts():
             self._ranking.add(self._group_of(burst))
 
     def _take_bursts(self) -> list[Burst]:
+        """Empties the buffer, and returns its deletions divided into bursts."""
         bursts = self._divide(self._deletions + self._added)
         self._deletions = []
         self._added = []
-        return [part for burst in bursts for part in self._split_newer(burst)]
+        parts = []
+        for burst in bursts:
+            parts += self._split_newer(burst)
+        return parts
 
     def _split_newer(self, burst: Burst) -> list[Burst]:
-        """Separates the keys that did not exist when an earlier part of the burst began."""
-        heads = [self._heads[place] for place in map(_place, burst.deletions) if place in self._heads]
+        """Splits off the deletions of keys that did not exist when an already summarized part of the burst began."""
+        heads = [self._heads[place] for place in map(_entry_and_key, burst.deletions) if place in self._heads]
         if not heads:
             return [burst]
         begun = min(burst.begun, *(head.begun for head in heads))
@@ -60,7 +66,11 @@ class Window:
         return [Burst(deletions) for deletions in (older, newer) if deletions]
 
     def _keep_or_rank(self, burst: Burst, recent_entry: int) -> None:
-        """Keeps a burst that may continue, because it has a deletion after `recent_entry`."""
+        """Passes a finished or routine burst to the ranking, and keeps any other in the buffer.
+
+        A burst may continue if it has a deletion after `recent_entry`. Of a long one, only the end is kept, and the
+        rest is summarized.
+        """
         deletions = sorted(burst.deletions, key=lambda deletion: deletion.entry)
         if deletions[-1].entry <= recent_entry or burst.is_routine:
             self._ranking.add(self._group_of(burst))
@@ -69,12 +79,12 @@ class Window:
         else:
             kept = deletions[-_OVERLAP:]
             burst.deletions = deletions[:-_OVERLAP]
-            self._heads[_place(kept[0])] = self._group_of(burst)
+            self._heads[_entry_and_key(kept[0])] = self._group_of(burst)
             self._deletions += kept
 
     def _group_of(self, burst: Burst) -> Group:
         """Summarizes the burst, together with the earlier parts that it continues."""
-        heads = [self._heads.pop(place) for place in map(_place, burst.deletions) if place in self._heads]
+        heads = [self._heads.pop(place) for place in map(_entry_and_key, burst.deletions) if place in self._heads]
         burst.begun = min([burst.begun, *(head.begun for head in heads)])
         group = self._summarize(burst)
         for head in heads:
@@ -82,5 +92,5 @@ class Window:
         return group
 
 
-def _place(deletion: Deletion) -> tuple[int, bytes]:
+def _entry_and_key(deletion: Deletion) -> tuple[int, bytes]:
     return deletion.entry, deletion.key

@@ -65,13 +65,16 @@ class Deletion(t.NamedTuple):
     is_pending: bool = False
 
     def existed_before(self, entry: int) -> bool:
+        """Returns whether the deleted keys existed just before this Raft entry, with their deletion not yet begun."""
         return self.created < entry <= self.begun
 
     def begun_by(self, mark: Mark) -> Deletion:
-        """Returns the deletion with the entry and the time of the mark as its beginning."""
+        """Returns a copy of the deletion that begins with the put that marked the key for deletion."""
         return self._replace(begun=mark.entry, time=mark.time, created=min(self.created, mark.entry - 1))
 
     @property
     def lifetime(self) -> float:
-        """The number of entries for which the key has existed."""
-        return self.begun - self.created if self.created > 0 else math.inf
+        """The number of Raft entries for which the key has existed; infinite if it was created long ago."""
+        if self.created > 0:
+            return self.begun - self.created
+        return math.inf
