@@ -65,7 +65,7 @@ _SLOW_EXIT_SECONDS = 60.0
 
 
 class Line(t.NamedTuple):
-    """`time` is in seconds since the epoch."""
+    """A line of a log, with its time in seconds since the epoch."""
 
     time: float
     text: str
@@ -79,12 +79,15 @@ class Failure(t.NamedTuple):
     is_retried: bool = False
 
     def is_superseded(self, booted: float, data_written: float) -> bool:
-        """For a member that nothing is starting: whether it has run since, perhaps silently, or the host has booted."""
+        """Returns whether the member has run since this failure, perhaps silently, or its host has booted since.
+
+        This applies only to a member that nothing is starting. The arguments are Unix times.
+        """
         return self.is_retried or self.time < booted or self.time + _EXIT_SECONDS < data_written
 
 
 class _Entry(t.NamedTuple):
-    """`level` is empty for a line in none of etcd's log formats."""
+    """A parsed log line. `level` is empty for a line in none of etcd's log formats."""
 
     level: str
     text: str
@@ -97,57 +100,72 @@ class _Entry(t.NamedTuple):
 
     @property
     def is_complaint(self) -> bool:
-        routine = _ROUTINE.search(self.text) or (self.level == "warn" and self.caller.startswith(_ROUTINE_CALLERS))
-        return self.is_fatal or LOCKED in self.text or (self.level in _COMPLAINT_LEVELS and not routine)
+        """Whether the line reports a problem, unlike the warnings of a normal start or shutdown."""
+        if self.is_fatal or LOCKED in self.text:
+            return True
+        is_routine = _ROUTINE.search(self.text) or (self.level == "warn" and self.caller.startswith(_ROUTINE_CALLERS))
+        return self.level in _COMPLAINT_LEVELS and not is_routine
 
 
 def failure_cause(lines: t.Sequence[str]) -> str:
-    """The line that explains why the latest start failed; empty if there is none."""
-    latest = _last_attempts(_undated(lines))[1]
-    return exit_reason(lines) or next((entry.text for entry in reversed(latest) if entry.is_complaint), "")
+    """Returns the log line that explains why etcd's latest start failed; empty if there is none."""
+    reason = exit_reason(lines)
+    if reason:
+        return reason
+    _previous, latest = _last_attempts(_undated(lines))
+    for entry in reversed(latest):
+        if entry.is_complaint:
+            return entry.text
+    return ""
 
 
 def exit_reason(lines: t.Sequence[str]) -> str:
-    """The line that explains why the latest process has ended; empty if it runs, or was stopped on request."""
+    """Returns the log line that explains why etcd has last exited; empty if it runs, or was stopped on request."""
     return last_failure(_undated(lines)).reason
 
 
 def last_failure(lines: t.Sequence[Line]) -> Failure:
-    """That of the latest process. In a restart loop whose latest attempt has not failed, that of the previous one."""
+    """Returns why and when the latest etcd process in a log has failed. The reason is empty if it has not.
+
+    In a restart loop whose latest attempt has not failed, this is the failure of the previous attempt.
+    """
     previous, latest = _last_attempts(lines)
-    running = list(itertools.takewhile(lambda entry: not _STOP.match(entry.text), latest))
-    failure = _failure(running)
+    before_stop = list(itertools.takewhile(lambda entry: not _STOP.match(entry.text), latest))
+    failure = _failure_of(before_stop)
     is_retry = any("Scheduled restart job" in entry.text for entry in previous)
-    has_recovered = len(running) < len(latest) and any(entry.text.startswith(_STARTED) for entry in running)
+    has_recovered = len(before_stop) < len(latest) and any(entry.text.startswith(_STARTED) for entry in before_stop)
     if failure.reason or has_recovered or not is_retry:
         return failure
-    return _failure(previous)._replace(is_retried=True)
+    return _failure_of(previous)._replace(is_retried=True)
 
 
 def _last_attempts(lines: t.Sequence[Line]) -> tuple[list[_Entry], list[_Entry]]:
-    """systemd's messages delimit them. Where those are missing, etcd's own lines do."""
+    """Returns the log entries of the previous attempt to run etcd, and those of the latest attempt.
+
+    systemd's messages delimit the attempts. Where those are missing, etcd's own lines do.
+    """
     previous: list[_Entry] = []
     latest: list[_Entry] = []
-    fatal: _Entry | None = None
+    first_fatal: _Entry | None = None
     is_starting = False
     is_supervised = False
-    for entry in _entries(lines):
+    for entry in _parse_lines(lines):
         if not entry.level and (_NEW_ATTEMPT.match(entry.text) or entry.text.startswith(_STARTED)):
             # A unit of the type `simple` is only ever reported as started.
-            is_new = not (is_starting and entry.text.startswith(_STARTED))
+            is_new_attempt = not (is_starting and entry.text.startswith(_STARTED))
             is_starting = entry.text.startswith("Starting ")
             is_supervised = True
         elif _STARTUP.match(entry.text):
-            is_new = fatal is not None or not is_supervised
+            is_new_attempt = first_fatal is not None or not is_supervised
         else:
-            is_new = fatal is not None and not is_supervised and _is_of_later_process(entry, fatal)
-        if is_new:
+            is_new_attempt = first_fatal is not None and not is_supervised and _is_of_later_process(entry, first_fatal)
+        if is_new_attempt:
             previous = latest
             latest = []
-            fatal = None
+            first_fatal = None
         latest.append(entry)
-        if fatal is None and entry.is_fatal:
-            fatal = entry
+        if first_fatal is None and entry.is_fatal:
+            first_fatal = entry
         if _EXIT.match(entry.text):
             # After an exit with 0 during ExecStartPost, systemd still reports that attempt as started.
             is_starting = is_starting and _MAIN_EXIT not in entry.text
@@ -156,7 +174,7 @@ def _last_attempts(lines: t.Sequence[Line]) -> tuple[list[_Entry], list[_Entry]]
 
 
 def _is_of_later_process(entry: _Entry, fatal: _Entry) -> bool:
-    """Whether the process that logged `fatal` had ended before `entry`."""
+    """Returns whether the process that logged `fatal` had ended before `entry` was logged."""
     elapsed = entry.time - fatal.time
     if entry.level and _REMOVED not in fatal.text:
         is_second_exit = bool(entry.caller) and entry.level == fatal.level == "fatal"
@@ -166,29 +184,34 @@ def _is_of_later_process(entry: _Entry, fatal: _Entry) -> bool:
 
 
 def complaints(lines: t.Sequence[str]) -> list[str]:
-    """etcd's panics, errors and warnings, without routine ones. Each is listed once, at its last occurrence."""
-    return _complaints(_entries(_undated(lines)))
+    """Returns etcd's panics, errors and warnings, without routine ones. Each is listed once, where it last occurs."""
+    return _distinct_complaints(_parse_lines(_undated(lines)))
 
 
 def current_complaints(lines: t.Sequence[Line]) -> list[str]:
-    """Only those of the latest process."""
-    return _complaints(_last_attempts(lines)[1])
+    """Returns the distinct panics, errors and warnings of the latest etcd process, without routine ones."""
+    _previous, latest = _last_attempts(lines)
+    return _distinct_complaints(latest)
 
 
-def _complaints(entries: t.Sequence[_Entry]) -> list[str]:
-    return list(dict.fromkeys(entry.text for entry in reversed(entries) if entry.is_complaint))[::-1]
+def _distinct_complaints(entries: t.Sequence[_Entry]) -> list[str]:
+    """Returns the text of each entry that reports a problem once, in the order of their last occurrences."""
+    latest_first = dict.fromkeys(entry.text for entry in reversed(entries) if entry.is_complaint)
+    return list(reversed(latest_first))
 
 
 def last_rejection(lines: t.Sequence[str]) -> str:
-    """Why etcd last rejected a connection; empty if it rejected none. The client is not given this reason."""
-    entries = _entries(_undated(lines))
+    """Returns why etcd last rejected a connection, which the client is not told; empty if it rejected none."""
+    entries = _parse_lines(_undated(lines))
     return next((entry.text for entry in reversed(entries) if "rejected connection" in entry.text), "")
 
 
-def _failure(attempt: t.Sequence[_Entry]) -> Failure:
+def _failure_of(attempt: t.Sequence[_Entry]) -> Failure:
+    """Returns why and when one attempt to run etcd has failed, from its log entries. Empty if it has not failed."""
     # The first fatal line: Go repeats a logged panic without its error field.
     reasons = [entry for entry in attempt if entry.is_fatal]
-    reasons += [entry for reason in _SYSTEMD_REASONS for entry in attempt if re.match(reason, entry.text)]
+    for pattern in _SYSTEMD_REASONS:
+        reasons += [entry for entry in attempt if re.match(pattern, entry.text)]
     if not reasons:
         return Failure()
     # systemd's later messages, such as that of a stop, can follow a repair.
@@ -200,26 +223,29 @@ def _undated(lines: t.Sequence[str]) -> list[Line]:
     return [Line(0.0, line) for line in lines]
 
 
-def _entries(lines: t.Sequence[Line]) -> list[_Entry]:
-    parsed = (_parse(line.text)._replace(time=line.time) for line in lines)
+def _parse_lines(lines: t.Sequence[Line]) -> list[_Entry]:
+    """Parses log lines, and omits empty lines and stack traces."""
+    parsed = (_parse_line(line.text)._replace(time=line.time) for line in lines)
     entries = [entry for entry in parsed if entry.text]
     # etcd 3.4 writes to the journal without levels, so its fatal line is the one before the exit.
     for index, (entry, following) in enumerate(zip(entries, entries[1:])):
-        if _ERROR_EXIT in following.text and not (
-            entry.level or _FROM_SYSTEMD.match(entry.text) or _ROUTINE.search(entry.text)
-        ):
+        if _ERROR_EXIT not in following.text:
+            continue
+        if not (entry.level or _FROM_SYSTEMD.match(entry.text) or _ROUTINE.search(entry.text)):
             entries[index] = entry._replace(level="fatal")
     return entries
 
 
-def _parse(line: str) -> _Entry:
+def _parse_line(line: str) -> _Entry:
+    """Parses a line in etcd's JSON, console or capnslog format. Any other line gets no level."""
     if line.startswith(("\t", "go.etcd.io/", "runtime.", "main.")):
         return _Entry("", "")  # part of a stack trace
     console = _CONSOLE.match(line)
     if console or line.startswith("{"):
         # Not a JSON parser: this also reads a line that the journal has truncated.
         fields = {name: _ESCAPE.sub(_unescape, value) for name, value in reversed(_JSON_FIELD.findall(line))}
-        fields.update(console.groupdict() if console else {})
+        if console:
+            fields.update(console.groupdict())
         text = ": ".join(filter(None, map(fields.get, ("msg", "error", "panic"))))
         return _Entry(fields.get("level", "info"), text, fields.get("caller", ""))
     capnslog = _CAPNSLOG.search(line)
@@ -229,4 +255,8 @@ def _parse(line: str) -> _Entry:
 
 
 def _unescape(escape: t.Match[str]) -> str:
-    return chr(int(escape[1], 16)) if escape[1] else escape[2] or " "
+    """Returns the character for a JSON escape sequence. Line breaks and tabs become spaces."""
+    code_point, character = escape.groups()
+    if code_point:
+        return chr(int(code_point, 16))
+    return character or " "

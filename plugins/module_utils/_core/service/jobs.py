@@ -17,7 +17,10 @@ METRICS = "metrics"
 
 
 class Kind(t.NamedTuple):
-    """`variable` enables the job. On another tool's cluster, `entry_points` install it."""
+    """A kind of scheduled job, which the role's `variable` enables.
+
+    On another tool's cluster, the role's `entry_points` install it.
+    """
 
     title: str
     variable: str

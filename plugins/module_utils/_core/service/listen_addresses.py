@@ -22,6 +22,8 @@ _CLIENTS = "ETCD_LISTEN_CLIENT_URLS"
 
 
 class ListenAddress(t.NamedTuple):
+    """A TCP address that etcd binds, with the URL and the ETCD_* variable that it comes from."""
+
     ip: str
     port: int
     url: str = ""
@@ -31,34 +33,41 @@ class ListenAddress(t.NamedTuple):
     def is_wildcard(self) -> bool:
         return ipaddress.ip_address(self.ip).is_unspecified
 
-    def overlaps(self, other: ListenAddress) -> bool:
-        """Go binds either wildcard address for both IPv4 and IPv6."""
-        return self.port == other.port != 0 and (self.ip == other.ip or self.is_wildcard or other.is_wildcard)
+    def overlaps(self, address: ListenAddress) -> bool:
+        """Returns whether the two addresses cannot both be bound."""
+        if self.port != address.port or self.port == 0:
+            return False
+        # Go binds either wildcard address for both IPv4 and IPv6.
+        return self.ip == address.ip or self.is_wildcard or address.is_wildcard
 
 
 def bind_ip(host: str) -> str:
-    """The IP address that etcd binds for the host of a URL; empty for a name, which etcd rejects."""
+    """Returns the IP address that etcd binds for the host of a URL; empty for a name, which etcd rejects."""
+    if host == "localhost":
+        return LOOPBACK
     try:
-        address = ipaddress.ip_address(LOOPBACK if host == "localhost" else host.strip("[]"))
+        address = ipaddress.ip_address(host.strip("[]"))
     except ValueError:
         return ""
     return str(getattr(address, "ipv4_mapped", None) or address)
 
 
 def listen_addresses(settings: t.Mapping[str, str]) -> list[ListenAddress]:
-    """One address for each socket. Raises PreflightFailed if two of them cannot be bound together."""
+    """Returns the address of each TCP socket that etcd binds. Raises PreflightFailed if two of them conflict."""
     sockets = {}
-    for name in (name for name in settings if name.startswith("ETCD_LISTEN_")):
-        for url in filter(None, map(URL.match, settings[name].split(","))):
+    for name, value in settings.items():
+        if not name.startswith("ETCD_LISTEN_"):
+            continue
+        for url in filter(None, map(URL.match, value.split(","))):
             if url["scheme"].lower() in ("http", "https") and url["port"] and bind_ip(url["host"]):
                 # Only client URLs share a socket between http and https.
                 key = (name, url["address"], "" if name == _CLIENTS else url["scheme"])
                 sockets[key] = ListenAddress(bind_ip(url["host"]), int(url["port"]), url.string, name)
     reuses_ports = is_on(settings.get("ETCD_SOCKET_REUSE_PORT", ""))
-    for one, other in itertools.combinations(sockets.values(), 2):
-        if one.overlaps(other) and not (reuses_ports and one.setting == other.setting):
+    for first, second in itertools.combinations(sockets.values(), 2):
+        if first.overlaps(second) and not (reuses_ports and first.setting == second.setting):
             raise PreflightFailed(
-                f"cannot listen on both {one.url} and {other.url}: address already in use",
-                correction((one.setting, other.setting)),
+                f"cannot listen on both {first.url} and {second.url}: address already in use",
+                correction((first.setting, second.setting)),
             )
     return list(sockets.values())

@@ -37,7 +37,7 @@ _DEFAULT_QUOTA = 2 * 1024**3
 
 
 class PreflightFailed(Exception):
-    """`logged` is the cause in etcd's own words, if it has logged one."""
+    """A problem found in a member's new configuration. `logged` is the cause in etcd's own words, if it logged one."""
 
     def __init__(self, message: str, next_step: str, logged: str = "") -> None:
         super().__init__(message)
@@ -46,26 +46,28 @@ class PreflightFailed(Exception):
 
 
 def correction(names: t.Iterable[str]) -> str:
-    """The next step if one of these ETCD_* variables is wrong."""
+    """Returns the next step if one of these ETCD_* variables is wrong: the role variables to correct."""
     variables = dict.fromkeys(_VARIABLES.get(name, f"{_flag(name)} in etcd_cluster_settings") for name in names)
     return f"Correct {' or '.join(variables) or 'etcd_cluster_settings'}."
 
 
 def optional_settings(settings: t.Mapping[str, str]) -> list[str]:
-    """The variables that come from etcd_cluster_settings or a preset."""
+    """Returns the names of the ETCD_* variables that come from etcd_cluster_settings or a preset."""
     return [name for name in settings if re.match("ETCD_(?!INITIAL_CLUSTER)", name) and name not in _VARIABLES]
 
 
 def named_in(error: str, settings: t.Mapping[str, str]) -> list[str]:
-    """The variables that an error mentions by name, or else by a URL or path in their value."""
-    words = {word.rstrip(":.") for word in re.split(r"""[\s"'(),]+""", error)}
-    names = {word.lstrip("-") for word in re.findall(r"[\w-]+", error) if re.search("[-_]", word)}
-    return [name for name in settings if names & {name, _flag(name)}] or [
-        name for name, value in settings.items() if any("/" in part and part in words for part in value.split(","))
-    ]
+    """Returns the ETCD_* variables that an error mentions by name or flag, or else by a URL or path in their value."""
+    identifiers = {word.lstrip("-") for word in re.findall(r"[\w-]+", error) if re.search("[-_]", word)}
+    named = [name for name in settings if identifiers & {name, _flag(name)}]
+    if named:
+        return named
+    paths_and_urls = {word.rstrip(":.") for word in re.split(r"""[\s"'(),]+""", error) if "/" in word}
+    return [name for name, value in settings.items() if paths_and_urls.intersection(value.split(","))]
 
 
 def _flag(name: str) -> str:
+    """Converts a variable such as ETCD_DATA_DIR to the name of its flag, data-dir."""
     return name[len("ETCD_") :].lower().replace("_", "-")
 
 
