@@ -12,7 +12,13 @@ from .versions import Minor, Version, VersionRule
 
 
 class Advisory(t.NamedTuple):
-    """`name` is empty if no identifier is known. `introduced` has the first affected patch of a backported feature."""
+    """A vulnerability of etcd.
+
+    name: its CVE or GHSA identifier; empty if none is known.
+    feature: the optional feature that a cluster must use to be vulnerable.
+    rule: the description and the affected versions.
+    introduced: the first affected patch of each minor version to which the feature was backported.
+    """
 
     name: str
     feature: str

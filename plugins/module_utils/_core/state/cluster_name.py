@@ -12,13 +12,14 @@ import unicodedata
 
 
 def composed(name: str) -> str:
+    """Returns the name with its accents composed (Unicode form NFC)."""
     return unicodedata.normalize("NFC", name)
 
 
-def is_same_name(name: str, other: str) -> bool:
-    return composed(name) == composed(other)
+def is_same_name(name: str, other_name: str) -> bool:
+    return composed(name) == composed(other_name)
 
 
 def spellings(name: str) -> list[str]:
-    """The given one is first."""
+    """Returns the name as given, followed by its composed and decomposed Unicode forms if they differ."""
     return list(dict.fromkeys((name, composed(name), unicodedata.normalize("NFD", name))))

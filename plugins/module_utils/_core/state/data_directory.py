@@ -12,11 +12,14 @@ from .model import Member
 
 @dataclass(frozen=True)
 class Replay:
-    """What etcd can recover on a copy, from a database and the WAL entries that continue it.
+    """The data that etcd can recover by applying WAL entries to a copy of a database.
 
-    `database` is its path, or None to start from an empty one. It ends with the entry `start_index`, at `revision`.
-    `size` is that of the entries in bytes. Unless the replay `is_complete`, later entries are lost; the readable ones
-    among them write to `lost_keys` keys.
+    database: the path of the database, or None to start from an empty database.
+    start_index, revision: the last Raft entry that the database contains, and its revision.
+    last_index, last_term: the last entry that can be replayed.
+    is_complete: false if later entries are lost.
+    size: the size of the replayed entries, in bytes.
+    lost_keys: the number of keys that the lost entries write to, as far as they are readable.
     """
 
     database: str | None
@@ -82,14 +85,16 @@ class DataDirectory:
 
     @property
     def is_recoverable(self) -> bool:
-        """Whether every entry of its log can be recovered, even if the member cannot start."""
+        """Whether every entry of the member's Raft log can be recovered, even if the member cannot start."""
         return self.replay.is_complete if self.replay else not self.damaged
 
     @property
     def newest_members(self) -> tuple[Member, ...]:
-        """From the WAL, unless the database is ahead of its readable part."""
-        uses_log = self.is_recoverable or (self.last_index or 0) >= (self.consistent_index or 0)
-        return (self.members_at_last_index if uses_log else None) or self.stored_members or ()
+        """The latest known member list: the WAL's, or the database's if that is ahead of the readable WAL."""
+        is_log_current = self.is_recoverable or (self.last_index or 0) >= (self.consistent_index or 0)
+        if is_log_current and self.members_at_last_index:
+            return self.members_at_last_index
+        return self.stored_members or ()
 
     @property
     def known_commit(self) -> int | None:
@@ -101,5 +106,5 @@ class DataDirectory:
 
 
 def known_commit(*indexes: int | None) -> int | None:
-    """The highest index that is not None."""
+    """Returns the highest of these committed Raft indexes, or None if all are unknown."""
     return max((index for index in indexes if index is not None), default=None)

@@ -14,12 +14,15 @@ SPLIT_PORT_CRL = "split_port_crl"
 
 
 def has_tls(urls: object) -> bool:
-    """`urls` is a list, or comma-separated text."""
+    """Returns whether any of the URLs uses TLS. `urls` is a list, or comma-separated text."""
     return "https://" in str(urls) or "unixs:" in str(urls)
 
 
 def configured_features(settings: t.Mapping[str, object]) -> list[str] | None:
-    """Those that a member's settings enable; None if they are unknown. Authentication is not a setting."""
+    """Returns the security features that a member's etcd flags enable, or None if the flags are unknown.
+
+    The result never includes AUTHENTICATION, which no flag controls.
+    """
     if not settings:
         return None
     features = []

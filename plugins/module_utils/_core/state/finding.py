@@ -26,16 +26,18 @@ WARNINGS = frozenset(
 
 
 class Symptom(t.NamedTuple):
-    """Selects the findings with this code. Without `member`, it selects those of all members."""
+    """A selector for the findings that have this code. An empty `member` selects the findings of all members."""
 
     code: str
     member: str = ""
 
 
 class Finding(t.NamedTuple):
-    """`message` and `next_step` are sentences. `member` is empty unless the finding concerns exactly one.
+    """A problem that a health check or the diagnosis has found.
 
-    `explains` are the findings that end when this one is resolved.
+    message, next_step: the problem and its solution, as whole sentences.
+    member: the affected member; empty unless the finding concerns exactly one member.
+    explains: the other findings that end when this problem is resolved.
     """
 
     code: str
@@ -49,13 +51,15 @@ class Finding(t.NamedTuple):
     def severity(self) -> str:
         return WARNING if self.code in WARNINGS else FAILURE
 
-    def is_cause_of(self, other: Finding) -> bool:
-        return Symptom(other.code) in self.explains or Symptom(other.code, other.member) in self.explains
+    def is_cause_of(self, finding: Finding) -> bool:
+        return Symptom(finding.code) in self.explains or Symptom(finding.code, finding.member) in self.explains
 
     def text(self, context: str) -> str:
+        """Returns the message and the next step, worded for the user of a module or a playbook as `context` says."""
         return f"{self.message} {wording(self.next_step, context)}".rstrip()
 
     def data(self, context: str) -> FindingData:
+        """Returns the finding as JSON data, with the next step worded for `context`."""
         return {
             "code": self.code,
             "severity": self.severity,
@@ -66,14 +70,17 @@ class Finding(t.NamedTuple):
         }
 
     def module_data(self, context: str) -> dict[str, t.Any]:
-        """Returns `data` for a module's result. The role also gets the remedies and the symptoms."""
+        """Returns the finding as an item of a module's result.
+
+        If the role has called the module, the item keeps the structured next step and the symptoms that it explains.
+        """
         if context == MODULE:
             return dict(self.data(context))
         return {**self.data(context), "next_step": self.next_step, _EXPLAINS: list(map(list, self.explains))}
 
 
 def finding_of(data: t.Mapping[str, t.Any]) -> Finding:
-    """From an item of a module's `findings` or `concerns`."""
+    """Parses an item of `findings` or `concerns` in a module's result."""
     evidence = tuple(data.get("evidence", ()))
     explains = tuple(Symptom(*symptom) for symptom in data.get(_EXPLAINS, ()))
     return Finding(data["code"], data["message"], next_step_in(data), data.get("member") or "", evidence, explains)

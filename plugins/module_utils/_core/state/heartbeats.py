@@ -19,23 +19,23 @@ SENDER_ID = 0
 
 _INTERVAL_SECONDS = 5 / 3
 _STREAMS_PER_PEER = 2
-# How much later than another one heartbeat may arrive.
+# The largest difference between the delays of two heartbeats.
 _JITTER_SECONDS = 0.5
 # The encoded size of a heartbeat, by minor version.
 _BYTES = {(3, 4): 30, (3, 5): 30, (3, 6): 20, (3, 7): 2}
 
 
 def size_for(versions: t.Iterable[str]) -> int:
-    """Returns the largest size of a heartbeat between these versions, in bytes; 0 if that of one is unknown."""
+    """Returns the size in bytes of the largest peer heartbeat among these etcd versions; 0 if any size is unknown."""
     sizes = [_BYTES.get(minor_of(version) or (0, 0), 0) for version in versions]
     return max(sizes) if sizes and all(sizes) else 0
 
 
 def fewest(peers: int, seconds: float) -> int:
-    """Returns the number of heartbeats that so many peers send at least within this time."""
+    """Returns the minimum number of heartbeats that a member receives from `peers` peers within `seconds`."""
     return peers * _STREAMS_PER_PEER * int((seconds - _JITTER_SECONDS) / _INTERVAL_SECONDS)
 
 
 def most(peers: int, seconds: float) -> int:
-    """Returns the number of heartbeats that so many peers send at most within this time."""
+    """Returns the maximum number of heartbeats that a member receives from `peers` peers within `seconds`."""
     return peers * _STREAMS_PER_PEER * (int((seconds + _JITTER_SECONDS) / _INTERVAL_SECONDS) + 1)

@@ -105,7 +105,7 @@ class PriorConfig:
 
 
 class SettingChange(t.NamedTuple):
-    """None means that the flag is not set."""
+    """The old and the new value of an etcd flag. None means that the flag is not set."""
 
     flag: str
     old: str | None
@@ -169,6 +169,7 @@ class Overrides:
 
     @property
     def confirms_loss(self) -> bool:
+        """Whether the user has confirmed the loss of the data, by setting `forget` to the cluster's name."""
         return bool(self.forget) and is_same_name(self.forget, self.cluster_name)
 
     def may_wipe(self, host: Host) -> bool:

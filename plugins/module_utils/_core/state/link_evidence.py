@@ -32,13 +32,13 @@ _NO_TRAFFIC = PeerCounters()
 
 
 class Reading(t.NamedTuple):
-    """The counters of the members at one time.
+    """The peer connection metrics of all members at one time.
 
-    began, ended: the times before and after they were requested, in seconds.
-    counters: by the ID of the member and then that of its peer. A member without usable metrics is missing.
-    running: the IDs of the members that were known to run. A failed connection to any other proves nothing.
+    began, ended: the times before and after the metrics were requested, in seconds.
+    counters: keyed by member ID and then by peer ID. A member without usable metrics is missing.
+    running: the IDs of the members that were known to run. A failed connection to any other member proves nothing.
     late: the IDs of the members whose metrics did not arrive in time.
-    peer_urls: those of all members. Readings from before a change say nothing about the new URLs.
+    peer_urls: the peer URLs of all members. Readings from before a change say nothing about the new URLs.
     """
 
     began: float
@@ -49,6 +49,7 @@ class Reading(t.NamedTuple):
     late: frozenset[int] = frozenset()
 
     def of(self, member_id: int, peer_id: int) -> PeerCounters:
+        """Returns a member's counters for one of its peers; all zero if it has reported none."""
         return self.counters.get(member_id, {}).get(peer_id, _NO_TRAFFIC)
 
 
@@ -56,66 +57,85 @@ History = t.Tuple[Reading, ...]
 
 
 def extended(history: History, reading: Reading) -> History:
-    """Appends the reading, and drops those that no longer matter.
-
-    A member that serves no clients, such as a learner that waits for its snapshot, runs if its messages arrive.
-    """
+    """Returns the history with a new reading of the peer metrics, and without the readings that are outdated."""
     if history and (history[-1].peer_urls != reading.peer_urls or reading.began - history[-1].ended > PROBE_SECONDS):
         history = ()
-    history = _last((*history, reading), PROBE_SECONDS)
-    heard = {peer_id for member_id in reading.counters for peer_id in heard_from(history, member_id)}
-    return (*history[:-1], reading._replace(running=reading.running | heard))
+    history = _latest_readings((*history, reading), PROBE_SECONDS)
+    running_ids = reading.running
+    for member_id in reading.counters:
+        # A member that serves no clients, such as a learner that waits for its snapshot, runs if its messages arrive.
+        running_ids = running_ids | heard_from(history, member_id)
+    return (*history[:-1], reading._replace(running=running_ids))
 
 
 def heard_from(history: History, member_id: int) -> set[int]:
-    """Returns the IDs of the peers whose messages have recently reached a member that is in the latest reading."""
-    return {
-        peer_id
-        for earlier in _last(history, STREAM_SECONDS)
-        for peer_id, counters in history[-1].counters[member_id].items()
-        if member_id in earlier.counters and counters.received_bytes > earlier.of(member_id, peer_id).received_bytes
-    }
+    """Returns the IDs of the peers whose messages have recently reached a member.
+
+    The latest reading must include the member's counters.
+    """
+    peer_ids = set()
+    for earlier in _latest_readings(history, STREAM_SECONDS):
+        if member_id not in earlier.counters:
+            continue
+        for peer_id, counters in history[-1].counters[member_id].items():
+            if counters.received_bytes > earlier.of(member_id, peer_id).received_bytes:
+                peer_ids.add(peer_id)
+    return peer_ids
 
 
 def links_between(cluster: Cluster, history: History, member_ids: t.Sequence[int]) -> tuple[Link, ...]:
-    """The links from those members that follow the leader, to those that run."""
+    """Returns the state of the peer link from each of these members that follows the leader to each that runs."""
     return tuple(
-        _link(cluster, history, source, target)
+        _assess_link(cluster, history, source, target)
         for source, target in itertools.permutations(member_ids, 2)
         if source in cluster.connected_ids and target in history[-1].running
     )
 
 
 def disconnected_pairs(cluster: Cluster, links: t.Sequence[Link]) -> tuple[tuple[int, int], ...]:
-    """The pairs that cannot exchange messages. The leader is in none, because the others are known to follow it."""
+    """Returns the ID pairs of the members that cannot exchange Raft messages, each with the lower ID first."""
     broken = {(link.source_id, link.target_id): link for link in links if link.state == BROKEN}
-    pairs = (pair for pair, link in broken.items() if link.loses_messages or pair[::-1] in broken)
-    return tuple(sorted({(min(pair), max(pair)) for pair in pairs if cluster.leader_id not in pair}))
+    pairs = set()
+    for (source, target), link in broken.items():
+        if cluster.leader_id in (source, target):
+            # The other member is known to follow the leader, so they do exchange messages.
+            continue
+        if link.loses_messages or (target, source) in broken:
+            pairs.add((min(source, target), max(source, target)))
+    return tuple(sorted(pairs))
 
 
 def may_hide_disconnected_pair(cluster: Cluster) -> bool:
-    """Whether more readings are needed to count the quorum. A disconnected pair is inactive on at least one side."""
-    followers = {voter.member_id for voter in cluster.voters} - {cluster.leader_id}
-    links = [({link.source_id, link.target_id}, link) for link in cluster.links]
-    inactive = [pair for pair, link in links if pair <= followers and not link.is_active]
-    return any(pair in inactive and link.state in (SUSPECT, UNTESTED) for pair, link in links)
+    """Returns whether two followers may be disconnected, so that counting the quorum needs more metrics readings."""
+    follower_ids = {voter.member_id for voter in cluster.voters} - {cluster.leader_id}
+    # A disconnected pair is inactive on at least one side.
+    inactive_pairs = [{link.source_id, link.target_id} for link in cluster.links if not link.is_active]
+    undecided_pairs = [{link.source_id, link.target_id} for link in cluster.links if link.state in (SUSPECT, UNTESTED)]
+    return any(pair <= follower_ids and pair in inactive_pairs for pair in undecided_pairs)
 
 
-def _link(cluster: Cluster, history: History, source: int, target: int) -> Link:
-    """One failed request for the metrics does not discard the earlier readings."""
+def _assess_link(cluster: Cluster, history: History, source: int, target: int) -> Link:
+    """Decides from the recent metrics whether the member `source` can connect to the peer URLs of `target`."""
     series = _current_series(history, source, target)
     if not series:
-        is_awaited = source in history[-1].late and _seconds(history) < STREAM_SECONDS
-        return Link(source, target, UNTESTED, is_active=False) if is_awaited else Link(source, target, UNKNOWN)
+        may_still_report = source in history[-1].late and _duration(history) < STREAM_SECONDS
+        if may_still_report:
+            return Link(source, target, UNTESTED, is_active=False)
+        return Link(source, target, UNKNOWN)
+
+    stream_readings: History = ()
+    # Between the leader and a follower, the count of sent bytes includes more than this stream.
+    if cluster.leader_id not in (source, target):
+        target_readings = tuple(reading for reading in series if target in reading.counters)
+        stream_readings = _latest_readings(target_readings, STREAM_SECONDS)
+    sent_totals = {reading.of(target, source).sent_bytes for reading in stream_readings}
+
     latest = series[-1].of(source, target)
-    has_leader = cluster.leader_id in (source, target)
-    of_stream = () if has_leader else _last(tuple(one for one in series if target in one.counters), STREAM_SECONDS)
-    written = {one.of(target, source).sent_bytes for one in of_stream}
-    if not latest.is_active:
-        state = _inactive_state(cluster, series, source)
+    if latest.is_active:
+        state = _stream_state(latest, sent_totals, _duration(stream_readings)) or _probe_state(series, source, target)
     else:
-        state = _stream_state(latest, written, _seconds(of_stream)) or _probe_state(series, source, target)
-    if state in (SUSPECT, UNTESTED) and _seconds(series) >= PROBE_SECONDS:
+        state = _inactive_state(cluster, series, source)
+    if state in (SUSPECT, UNTESTED) and _duration(series) >= PROBE_SECONDS:
         state = BROKEN if state == SUSPECT else UNKNOWN
     return Link(
         source,
@@ -123,59 +143,78 @@ def _link(cluster: Cluster, history: History, source: int, target: int) -> Link:
         state,
         is_active=latest.is_active or state == WORKING,
         has_connected=latest.probe_seconds > 0,
-        loses_messages=state == BROKEN and len(written) > 1,
+        loses_messages=state == BROKEN and len(sent_totals) > 1,
     )
 
 
 def _current_series(history: History, source: int, target: int) -> History:
-    """The source's readings since the target has started, and since the link has become active or inactive."""
-    since_start = itertools.takewhile(lambda one: target in one.running, reversed(history))
-    readings = (one for one in since_start if source in one.counters)
-    runs = itertools.groupby(readings, key=lambda one: one.of(source, target).is_active)
-    return next((tuple(run)[::-1] for _is_active, run in runs), ())
+    """Returns the metrics readings that describe the current state of the link from `source` to `target`.
+
+    These are the source's readings since the target has started, and since the link last became active or inactive.
+    """
+    newest_first: list[Reading] = []
+    for reading in reversed(history):
+        if target not in reading.running:
+            break
+        if source not in reading.counters:
+            # One failed request for the metrics does not discard the earlier readings.
+            continue
+        if newest_first and reading.of(source, target).is_active != newest_first[0].of(source, target).is_active:
+            break
+        newest_first.append(reading)
+    return tuple(reversed(newest_first))
 
 
 def _inactive_state(cluster: Cluster, series: History, source: int) -> str:
-    """Decides a link that has been inactive in all of these readings. It works if the source hears all of its peers."""
-    if _seconds(series) < STREAM_SECONDS:
+    """Returns the state of a peer link that the member `source` has reported as inactive in all of these readings.
+
+    etcd's `active_peers` gauge can be wrong, so the link is WORKING if the heartbeats of all peers arrive.
+    """
+    if _duration(series) < STREAM_SECONDS:
         return SUSPECT
-    size = heartbeats.size_for(cluster.versions)
-    if not size:
+    heartbeat_bytes = heartbeats.size_for(cluster.versions)
+    if not heartbeat_bytes:
         return BROKEN
     latest = series[-1]
-    peers = sum(
+    peer_count = sum(
         member.member_id in latest.running or latest.of(source, member.member_id).is_active
         for member in cluster.members
         if member.member_id != source
     )
 
-    def received_since(reading: Reading) -> float:
-        before = reading.of(source, heartbeats.SENDER_ID).received_bytes
-        return (latest.of(source, heartbeats.SENDER_ID).received_bytes - before) / size
+    def heartbeats_since(reading: Reading) -> float:
+        earlier_bytes = reading.of(source, heartbeats.SENDER_ID).received_bytes
+        return (latest.of(source, heartbeats.SENDER_ID).received_bytes - earlier_bytes) / heartbeat_bytes
 
-    recent = _last(series, STREAM_SECONDS)
-    if received_since(recent[0]) < heartbeats.fewest(peers, _seconds(recent)):
+    recent = _latest_readings(series, STREAM_SECONDS)
+    if heartbeats_since(recent[0]) < heartbeats.fewest(peer_count, _duration(recent)):
         return BROKEN
     for reading in series[: series.index(recent[0]) + 1]:
-        if received_since(reading) > heartbeats.most(peers - 1, latest.ended - reading.began):
+        if heartbeats_since(reading) > heartbeats.most(peer_count - 1, latest.ended - reading.began):
             return WORKING
     # The more peers there are, the longer it takes to show that none is missing.
     return SUSPECT
 
 
-def _stream_state(latest: PeerCounters, written: set[float], seconds: float) -> str:
-    """`written` has the target's byte counts for the stream within `seconds`, if known. Empty if undecided."""
-    if len(written) > 1:
+def _stream_state(latest: PeerCounters, sent_totals: set[float], seconds: float) -> str:
+    """Returns the state of a peer link according to the traffic on its stream; empty if the traffic is inconclusive.
+
+    `latest` has the counters of the connecting member. `sent_totals` has the distinct totals of sent bytes that its
+    peer has reported within `seconds`, so several values mean that the stream is in use. It is empty if unknown.
+    """
+    if len(sent_totals) > 1:
         return WORKING
     if seconds >= STREAM_SECONDS:
         return BROKEN
-    if written == {0}:
+    if sent_totals == {0}:
         return SUSPECT if latest.has_zero_samples else UNTESTED
     return ""
 
 
 def _probe_state(series: History, source: int, target: int) -> str:
-    first, last = series[0].of(source, target), series[-1].of(source, target)
+    """Returns the state of a peer link according to the round-trip times of etcd's own probes of `target`."""
+    first = series[0].of(source, target)
+    last = series[-1].of(source, target)
     if not last.probe_seconds:
         return SUSPECT if last.samples else UNTESTED
     if not first.probe_seconds:
@@ -184,15 +223,20 @@ def _probe_state(series: History, source: int, target: int) -> str:
     if last.samples != first.samples and last.probe_seconds == first.probe_seconds:
         return SUSPECT
     # A success from before the first reading may be outdated. A fault shows in the metrics within this time.
-    return WORKING if _seconds(series) >= _SAMPLE_SECONDS else UNTESTED
+    return WORKING if _duration(series) >= _SAMPLE_SECONDS else UNTESTED
 
 
-def _seconds(readings: History) -> float:
-    """The time that has passed at least between the first and the last."""
-    return readings[-1].began - readings[0].ended if readings else 0.0
+def _duration(readings: History) -> float:
+    """Returns the seconds between the end of the first reading and the start of the last; 0 without readings."""
+    if not readings:
+        return 0.0
+    return readings[-1].began - readings[0].ended
 
 
-def _last(readings: History, seconds: float) -> History:
-    """The fewest of the latest readings that span this time; all of them if they span less."""
-    old = [index for index, one in enumerate(readings) if readings[-1].began - one.ended >= seconds]
-    return readings[max(old, default=0) :]
+def _latest_readings(readings: History, seconds: float) -> History:
+    """Returns just enough of the latest readings to span `seconds`; all readings if they span less."""
+    start = 0
+    for index, reading in enumerate(readings):
+        if readings[-1].began - reading.ended >= seconds:
+            start = index
+    return readings[start:]

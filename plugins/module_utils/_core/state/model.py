@@ -14,7 +14,7 @@ CORRUPT = "CORRUPT"
 # The error codes with which a running member rejects a client.
 LOGIN_ERRORS = ("auth_failed", "auth_required", "permission_denied")
 REJECTIONS = (*LOGIN_ERRORS, "tls_error")
-# Those of a request that the client or the member has given up.
+# The error codes of a request that the client or the member has given up.
 TIMEOUTS = ("timeout", "request_timed_out")
 
 
@@ -131,7 +131,7 @@ STALLING_DISKS = "_stalling_disks"
 
 
 class SlowDisk(t.NamedTuple):
-    """A member whose syncs were slow while it was watched. `is_stalling`: slow enough for requests to time out."""
+    """A member whose disk syncs were slow during a measurement. `is_stalling` means slow enough to cause timeouts."""
 
     member_id: int
     evidence: tuple[str, ...]
@@ -161,6 +161,7 @@ class Permission(t.NamedTuple):
 
     @property
     def span(self) -> tuple[bytes, bytes]:
+        """The key range, as (key, range_end)."""
         return self.key, self.range_end
 
 
@@ -241,9 +242,9 @@ UNKNOWN = "unknown"
 
 
 class Link(t.NamedTuple):
-    """Whether one member can connect to the peer URLs of another.
+    """The state of the connection from one member (the source) to the peer URLs of another (the target).
 
-    has_connected: it could at some time.
+    has_connected: the source could connect at some time.
     loses_messages: the target still writes to the stream that the source has lost, as after packets are dropped.
     """
 
@@ -263,7 +264,10 @@ class PeerView(t.NamedTuple):
 
 
 class Reading(t.NamedTuple):
-    """One response of a member. `state` is compared for equality, and `counters` for order."""
+    """One response of a member, reduced to the values that tell apart two processes with the same member ID.
+
+    Between two responses of the same process, `state` normally stays equal, and `counters` never decrease.
+    """
 
     member_id: int
     state: object = None
@@ -329,6 +333,7 @@ class Cluster:
 
     @property
     def is_split(self) -> bool:
+        """Whether the cluster has a split brain: several leaders with quorum, or several processes for one member."""
         return bool(self.rival_leader_ids or self.duplicates)
 
     @property
@@ -341,9 +346,14 @@ class Cluster:
 
     @property
     def connected_ids(self) -> tuple[int, ...]:
-        """The members that follow the leader and can reach it, including the leader."""
-        following = (one.member_id for one in self.statuses if self.leader_id and one.leader_id == self.leader_id)
-        return tuple(one for one in following if one not in self.one_way_partitioned_ids)
+        """The IDs of the members that follow the leader and can reach it, including the leader."""
+        if not self.leader_id:
+            return ()
+        return tuple(
+            status.member_id
+            for status in self.statuses
+            if status.leader_id == self.leader_id and status.member_id not in self.one_way_partitioned_ids
+        )
 
     @property
     def versions(self) -> tuple[str, ...]:
@@ -363,15 +373,19 @@ class Cluster:
         return next((member for member in self.members if member.member_id == member_id), None)
 
     def disconnected_from(self, member_id: int) -> tuple[Member, ...]:
-        """The voting members that this member cannot reach, although they follow the same leader."""
-        others = {one for pair in self.disconnected_pairs if member_id in pair for one in pair} - {member_id}
-        return tuple(voter for voter in self.voters if voter.member_id in others)
+        """Returns the voting members that this member cannot reach, although they follow the same leader."""
+        unreachable_ids: set[int] = set()
+        for pair in self.disconnected_pairs:
+            if member_id in pair:
+                unreachable_ids.update(pair)
+        unreachable_ids.discard(member_id)
+        return tuple(voter for voter in self.voters if voter.member_id in unreachable_ids)
 
     def status_of(self, member_id: int) -> Status | None:
         return next((status for status in self.statuses if status.member_id == member_id), None)
 
     def transfer_to(self, member_id: int) -> Transfer | None:
-        """None if unknown."""
+        """Returns the state of the leader's data transfer to the member, or None if it is unknown."""
         return next((transfer for transfer in self.transfers if transfer.member_id == member_id), None)
 
     def is_receiving_snapshot(self, member_id: int) -> bool:
@@ -379,13 +393,13 @@ class Cluster:
         return transfer is not None and transfer.is_receiving
 
     def feature_gates_of(self, member_id: int) -> tuple[str, ...] | None:
-        """None if unknown."""
+        """Returns the feature gates that are enabled on the member, or None if they are unknown."""
         return next((gates.enabled for gates in self.feature_gates if gates.member_id == member_id), None)
 
     def status_error_of(self, member_id: int) -> StatusError | None:
         return next((error for error in self.status_errors if error.member_id == member_id), None)
 
     def is_running(self, member_id: int) -> bool:
-        """Whether the member responds, if only with a rejection."""
+        """Returns whether the member responded to the status request, even if only with a login or TLS error."""
         error = self.status_error_of(member_id)
         return self.status_of(member_id) is not None or (error is not None and error.code in REJECTIONS)

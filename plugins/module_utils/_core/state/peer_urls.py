@@ -43,14 +43,17 @@ def normalise(peer_urls: list[str] | tuple[str, ...]) -> tuple[str, ...]:
     if not peer_urls:
         raise InvalidPeerURLError(f"the list of peer URLs is empty; {_FORMAT_HINT}")
     urls = sorted(normalise_one(url) for url in peer_urls)
-    for one, following in zip(urls, urls[1:]):
-        if one == following:
-            raise InvalidPeerURLError(f"the peer URL {one} is given twice; give each address once")
+    for url, next_url in zip(urls, urls[1:]):
+        if url == next_url:
+            raise InvalidPeerURLError(f"the peer URL {url} is given twice; give each address once")
     return tuple(urls)
 
 
 def normalise_one(url: str) -> str:
-    """`scheme://host:port` in lower case, IPv6 compressed, without a trailing slash. Raises InvalidPeerURLError."""
+    """Returns the URL as `scheme://host:port`: in lowercase, with IPv6 compressed, and without a trailing slash.
+
+    Raises InvalidPeerURLError.
+    """
     text = str(url).strip()
     match = _URL.fullmatch(text)
     if not match:
@@ -62,7 +65,7 @@ def normalise_one(url: str) -> str:
 
 
 def url_error(url: str, to_listen: bool = False) -> str:
-    """The reason why a member URL is invalid, or an empty string.
+    """Returns the reason why a member URL is invalid, or an empty string.
 
     A listen URL (`to_listen`) needs an IP address, which may be a wildcard, instead of a host name.
     """
@@ -72,6 +75,7 @@ def url_error(url: str, to_listen: bool = False) -> str:
         return f"{_syntax_error(text)}; {_FORMAT_HINT}"
     host = match["host"]
     if to_listen and host in WILDCARD_ADDRESSES:
+        # A wildcard is valid here, so check the other parts with an ordinary address in its place.
         match = _URL.fullmatch(text.replace(host, "127.0.0.1", 1)) or match
     problem = _parts_error(match)
     if problem:
@@ -87,8 +91,8 @@ def url_error(url: str, to_listen: bool = False) -> str:
 
 
 def comparable(peer_urls: list[str] | tuple[str, ...]) -> frozenset[str]:
-    """The URLs as a set, normalised where possible: a cluster may have stored invalid ones."""
-    return frozenset(_comparable_one(url) for url in peer_urls)
+    """Returns the set of the normalized URLs. An invalid URL, which a cluster may have stored, is only stripped."""
+    return frozenset(_comparable_url(url) for url in peer_urls)
 
 
 def are_loopback(peer_urls: t.Sequence[str]) -> bool:
@@ -96,11 +100,11 @@ def are_loopback(peer_urls: t.Sequence[str]) -> bool:
 
 
 def addresses(peer_urls: list[str] | tuple[str, ...]) -> frozenset[str]:
-    """The `host:port` of each URL: two members cannot listen on one, whatever the scheme."""
+    """Returns the `host:port` of each URL. Two members cannot share such an address, whatever the scheme."""
     return frozenset(url.split("://", 1)[-1] for url in comparable(peer_urls))
 
 
-def _comparable_one(url: str) -> str:
+def _comparable_url(url: str) -> str:
     try:
         return normalise_one(url)
     except InvalidPeerURLError:
@@ -108,6 +112,7 @@ def _comparable_one(url: str) -> str:
 
 
 def _syntax_error(text: str) -> str:
+    """Returns the problem with a text that does not begin with http:// or https://."""
     if not text:
         return "it is empty"
     if "://" not in text:
@@ -116,7 +121,10 @@ def _syntax_error(text: str) -> str:
 
 
 def _parts_error(match: re.Match[str]) -> str:
-    host, port, rest = match["host"], match["port"], match["rest"]
+    """Returns the first problem with the host, the port or the rest of a parsed URL; empty if it is valid."""
+    host = match["host"]
+    port = match["port"]
+    rest = match["rest"]
     if "@" in rest:
         return "it contains user information"
     if rest.startswith(":"):
@@ -133,32 +141,40 @@ def _parts_error(match: re.Match[str]) -> str:
 
 
 def _host_error(host: str) -> str:
+    """Returns why a member cannot advertise this host name or address; empty if it can."""
     if host.startswith("["):
         return _ipv6_error(host[1:-1])
     if not _HOST_NAME.fullmatch(host.lower()):
         return f"the host {host!r} is neither a host name nor an address"
     if re.fullmatch(r"[0-9.]+", host):
-        parts = host.split(".")
-        if len(parts) != 4 or any(not part or int(part) > 255 or (len(part) > 1 and part[0] == "0") for part in parts):
+        octets = host.split(".")
+        if len(octets) != 4 or not all(map(_is_valid_octet, octets)):
             return f"the host {host!r} is not an IPv4 address"
         if host == _ANY_IPV4:
             return "0.0.0.0 is a wildcard listen address, which other members cannot reach"
     return ""
 
 
+def _is_valid_octet(digits: str) -> bool:
+    has_leading_zero = len(digits) > 1 and digits[0] == "0"
+    return bool(digits) and int(digits) <= 255 and not has_leading_zero
+
+
 def _ipv6_error(text: str) -> str:
-    address, _percent, zone = text.partition("%25")
-    if _percent and not _ZONE.fullmatch(zone):
+    """Returns why a member cannot advertise this IPv6 address, which is given without brackets; empty if it can."""
+    address, zone_separator, zone = text.partition("%25")
+    if zone_separator and not _ZONE.fullmatch(zone):
         return f"the IPv6 zone {zone!r} is invalid"
-    parsed = _ipv6(address)
-    if parsed is None:
+    compressed = _compressed_ipv6(address)
+    if compressed is None:
         return f"{text!r} is not an IPv6 address"
-    if parsed == "::":
+    if compressed == "::":
         return "[::] is a wildcard listen address, which other members cannot reach"
     return ""
 
 
-def _ipv6(address: str) -> str | None:
+def _compressed_ipv6(address: str) -> str | None:
+    """Returns the shortest form of an IPv6 address without a zone, or None if the address is invalid."""
     # Python 3.9 and later accept `fe80::1%eth0`. Go does not: in a URL, the zone follows %25.
     if not _IPV6.fullmatch(address):
         return None
@@ -172,4 +188,4 @@ def _normalise_host(host: str) -> str:
     if not host.startswith("["):
         return host.lower()
     address, percent, zone = host[1:-1].partition("%25")
-    return f"[{_ipv6(address)}{percent}{zone}]"
+    return f"[{_compressed_ipv6(address)}{percent}{zone}]"

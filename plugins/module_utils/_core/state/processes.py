@@ -15,24 +15,30 @@ from .model import MemberList, Reading, Status
 
 
 def raft_reading(status: Status) -> Reading:
+    """Returns the cluster ID and the Raft counters of a status, to compare the processes that use one member ID."""
     counters = (status.raft_term, status.raft_index, status.raft_applied_index, status.revision)
     return Reading(status.member_id, status.cluster_id, counters)
 
 
-def membership_reading(listed: MemberList) -> Reading:
-    """The member's own list, which includes the names and client URLs."""
-    return Reading(listed.answered_by, frozenset(listed.members))
+def membership_reading(member_list: MemberList) -> Reading:
+    """Returns a member's local member list, with names and client URLs, to compare the processes that use its ID."""
+    return Reading(member_list.answered_by, frozenset(member_list.members))
 
 
 def are_two_processes(member_id: int, readings: t.Sequence[Reading]) -> bool:
-    """`readings` are in the order in which they were taken; the first and the last are from the same URL.
+    """Returns whether the responses from two URLs prove that separate processes use this member ID.
 
-    They prove nothing if a load balancer chose another member, or if the state changed meanwhile, as in a restart.
+    `readings` are in the order in which they were taken. The first and the last are from the same URL.
     """
-    if any(reading.member_id != member_id for reading in readings) or not _precedes(readings[0], readings[-1]):
+    if any(reading.member_id != member_id for reading in readings):
+        # A load balancer chose another member.
         return False
-    return not all(map(_precedes, readings, readings[1:]))
+    if not _precedes(readings[0], readings[-1]):
+        # The state changed meanwhile, as in a restart.
+        return False
+    return not all(_precedes(earlier, later) for earlier, later in zip(readings, readings[1:]))
 
 
 def _precedes(earlier: Reading, later: Reading) -> bool:
+    """Returns whether one process can have given both responses: the state is equal, and no counter has decreased."""
     return earlier.state == later.state and all(old <= new for old, new in zip(earlier.counters, later.counters))

@@ -15,49 +15,52 @@ from .steps import ADD_LEARNER, ADD_VOTER, MOVE_LEADER, PROMOTE, REMOVE, UPDATE_
 
 
 def is_done(cluster: Cluster, step: Step) -> bool:
-    """Whether the cluster already reflects the step, regardless of which run applied it."""
-    member = cluster.member(step.member_id)
-    wanted = comparable(step.peer_urls)
-    return {
-        ADD_LEARNER: any(comparable(other.peer_urls) == wanted for other in cluster.members),
-        ADD_VOTER: any(comparable(other.peer_urls) == wanted for other in cluster.members),
-        UPDATE_PEER_URLS: member is not None and comparable(member.peer_urls) == wanted,
-        PROMOTE: member is not None and member.is_voter,
+    """Returns whether the cluster already reflects the step, regardless of which run applied it."""
+    target = cluster.member(step.member_id)
+    wanted_urls = comparable(step.peer_urls)
+    is_added = any(comparable(member.peer_urls) == wanted_urls for member in cluster.members)
+    is_done_by_action = {
+        ADD_LEARNER: is_added,
+        ADD_VOTER: is_added,
+        UPDATE_PEER_URLS: target is not None and comparable(target.peer_urls) == wanted_urls,
+        PROMOTE: target is not None and target.is_voter,
         MOVE_LEADER: cluster.leader_id == step.member_id,
-        REMOVE: member is None,
-    }[step.action]
+        REMOVE: target is None,
+    }
+    return is_done_by_action[step.action]
 
 
 def project(cluster: Cluster, step: Step) -> Cluster:
-    """The cluster immediately after the step. An added member has not started yet."""
+    """Returns the cluster as it would be immediately after the step. An added member has not started yet."""
     return _EFFECTS[step.action](cluster, step)
 
 
 def project_all(cluster: Cluster, steps: tuple[Step, ...]) -> Cluster:
+    """Returns the cluster as it would be after all steps."""
     for step in steps:
         cluster = project(cluster, step)
     return cluster
 
 
-def _added(cluster: Cluster, step: Step) -> Cluster:
+def _after_addition(cluster: Cluster, step: Step) -> Cluster:
     added = Member(member_id=step.member_id, peer_urls=step.peer_urls, is_learner=step.action == ADD_LEARNER)
     return replace(cluster, members=(*cluster.members, added))
 
 
-def _updated(cluster: Cluster, step: Step) -> Cluster:
-    """The others are assumed to reach the new URLs."""
+def _after_update(cluster: Cluster, step: Step) -> Cluster:
+    """Returns the cluster with a member's new peer URLs, assuming that the other members can reach them."""
     return replace(
-        _with_member(cluster, step.member_id, lambda member: replace(member, peer_urls=step.peer_urls)),
+        _with_changed_member(cluster, step.member_id, lambda member: replace(member, peer_urls=step.peer_urls)),
         links=tuple(link for link in cluster.links if link.target_id != step.member_id),
-        disconnected_pairs=_pairs_without(cluster, step.member_id),
+        disconnected_pairs=_disconnected_pairs_without(cluster, step.member_id),
     )
 
 
-def _promoted(cluster: Cluster, step: Step) -> Cluster:
-    return _with_member(cluster, step.member_id, lambda member: replace(member, is_learner=False))
+def _after_promotion(cluster: Cluster, step: Step) -> Cluster:
+    return _with_changed_member(cluster, step.member_id, lambda member: replace(member, is_learner=False))
 
 
-def _leader_moved(cluster: Cluster, step: Step) -> Cluster:
+def _after_leader_move(cluster: Cluster, step: Step) -> Cluster:
     statuses = tuple(
         replace(status, leader_id=step.member_id) if status.leader_id == cluster.leader_id else status
         for status in cluster.statuses
@@ -65,22 +68,22 @@ def _leader_moved(cluster: Cluster, step: Step) -> Cluster:
     return replace(cluster, leader_id=step.member_id, statuses=statuses)
 
 
-def _removed(cluster: Cluster, step: Step) -> Cluster:
+def _after_removal(cluster: Cluster, step: Step) -> Cluster:
     return replace(
         cluster,
         members=tuple(member for member in cluster.members if member.member_id != step.member_id),
         statuses=tuple(status for status in cluster.statuses if status.member_id != step.member_id),
         status_errors=tuple(error for error in cluster.status_errors if error.member_id != step.member_id),
         links=tuple(link for link in cluster.links if step.member_id not in (link.source_id, link.target_id)),
-        disconnected_pairs=_pairs_without(cluster, step.member_id),
+        disconnected_pairs=_disconnected_pairs_without(cluster, step.member_id),
     )
 
 
-def _pairs_without(cluster: Cluster, member_id: int) -> tuple[tuple[int, int], ...]:
+def _disconnected_pairs_without(cluster: Cluster, member_id: int) -> tuple[tuple[int, int], ...]:
     return tuple(pair for pair in cluster.disconnected_pairs if member_id not in pair)
 
 
-def _with_member(cluster: Cluster, member_id: int, change: t.Callable[[Member], Member]) -> Cluster:
+def _with_changed_member(cluster: Cluster, member_id: int, change: t.Callable[[Member], Member]) -> Cluster:
     return replace(
         cluster,
         members=tuple(change(member) if member.member_id == member_id else member for member in cluster.members),
@@ -88,12 +91,12 @@ def _with_member(cluster: Cluster, member_id: int, change: t.Callable[[Member], 
 
 
 _EFFECTS: t.Mapping[str, t.Callable[[Cluster, Step], Cluster]] = {
-    ADD_LEARNER: _added,
-    ADD_VOTER: _added,
-    UPDATE_PEER_URLS: _updated,
-    PROMOTE: _promoted,
-    MOVE_LEADER: _leader_moved,
-    REMOVE: _removed,
+    ADD_LEARNER: _after_addition,
+    ADD_VOTER: _after_addition,
+    UPDATE_PEER_URLS: _after_update,
+    PROMOTE: _after_promotion,
+    MOVE_LEADER: _after_leader_move,
+    REMOVE: _after_removal,
 }
 
 

@@ -41,7 +41,9 @@ class Quorum(t.NamedTuple):
     @property
     def fault_tolerance(self) -> int:
         """How many more voting members can fail before writes stop; 0 if quorum is already lost."""
-        return max(self.healthy - self.size, 0) if self.link_tolerance is None else self.link_tolerance
+        if self.link_tolerance is not None:
+            return self.link_tolerance
+        return max(self.healthy - self.size, 0)
 
     @property
     def holds(self) -> bool:
@@ -52,37 +54,41 @@ class Quorum(t.NamedTuple):
 
 
 def quorum_of(cluster: Cluster, stopped_id: int | None = None) -> Quorum:
-    """The quorum now, or once a member has stopped.
-
-    The leader needs a majority that can reach it. Without it, only members that can all reach each other are sure to
-    elect another: one with more connections may have a shorter log.
-
-    A member that has lost its vote does not count while it works. Otherwise it counts as a voting member that is down,
-    because the members that have not restarted since may still need its vote.
-    """
-    healthy = [one.member_id for one in cluster.voters if is_healthy(cluster, one) and one.member_id != stopped_id]
-    voters = len(cluster.voters) - sum(member.member_id != stopped_id for member in without_vote(cluster))
+    """Counts the voting and the healthy members: now, or as if the member `stopped_id` had stopped."""
+    healthy_ids = [
+        voter.member_id for voter in cluster.voters if is_healthy(cluster, voter) and voter.member_id != stopped_id
+    ]
+    # A member that has lost its vote does not count while it works. Otherwise it counts as a voting member that is
+    # down, because the members that have not restarted since may still need its vote.
+    uncounted = [member for member in without_vote(cluster) if member.member_id != stopped_id]
+    voter_count = len(cluster.voters) - len(uncounted)
     if not cluster.disconnected_pairs:
-        return Quorum(voters, len(healthy))
-    if cluster.leader_id in healthy:
-        unreached = {voter.member_id for voter in cluster.disconnected_from(cluster.leader_id)}
-        count = len(set(healthy) - unreached)
-    else:
-        count = max(size for size in range(len(healthy) + 1) if _has_connected_group(cluster, healthy, size))
-    quorum = Quorum(voters, count)
+        return Quorum(voter_count, len(healthy_ids))
+    quorum = Quorum(voter_count, _count_connected(cluster, healthy_ids))
     for failures in range(1, quorum.fault_tolerance + 1):
-        survivors = itertools.combinations(healthy, len(healthy) - failures)
-        if not all(_has_connected_group(cluster, some, quorum.size) for some in survivors):
-            return quorum._replace(link_tolerance=failures - 1)
+        for survivor_ids in itertools.combinations(healthy_ids, len(healthy_ids) - failures):
+            if not _has_connected_group(cluster, survivor_ids, quorum.size):
+                return quorum._replace(link_tolerance=failures - 1)
     return quorum
 
 
+def _count_connected(cluster: Cluster, healthy_ids: t.Sequence[int]) -> int:
+    """Returns how many of the healthy voting members count toward quorum when some cannot reach each other."""
+    if cluster.leader_id in healthy_ids:
+        # The leader needs a majority that can reach it.
+        unreachable_ids = {voter.member_id for voter in cluster.disconnected_from(cluster.leader_id)}
+        return len(set(healthy_ids) - unreachable_ids)
+    # Only members that can all reach each other are sure to elect a new leader: a member with more connections may
+    # have a shorter log.
+    return max(size for size in range(len(healthy_ids) + 1) if _has_connected_group(cluster, healthy_ids, size))
+
+
 def _has_connected_group(cluster: Cluster, member_ids: t.Sequence[int], size: int) -> bool:
-    """Whether so many of the members can all reach each other."""
-    return any(
-        not any(one in group and other in group for one, other in cluster.disconnected_pairs)
-        for group in itertools.combinations(member_ids, size)
-    )
+    """Returns whether these members include a group of `size` members that can all reach each other."""
+    for group in itertools.combinations(member_ids, size):
+        if not any(first in group and second in group for first, second in cluster.disconnected_pairs):
+            return True
+    return False
 
 
 def is_healthy(cluster: Cluster, member: Member) -> bool:
@@ -90,18 +96,20 @@ def is_healthy(cluster: Cluster, member: Member) -> bool:
 
 
 def without_vote(cluster: Cluster) -> list[Member]:
-    """Returns the members whose only fault is that they have lost their vote."""
+    """Returns the listed voting members whose only fault is that Raft treats them as learners."""
     return [voter for voter in cluster.voters if has_lost_vote(cluster, voter)]
 
 
 def has_lost_vote(cluster: Cluster, member: Member) -> bool:
-    """Whether that is the member's only fault."""
-    found = diagnosis(cluster, member) if member.member_id in cluster.lost_vote_ids else None
-    return found is not None and found.kind == VOTE_LOST
+    """Returns whether the member's only fault is that Raft treats it as a learner although it is listed as voting."""
+    if member.member_id not in cluster.lost_vote_ids:
+        return False
+    fault = diagnosis(cluster, member)
+    return fault is not None and fault.kind == VOTE_LOST
 
 
 def is_healthy_cluster(cluster: Cluster) -> bool:
-    """Whether the cluster has quorum, is not split, and every member, including learners, is healthy.
+    """Returns whether the cluster has quorum, is not split, and every member, including learners, is healthy.
 
     Any alarm blocks writes, even one that outlives its member.
     """
@@ -115,14 +123,12 @@ def is_healthy_cluster(cluster: Cluster) -> bool:
 
 
 def has_unreachable_live_voters(cluster: Cluster) -> bool:
-    """Whether some unresponsive voting members must be running: etcd has quorum, but too few respond to form one.
-
-    A status error without a code marks a member that is only treated as lost so that it gets replaced.
-    """
-    voters = {voter.member_id for voter in cluster.voters}
-    answering = voters & {status.member_id for status in cluster.statuses}
-    answering |= voters & {error.member_id for error in cluster.status_errors if not error.code}
-    return cluster.has_quorum and not Quorum(len(voters), len(answering)).holds
+    """Returns whether some unresponsive voting members must be running: etcd has quorum, but no majority responds."""
+    voter_ids = {voter.member_id for voter in cluster.voters}
+    responding_ids = {status.member_id for status in cluster.statuses}
+    # A status error without a code marks a member that is only treated as lost so that it gets replaced.
+    responding_ids.update(error.member_id for error in cluster.status_errors if not error.code)
+    return cluster.has_quorum and not Quorum(len(voter_ids), len(voter_ids & responding_ids)).holds
 
 
 # Diagnosis kinds.
@@ -145,40 +151,41 @@ class Diagnosis(t.NamedTuple):
 
 
 def diagnosis(cluster: Cluster, member: Member) -> Diagnosis | None:
-    """Returns None for a healthy member.
+    """Returns why the member is unhealthy, or None if it is healthy.
 
     A healthy member has started, responds, follows the leader and can reach it, has no alarm and is within LAG_LIMIT.
     A member that is receiving a snapshot only lags, although it may serve no request until it has all of it.
     """
-    found = _symptom(cluster, member)
-    if found is None or not cluster.slow_disks or not may_wait_for_disk(cluster, member):
-        return found
-    owners = delaying_disks(cluster, member)
-    if member in owners:
-        return found._replace(description="is delayed by its slow disk")
-    if owners:
-        names = " and ".join(sorted(owner.label for owner in owners))
-        return found._replace(description=f"is delayed by the slow disk of {names}")
-    return found
+    symptom = _symptom(cluster, member)
+    if symptom is None or not cluster.slow_disks or not may_wait_for_disk(cluster, member):
+        return symptom
+    slow_members = delaying_disks(cluster, member)
+    if member in slow_members:
+        return symptom._replace(description="is delayed by its slow disk")
+    if slow_members:
+        names = " and ".join(sorted(slow_member.label for slow_member in slow_members))
+        return symptom._replace(description=f"is delayed by the slow disk of {names}")
+    return symptom
 
 
 def may_wait_for_disk(cluster: Cluster, member: Member) -> bool:
-    """Whether the member is unhealthy in a way that a slow disk can cause.
+    """Returns whether the member is unhealthy in a way that a slow disk can cause.
 
     A member sends no raft message while it syncs its WAL, and its status waits for a commit of its database.
     """
-    found = _symptom(cluster, member)
-    if found is None or cluster.is_receiving_snapshot(member.member_id):
+    symptom = _symptom(cluster, member)
+    if symptom is None or cluster.is_receiving_snapshot(member.member_id):
         return False
     error = cluster.status_error_of(member.member_id)
-    return found.kind in (NOT_FOLLOWING, LAGGING) or (error is not None and error.code in TIMEOUTS)
+    return symptom.kind in (NOT_FOLLOWING, LAGGING) or (error is not None and error.code in TIMEOUTS)
 
 
 def delaying_disks(cluster: Cluster, member: Member) -> list[Member]:
-    """Returns the members for whose disks this member's requests wait. Its status needs only its own disk."""
-    if member in _with_stalling_disk(cluster):
+    """Returns the members whose stalling disks delay this member's requests, which may be the member itself."""
+    if member in _members_with_stalling_disk(cluster):
         return [member]
     status = cluster.status_of(member.member_id)
+    # A status request needs only the member's own disk, so no other disk explains a missing status.
     if status is None or (cluster.has_quorum and status.leader_id != cluster.leader_id):
         return []
     return disks_delaying_quorum(cluster)
@@ -186,22 +193,23 @@ def delaying_disks(cluster: Cluster, member: Member) -> list[Member]:
 
 def disks_delaying_quorum(cluster: Cluster) -> list[Member]:
     """Returns the members whose disks delay every request: the leader, or those without which there is no majority."""
-    stalling = [member for member in _with_stalling_disk(cluster) if member.is_voter]
-    others = [voter for voter in cluster.voters if cluster.status_of(voter.member_id) and voter not in stalling]
-    if not Quorum(len(cluster.voters), len(stalling) + len(others)).holds:
+    stalling = [member for member in _members_with_stalling_disk(cluster) if member.is_voter]
+    unaffected = [voter for voter in cluster.voters if cluster.status_of(voter.member_id) and voter not in stalling]
+    if not Quorum(len(cluster.voters), len(stalling) + len(unaffected)).holds:
         return []
-    if not Quorum(len(cluster.voters), len(others)).holds:
+    if not Quorum(len(cluster.voters), len(unaffected)).holds:
         return stalling
     leader_ids = {cluster.leader_id or status.leader_id for status in cluster.statuses}
     return [member for member in stalling if member.member_id in leader_ids]
 
 
-def _with_stalling_disk(cluster: Cluster) -> list[Member]:
+def _members_with_stalling_disk(cluster: Cluster) -> list[Member]:
     member_ids = {disk.member_id for disk in cluster.slow_disks if disk.is_stalling}
     return [member for member in cluster.members if member.member_id in member_ids]
 
 
 def _symptom(cluster: Cluster, member: Member) -> Diagnosis | None:
+    """Returns the first sign that the member is unhealthy, without looking for a cause; None if it is healthy."""
     if cluster.is_receiving_snapshot(member.member_id):
         return Diagnosis(LAGGING, "is receiving a snapshot from the leader")
     if not member.is_started:
@@ -222,7 +230,7 @@ def _symptom(cluster: Cluster, member: Member) -> Diagnosis | None:
 
 
 def _diagnosis_if_connected(cluster: Cluster, member: Member, status: Status) -> Diagnosis | None:
-    """Diagnoses a member that is connected to the leader, or is the leader."""
+    """Returns why the leader, or a member that is connected to it, is unhealthy; None if it is healthy."""
     kinds = [alarm.kind for alarm in alarms_of(cluster) if alarm.member_id == member.member_id]
     if kinds:
         return Diagnosis(ALARMED, "raised the alarm {}".format(" and ".join(kinds)))
@@ -237,13 +245,13 @@ def _diagnosis_if_connected(cluster: Cluster, member: Member, status: Status) ->
 
 
 def unhealthy_reason(cluster: Cluster, member: Member) -> str:
-    """The diagnosis text; empty for a healthy member."""
-    found = diagnosis(cluster, member)
-    return found.description if found else ""
+    """Returns why the member is unhealthy, as a phrase such as `sees no leader`; empty if it is healthy."""
+    fault = diagnosis(cluster, member)
+    return fault.description if fault else ""
 
 
 def is_settled(cluster: Cluster) -> bool:
-    """Whether all responding members follow the same leader.
+    """Returns whether all responding members follow the same leader.
 
     During an election they do not, and briefly appear unhealthy.
     """
@@ -252,12 +260,13 @@ def is_settled(cluster: Cluster) -> bool:
 
 
 def alarms_of(cluster: Cluster) -> tuple[Alarm, ...]:
-    """The active alarms, including those in status errors (etcd server/etcdserver/api/v3rpc/maintenance.go Status)."""
-    found = set(cluster.alarms)
+    """Returns the active alarms, sorted by member ID."""
+    alarms = set(cluster.alarms)
     for status in cluster.statuses:
-        for text in status.errors:
-            found.update(Alarm(int(number or 0), kind) for number, kind in _ALARM.findall(text))
-    return tuple(sorted(found, key=lambda alarm: (alarm.member_id, alarm.kind)))
+        # A status lists the alarms among its errors (etcd server/etcdserver/api/v3rpc/maintenance.go Status).
+        for error in status.errors:
+            alarms.update(Alarm(int(member_id or 0), kind) for member_id, kind in _ALARM.findall(error))
+    return tuple(sorted(alarms, key=lambda alarm: (alarm.member_id, alarm.kind)))
 
 
 def has_alarm(cluster: Cluster, kind: str) -> bool:
@@ -265,7 +274,7 @@ def has_alarm(cluster: Cluster, kind: str) -> bool:
 
 
 def leader_raft_index(cluster: Cluster) -> int:
-    """The leader's raft index, or the highest reported one if the leader did not respond."""
+    """Returns the leader's raft index, or the highest reported one if the leader did not respond."""
     leader = cluster.status_of(cluster.leader_id)
     if leader:
         return leader.raft_index
@@ -273,7 +282,7 @@ def leader_raft_index(cluster: Cluster) -> int:
 
 
 def lag_of(cluster: Cluster, status: Status) -> int:
-    """How many raft entries a member is behind the leader."""
+    """Returns how many Raft entries a member is behind the leader."""
     return max(leader_raft_index(cluster) - status.raft_index, 0)
 
 
@@ -289,7 +298,7 @@ def is_catching_up(cluster: Cluster, member: Member) -> bool:
 
 
 class Progress(t.NamedTuple):
-    """A member's raft index, which is None if it does not respond, and the leader's."""
+    """How far a member has caught up with the leader. `raft_index` is None if the member does not respond."""
 
     raft_index: int | None
     leader_raft_index: int
@@ -309,9 +318,9 @@ def progress_of(cluster: Cluster, member: Member) -> Progress:
 
 
 def most_caught_up(cluster: Cluster, candidates: tuple[Member, ...]) -> Member | None:
-    """The healthy voting member in `candidates` that reaches most others, and then has the highest applied index.
+    """Returns the best connected and most up-to-date healthy voting member in `candidates`, or None if there is none.
 
-    The lower ID wins a tie.
+    The number of voting members that it reaches counts first, and then its applied index. The lower ID wins a tie.
     """
 
     def rank(voter: Member) -> tuple[int, int, int]:
@@ -321,6 +330,8 @@ def most_caught_up(cluster: Cluster, candidates: tuple[Member, ...]) -> Member |
 
 
 def applied_index(cluster: Cluster, member: Member) -> int:
-    """The member's applied index; 0 if it did not respond."""
+    """Returns the member's applied index, or its Raft index if it reports none; 0 if it did not respond."""
     status = cluster.status_of(member.member_id)
-    return status.raft_applied_index or status.raft_index if status else 0
+    if status is None:
+        return 0
+    return status.raft_applied_index or status.raft_index

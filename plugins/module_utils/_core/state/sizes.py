@@ -15,18 +15,28 @@ _UNITS = ("B", "kB", "MB", "GB", "TB")
 
 def size_text(number: int) -> str:
     """Formats a byte count as at most four characters and a decimal unit."""
-    size, unit = float(number), 0
+    size = float(number)
+    unit = 0
+    # The limits are the values that would be rounded up to 1000 and to 100.0.
     while size >= 999.5 and unit < len(_UNITS) - 1:
-        size, unit = size / 1000, unit + 1
+        size /= 1000
+        unit += 1
     digits = 0 if unit == 0 or size >= 99.95 else 1
     return f"{size:.{digits}f} {_UNITS[unit]}"
 
 
 def parse_size(text: str) -> int | None:
-    """The bytes in `8GiB`, `8Gi` or `500 MB`. None for other text, including `8G`, which could be decimal or binary."""
+    """Returns the number of bytes in a size such as `8GiB`, `8Gi` or `500 MB`.
+
+    Returns None for other text, including `8G`, which could be decimal or binary.
+    """
     match = re.fullmatch(r"([0-9]+(?:[.][0-9]+)?) *(?:b|([kmgt])(ib?|b))", text.lower())
     if not match:
         return None
-    power = "kmgt".index(match[2]) + 1 if match[2] else 0
-    whole, _point, decimals = match[1].partition(".")
-    return int(int(whole + decimals) * (1000 if match[3] == "b" else 1024) ** power // 10 ** len(decimals))
+    number, unit_prefix, unit_suffix = match.groups()
+    unit_bytes = 1
+    if unit_prefix:
+        base = 1000 if unit_suffix == "b" else 1024
+        unit_bytes = base ** ("kmgt".index(unit_prefix) + 1)
+    whole, _point, decimals = number.partition(".")
+    return int(int(whole + decimals) * unit_bytes // 10 ** len(decimals))

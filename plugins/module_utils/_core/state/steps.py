@@ -34,11 +34,17 @@ class Step(t.NamedTuple):
     @property
     def label(self) -> str:
         """The name to use for the member in messages."""
-        return self.name or (hex_id(self.member_id) if self.member_id else ", ".join(self.peer_urls))
+        if self.name:
+            return self.name
+        if self.member_id:
+            return hex_id(self.member_id)
+        return ", ".join(self.peer_urls)
 
     def __str__(self) -> str:
-        """A verb phrase that can follow `cannot`. Unlisted actions, such as `upgrade`, are used as the verb."""
-        return _DESCRIPTIONS.get(self.action, f"{self.action} {{}}").format(self.label)
+        """Returns the step as a verb phrase that can follow `cannot`, such as `promote etcd-4`."""
+        # An action without a description, such as `upgrade`, is used as the verb.
+        template = _DESCRIPTIONS.get(self.action, f"{self.action} {{}}")
+        return template.format(self.label)
 
 
 _DESCRIPTIONS: t.Mapping[str, str] = {

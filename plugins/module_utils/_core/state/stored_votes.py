@@ -1,10 +1,11 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Weighs what the members' files say about lost votes.
+"""Decides from the members' files which listed voting members have lost their vote, and are learners to Raft.
 
-Each member keeps its own list of Raft's voters. One whose snapshot has a voter counts that vote for good. One that has
-only applied the promotion contradicts nothing: its WAL has the same entries, so its next restart can undo that too.
+Each member keeps its own list of Raft's voters. A member whose snapshot has a voter counts that vote permanently. A
+member that has only applied the promotion is no counterevidence: its WAL has the same entries, so its next restart can
+undo the promotion too.
 """
 
 from __future__ import annotations
@@ -16,11 +17,11 @@ from .quorum import Quorum
 
 
 class VoteEvidence(t.NamedTuple):
-    """The members whose files say something about the vote of `member_id`. All are hexadecimal member IDs.
+    """What the members' files say about whether `member_id` can vote. All values are hexadecimal member IDs.
 
-    lost_on: the database, the snapshot and the WAL agree that it is a learner.
-    unverified_on: the database says so, but the other files are unreadable.
-    kept_on: the snapshot has it as a voter.
+    lost_on: the members whose database, snapshot and WAL agree that it is a learner.
+    unverified_on: the members whose database has it as a learner, and whose other files are unreadable.
+    kept_on: the members whose snapshot has it as a voter.
     """
 
     member_id: str
@@ -30,32 +31,40 @@ class VoteEvidence(t.NamedTuple):
 
     @property
     def is_lost(self) -> bool:
-        """Whether the member itself is the one to rebuild. It is if it takes itself for a learner."""
+        """Whether the member must be rebuilt: it takes itself for a learner, or more members do than count its vote."""
         return self.member_id in self.lost_on or len(self.lost_on) > len(self.kept_on)
 
     def is_kept_by_majority(self, voter_ids: t.Collection[str]) -> bool:
-        return Quorum(len(voter_ids), sum(member_id in voter_ids for member_id in self.kept_on)).holds
+        """Returns whether a majority of these voting members has the member as a voter in its snapshot."""
+        keeping_ids = [member_id for member_id in self.kept_on if member_id in voter_ids]
+        return Quorum(len(voter_ids), len(keeping_ids)).holds
 
 
 def vote_evidence(hosts: t.Collection[Observed]) -> list[VoteEvidence]:
     """Returns the evidence about each member that has lost its vote according to some running member."""
-    suspects = {member_id for host in hosts for member_id in _suspects_of(host)}
+    suspects: set[str] = set()
+    for host in hosts:
+        suspects.update(_lost_votes_on(host))
     return [_evidence_about(member_id, hosts) for member_id in sorted(suspects)]
 
 
-def _suspects_of(host: Observed) -> list[str]:
-    """The database of a stopped member may date from the middle of a replay, before a promotion."""
-    return host["history"]["lost_votes"] if host["host"]["running"] else []
+def _lost_votes_on(host: Observed) -> list[str]:
+    """Returns the IDs of the listed voting members that Raft treats as learners, according to this host's database."""
+    if not host["host"]["running"]:
+        # The database of a stopped member may date from the middle of a replay, before a promotion.
+        return []
+    return host["history"]["lost_votes"]
 
 
 def _evidence_about(member_id: str, hosts: t.Iterable[Observed]) -> VoteEvidence:
+    """Groups the hosts' members by whether their files have `member_id` as a learner or as a voter."""
     lost_on: list[str] = []
     unverified_on: list[str] = []
     kept_on: list[str] = []
     for host in hosts:
         own_id = host["host"]["data_dir"]["member_id"] or ""
         voters = host["history"]["snapshot_voters"]
-        is_suspected = member_id in _suspects_of(host)
+        is_suspected = member_id in _lost_votes_on(host)
         if is_suspected and voters is None:
             unverified_on.append(own_id)
         elif is_suspected:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 
-_DAY = 86400
+_SECONDS_PER_DAY = 86400
 _FIRST_YEAR = 1970
 _TIME = re.compile(
     r"(?P<year>\d{4})-?(?P<month>\d\d)-?(?P<day>\d\d)[T ]"
@@ -18,11 +18,11 @@ _TIME = re.compile(
 
 
 class MissingZone(ValueError):
-    """The text is a local time."""
+    """The error for a date and time that has no time zone."""
 
 
 def unix_time(text: str) -> float:
-    """Parses a date and time with a zone. Raises ValueError."""
+    """Converts an ISO 8601 date and time with a time zone to Unix time. Raises ValueError."""
     match = _TIME.fullmatch(text)
     if not match:
         raise ValueError("not a time")
@@ -34,13 +34,13 @@ def unix_time(text: str) -> float:
         offset = -offset
     minutes = 60 * int(match["hour"]) + int(match["minute"]) - offset
     seconds = float((match["second"] or "0").replace(",", "."))
-    return days * _DAY + minutes * 60 + seconds
+    return days * _SECONDS_PER_DAY + minutes * 60 + seconds
 
 
 def utc_text(seconds: float) -> str:
     """Formats a Unix time as 2027-01-02T03:04:05Z, with milliseconds if it has any."""
     whole, microseconds = divmod(round(max(seconds, 0) * 1e6), 1_000_000)
-    days, rest = divmod(whole, _DAY)
+    days, rest = divmod(whole, _SECONDS_PER_DAY)
     fraction = f".{microseconds // 1000:03}".rstrip("0").rstrip(".")
     return f"{_date_text(days)}T{rest // 3600:02}:{rest // 60 % 60:02}:{rest % 60:02}{fraction}Z"
 
@@ -59,6 +59,7 @@ def _days_since_epoch(year: int, month: int, day: int) -> int:
 
 
 def _date_text(days: int) -> str:
+    """Formats a number of days since the Unix epoch as YYYY-MM-DD."""
     year = _FIRST_YEAR
     while True:
         for month, length in enumerate(_month_lengths(year), 1):

@@ -19,24 +19,24 @@ from .model import BROKEN, Cluster, Transfer
 
 
 def transfers_of(cluster: Cluster, history: History) -> tuple[Transfer, ...]:
-    """Returns the state of the transfer to each member but the leader. Empty without the leader's metrics.
+    """Returns the state of the leader's snapshot transfer to each other member; empty without the leader's metrics.
 
-    The cluster must have the links of the same readings.
+    `cluster.links` must have been derived from the same `history` of metrics readings.
     """
     leader_id = cluster.leader_id
     if leader_id not in history[-1].counters:
         return ()
-    first = next(reading for reading in history if leader_id in reading.counters)
-    heard = heard_from(history, leader_id)
-    unreached = {link.target_id for link in cluster.links if link.source_id == leader_id and link.state == BROKEN}
+    first_reading = next(reading for reading in history if leader_id in reading.counters)
+    sender_ids = heard_from(history, leader_id)
+    unreached_ids = {link.target_id for link in cluster.links if link.source_id == leader_id and link.state == BROKEN}
     transfers = []
     for member in cluster.members:
         if member.member_id == leader_id:
             continue
         counters = history[-1].of(leader_id, member.member_id)
-        is_connected = counters.is_active or member.member_id in heard
-        has_just_failed = counters.failed_snapshots > first.of(leader_id, member.member_id).failed_snapshots
-        is_reached = is_connected and member.member_id not in unreached
+        is_connected = counters.is_active or member.member_id in sender_ids
+        has_just_failed = counters.failed_snapshots > first_reading.of(leader_id, member.member_id).failed_snapshots
+        is_reached = is_connected and member.member_id not in unreached_ids
         is_in_flight = counters.is_sending_snapshot and is_reached and not has_just_failed
         is_probed = counters.probe_seconds > 0
         transfer = Transfer(

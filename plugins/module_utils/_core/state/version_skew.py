@@ -12,13 +12,14 @@ from .versions import format_minor, minor_of, parse
 
 
 def version_counts(cluster: Cluster) -> tuple[tuple[str, int], ...]:
-    """(version, member count) pairs for the responding members, oldest first."""
-    found = cluster.versions
-    return tuple((one, found.count(one)) for one in sorted(set(found), key=lambda one: (parse(one) or (0, 0, 0), one)))
+    """Returns (version, member count) pairs for the responding members, oldest version first."""
+    versions = cluster.versions
+    oldest_first = sorted(set(versions), key=lambda version: (parse(version) or (0, 0, 0), version))
+    return tuple((version, versions.count(version)) for version in oldest_first)
 
 
 def versions_data(cluster: Cluster) -> dict[str, t.Any]:
-    """The version and downgrade fields of a module result."""
+    """Returns the version and downgrade fields of a module result."""
     return {
         "cluster_version": cluster.cluster_version or None,
         "versions": dict(version_counts(cluster)),
@@ -31,21 +32,22 @@ def describe_skew(cluster: Cluster) -> str:
 
     Example: `2 of 3 members run 3.7.3, 1 runs 3.6.16, the cluster version is 3.6`
     """
-    found = version_counts(cluster)
-    if len(found) < 2:
+    counts = version_counts(cluster)
+    if len(counts) < 2:
         return ""
-    newest, count = found[-1]
-    parts = [f"{count} of {len(cluster.members)} members {_run(count)} {newest}"]
-    parts += [f"{count} {_run(count)} {version}" for version, count in reversed(found[:-1])]
-    parts += [f"the cluster version is {minor_text(cluster.cluster_version)}"] if cluster.cluster_version else []
+    newest, count = counts[-1]
+    parts = [f"{count} of {len(cluster.members)} members {_run_or_runs(count)} {newest}"]
+    parts += [f"{count} {_run_or_runs(count)} {version}" for version, count in reversed(counts[:-1])]
+    if cluster.cluster_version:
+        parts.append(f"the cluster version is {minor_text(cluster.cluster_version)}")
     return ", ".join(parts)
 
 
-def _run(count: int) -> str:
+def _run_or_runs(count: int) -> str:
     return "runs" if count == 1 else "run"
 
 
 def minor_text(version: str) -> str:
-    """`3.6` for `3.6.16`. Text that is not a version is returned unchanged."""
+    """Returns the minor version, such as `3.6` for `3.6.16`. Text that is not a version is returned unchanged."""
     minor = minor_of(version)
     return format_minor(minor) if minor else version

@@ -21,7 +21,9 @@ _PRE_RELEASE = re.compile(r"v?\d+\.\d+\.\d+-(alpha|beta|rc|pre)\b")
 def parse(text: str) -> Version | None:
     """Parses `3.5.30`, `3.5.30+git` or `v3.6.0-rc.1`; None if the text is not a version."""
     match = re.match(r"v?(\d+)\.(\d+)(?:\.(\d+))?", text)
-    return (int(match[1]), int(match[2]), int(match[3] or 0)) if match else None
+    if not match:
+        return None
+    return int(match[1]), int(match[2]), int(match[3] or 0)
 
 
 def minor_of(text: str) -> Minor | None:
@@ -42,7 +44,7 @@ def same_release(text: str, release: str) -> bool:
 
 
 def base_version(text: str) -> str:
-    """`3.5.21` for `3.5.21+vendor`. Text that is not a version is returned unchanged."""
+    """Returns a version without its suffix: `3.5.21` for `3.5.21+vendor`. Other text is returned unchanged."""
     version = parse(text)
     return ".".join(map(str, version)) if version else text
 
@@ -74,7 +76,7 @@ class VersionRule:
 
     @property
     def fixed_versions(self) -> str:
-        """For messages: `3.5.30 and 3.6.11`."""
+        """The first releases that have the fix, as text for a message: `3.5.30 and 3.6.11`."""
         return " and ".join(
             f"{minor[0]}.{minor[1]}.{patch}" for minor, patch in sorted(self.fixed.items()) if patch is not None
         )
@@ -198,7 +200,7 @@ CRITICAL_BUGS = (
     PROMOTION_REPLAY_PANICS,
     SECURITY_ADVISORIES,
 )
-"""Bugs that rule a version out as a target. Their summaries are the `subject` of version_rule events."""
+"""The etcd bugs that rule out a target version. Their summaries are the `subject` of version_rule events."""
 
 
 class Recommendation(t.NamedTuple):
@@ -218,7 +220,7 @@ RECOMMENDED_VERSIONS: t.Mapping[Minor, Recommendation] = {
 """The releases that the collection is tested with. An upgrade to an earlier patch only causes a warning."""
 
 EXAMPLE_VERSION = RECOMMENDED_VERSIONS[3, 6].release
-"""For messages that show what a version looks like."""
+"""The etcd version that messages use as an example of the format."""
 
 
 @dataclass(frozen=True)
@@ -274,10 +276,10 @@ UPGRADE_REQUIREMENTS: t.Mapping[Minor, UpgradeRequirements] = {
     # UpdateStorageVersionIfNeeded. 3.7.4 skips only the v2 requests with metadata, so the requirement stays.
     (3, 7): UpgradeRequirements((INCOMPATIBLE_WITH_3_7,), "3.6.11", v2_requests_panic=True, needs_storage_version=True),
 }
-"""Keyed by target minor version."""
+"""The requirements for an upgrade, keyed by the target minor version."""
 
 UNTESTED_REQUIREMENTS = UpgradeRequirements(needs_storage_version=True)
-"""For newer minor versions, assume the storage version requirement of 3.7."""
+"""The assumed requirements for an upgrade to an untested, newer minor version: the storage version rule of 3.7."""
 
 NEWEST_TESTED: Minor = max(UPGRADE_REQUIREMENTS)
 
@@ -289,24 +291,31 @@ def upgrade_requirements(minor: Minor) -> UpgradeRequirements:
 
 
 def oldest_minor(texts: t.Iterable[str]) -> Minor | None:
-    """The lowest minor version; None if no text is a version."""
+    """Returns the lowest minor version among these version strings, or None if none can be parsed."""
     return min((minor for minor in map(minor_of, texts) if minor is not None), default=None)
 
 
 def untested(versions: t.Iterable[str]) -> tuple[str, ...]:
-    """The versions whose minor version is newer than any that this collection was tested with."""
-    known = {text: version for text, version in ((text, parse(text)) for text in versions) if version is not None}
-    return tuple(
-        text for text in sorted(known, key=lambda text: (known[text], text)) if known[text][:2] > NEWEST_TESTED
-    )
+    """Returns the versions whose minor version is newer than any that this collection was tested with."""
+    return tuple(text for version, text in _parse_and_sort(versions) if version[:2] > NEWEST_TESTED)
 
 
 def affected(rule: VersionRule, versions: t.Iterable[str]) -> tuple[str, ...]:
-    """The distinct versions that the rule affects, as given, oldest first."""
-    known = {text: version for text, version in ((text, parse(text)) for text in versions) if version is not None}
-    return tuple(text for text in sorted(known, key=lambda text: (known[text], text)) if rule.affects(known[text]))
+    """Returns the distinct versions that have this bug or limitation, in their original spelling, oldest first."""
+    return tuple(text for version, text in _parse_and_sort(versions) if rule.affects(version))
+
+
+def _parse_and_sort(texts: t.Iterable[str]) -> list[tuple[Version, str]]:
+    """Returns (parsed version, text) for each distinct text that is a version, oldest first."""
+    versions = set()
+    for text in texts:
+        version = parse(text)
+        if version is not None:
+            versions.add((version, text))
+    return sorted(versions)
 
 
 def may_have_v2_keys(version: str | None) -> bool:
-    """etcd 3.6 does not start with them. An unknown version may be older."""
-    return (minor_of(version or "") or (0, 0)) < (3, 6)
+    """Returns whether the etcd version is unknown or older than 3.6, which does not start with v2 keys."""
+    minor = minor_of(version or "")
+    return minor is None or minor < (3, 6)

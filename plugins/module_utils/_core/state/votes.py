@@ -23,22 +23,22 @@ DATABASE_VERSIONS = ("3.5.", "3.6.")
 
 
 def metric_shows_votes(cluster: Cluster) -> bool:
-    """Whether the metrics of some member would show that it has lost its vote."""
+    """Returns whether any member runs a version whose metrics reliably show that Raft treats it as a learner."""
     return any(version.startswith(_METRIC_VERSIONS) for version in cluster.versions)
 
 
 def lost_votes(cluster: Cluster, metrics: t.Mapping[int, RaftMetrics], stored_ids: t.Iterable[int]) -> tuple[int, ...]:
-    """Returns the IDs of the members that have lost their vote.
+    """Returns the IDs of the listed voting members that Raft treats as learners.
 
     `metrics` must have been read after the statuses. A member that has not applied its promotion yet is then a learner
-    in both. `stored_ids` are the members that have lost their vote according to `stored_votes`.
+    in both. `stored_ids` are the members that have lost their vote according to the files on the hosts.
     """
     suspects: set[int] = set()
     if any(version.startswith(DATABASE_VERSIONS) for version in cluster.versions):
         suspects.update(stored_ids)
     for status in cluster.statuses:
-        is_reported = metrics.get(status.member_id, RaftMetrics()).is_learner
-        if is_reported and not status.is_learner and status.version.startswith(_METRIC_VERSIONS):
+        is_raft_learner = metrics.get(status.member_id, RaftMetrics()).is_learner
+        if is_raft_learner and not status.is_learner and status.version.startswith(_METRIC_VERSIONS):
             suspects.add(status.member_id)
     # A learner cannot be elected, so the leader has its vote.
     suspects.discard(cluster.leader_id)
