@@ -1,7 +1,11 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Text whose wording depends on who runs into it: a module's user, or a playbook's on a managed or foreign cluster."""
+"""Advice to the operator, whose wording depends on the context of the run.
+
+The contexts are a module in the user's own task (MODULE), a playbook of the collection (PLAYBOOK), and such a playbook
+on a cluster that another tool manages (FOREIGN).
+"""
 
 from __future__ import annotations
 
@@ -25,20 +29,24 @@ REMEDIES = "_remedies"
 
 
 class Advice:
-    """The remedies for each context. Missing ones are those of the previous context.
+    """Text for the operator in three wordings: for a module, a playbook, and a playbook on another tool's cluster.
 
-    `+`, `advise` and `joined` combine text within a remedy, and `in_order` and `either` list several remedies. It has
-    no wording of its own, so formatting it is an error.
+    An omitted wording defaults to the previous argument. Each is stored as a list of remedies. `+`, `advise` and
+    `joined` combine text within a remedy, and `in_order` and `either` list several remedies. Formatting an Advice as a
+    string is an error: use `wording` to select a context.
     """
 
     def __init__(self, module: Content, playbook: Content | None = None, foreign: Content | None = None) -> None:
-        playbook = module if playbook is None else playbook
-        foreign = playbook if foreign is None else foreign
+        if playbook is None:
+            playbook = module
+        if foreign is None:
+            foreign = playbook
         contents = zip(CONTEXTS, (module, playbook, foreign))
         self.remedies: dict[str, Remedies] = {context: remedies_of(content, context) for context, content in contents}
 
     @property
     def wordings(self) -> dict[str, str]:
+        """The printed text of the advice, keyed by context."""
         return {context: printed(remedies) for context, remedies in self.remedies.items()}
 
     def __add__(self, other: Text) -> Advice:
@@ -65,23 +73,33 @@ Content = t.Union[Text, Command, Remedies]
 
 
 def remedies_of(content: Content, context: str) -> Remedies:
+    """Converts any form of advice to its remedies in one context. A nonempty string or a command is one remedy."""
     if isinstance(content, Advice):
         return content.remedies[context]
-    if isinstance(content, (str, Command)):
-        return (Remedy((content,)),) if content else ()
-    return content
+    if not isinstance(content, (str, Command)):
+        return content
+    if not content:
+        return ()
+    return (Remedy((content,)),)
 
 
 def commands_of(text: Text, context: str) -> list[Command]:
-    return [command for remedy in remedies_of(text, context) for command in remedy.commands]
+    """Returns the commands that a next step tells the operator to run in this context."""
+    commands = []
+    for remedy in remedies_of(text, context):
+        commands.extend(remedy.commands)
+    return commands
 
 
 def wording(text: Text, context: str) -> str:
-    return printed(text.remedies[context]) if isinstance(text, Advice) else text
+    """Returns the text of an Advice for one of CONTEXTS. A plain string is returned unchanged."""
+    if isinstance(text, Advice):
+        return printed(text.remedies[context])
+    return text
 
 
 def advise(template: str, *values: Content) -> Advice:
-    """Fills the `{}` fields of a literal template."""
+    """Fills the `{}` fields of a literal template like `str.format`, with values whose wording may vary by context."""
     first, *literals = template.split("{}")
     contents: list[Content] = [first]
     for index, literal in enumerate(literals):
@@ -90,12 +108,13 @@ def advise(template: str, *values: Content) -> Advice:
 
 
 def joined(separator: str, contents: t.Iterable[Content]) -> Advice:
-    """Concatenates texts. Leaves out a text in the contexts in which it is empty."""
+    """Joins pieces of advice like `str.join`, separately for each context. Skips a piece wherever it is empty."""
     contents = tuple(contents)
-    return Advice(*(_joined_in(context, separator, contents) for context in CONTEXTS))
+    return Advice(*(_join_for_context(context, separator, contents) for context in CONTEXTS))
 
 
-def _joined_in(context: str, separator: str, contents: t.Iterable[Content]) -> Remedies:
+def _join_for_context(context: str, separator: str, contents: t.Iterable[Content]) -> Remedies:
+    """Joins the pieces of advice that are not empty in this context, with the separator between them."""
     result: Remedies = ()
     for content in contents:
         remedies = remedies_of(content, context)
@@ -106,34 +125,38 @@ def _joined_in(context: str, separator: str, contents: t.Iterable[Content]) -> R
 
 
 def in_order(*steps: Content) -> Advice:
-    """Lists the remedies of these steps, without repeats. Each can be dropped alone."""
-    return Advice(*(_listed_in(context, steps) for context in CONTEXTS))
+    """Combines next steps into a list without repeats. Their remedies stay separate, so each can be dropped later."""
+    return Advice(*(_distinct_remedies(context, steps) for context in CONTEXTS))
 
 
-def _listed_in(context: str, steps: t.Iterable[Content]) -> Remedies:
-    distinct = dict.fromkeys(remedies_of(step, context) for step in steps)
-    return tuple(remedy for remedies in distinct for remedy in remedies)
+def _distinct_remedies(context: str, steps: t.Iterable[Content]) -> Remedies:
+    """Returns the remedies that these next steps have in one context, skipping repeated steps."""
+    distinct_steps = dict.fromkeys(remedies_of(step, context) for step in steps)
+    remedies: Remedies = ()
+    for step_remedies in distinct_steps:
+        remedies += step_remedies
+    return remedies
 
 
 def either(*steps: Content) -> Advice:
-    """Like `in_order`, for sentences that are printed as one: "Start it, or remove it."."""
-    lists = []
+    """Combines next steps into alternatives that are printed as one sentence, such as `Start it, or remove it`."""
+    remedies_per_context = []
     for context in CONTEXTS:
-        remedies = _listed_in(context, steps)
+        remedies = _distinct_remedies(context, steps)
         alternatives = [remedy._replace(is_alternative=True) for remedy in remedies[1:]]
-        lists.append((*remedies[:1], *alternatives))
-    return Advice(*lists)
+        remedies_per_context.append((*remedies[:1], *alternatives))
+    return Advice(*remedies_per_context)
 
 
 def worded(data: t.Any, context: str, keeps_remedies: bool = False) -> t.Any:
-    """Returns a result with each Advice replaced by its wording. Parts without any are returned as they are.
+    """Returns nested result data with each Advice replaced by its text for `context`. Other data is unchanged.
 
-    `keeps_remedies` adds the remedies of each `next_step`, for a result that the role reads with `next_step_in`.
+    `keeps_remedies` adds the structured form of each `next_step`, which the role reads with `next_step_in`.
     """
     if not _has_advice(data):
         return data
     if isinstance(data, (list, tuple)):
-        return [worded(item, context, keeps_remedies) for item in data]
+        return [worded(element, context, keeps_remedies) for element in data]
     if not isinstance(data, dict):
         return wording(data, context)
     result = {key: worded(value, context, keeps_remedies) for key, value in data.items()}
@@ -150,5 +173,9 @@ def next_step_in(reason: t.Mapping[str, t.Any]) -> Text:
 
 
 def _has_advice(data: object) -> bool:
-    values = data.values() if isinstance(data, dict) else data if isinstance(data, (list, tuple)) else ()
-    return isinstance(data, Advice) or any(map(_has_advice, values))
+    """Returns whether the value is an Advice, or contains one at any depth."""
+    if isinstance(data, dict):
+        return any(map(_has_advice, data.values()))
+    if isinstance(data, (list, tuple)):
+        return any(map(_has_advice, data))
+    return isinstance(data, Advice)

@@ -19,13 +19,15 @@ _DISARM_CORRUPT = Advice(
 
 
 def disarm_step(kind: str) -> Advice:
-    """The next step once a member has been removed. Both commands first verify that the cause is gone."""
+    """Returns how to disarm a NOSPACE or CORRUPT alarm that is still active after a member's removal."""
+    # Both commands first verify that the cause is gone.
     if kind == NOSPACE:
         return advise("Free space and disarm it ({}).", FREE_SPACE)
     return advise("Compare the remaining members, and disarm it if their data is equal ({}).", _DISARM_CORRUPT)
 
 
 def has_outlived_members(cluster: Cluster) -> bool:
-    """Whether the CORRUPT alarm is active only for members that have been removed. The ID 0 stands for any member."""
+    """Returns whether all CORRUPT alarms belong to members that have been removed."""
     member_ids = [alarm.member_id for alarm in alarms_of(cluster) if alarm.kind == CORRUPT]
+    # The ID 0 stands for any member.
     return all(member_id and cluster.member(member_id) is None for member_id in member_ids)

@@ -23,10 +23,13 @@ class CheckResult(t.NamedTuple):
 
 
 def checks_text(findings: t.Sequence[CheckResult]) -> str:
-    """The table with its heading; empty if nothing was checked."""
+    """Formats check results as an aligned table with a heading; empty if nothing was checked."""
     if not findings:
         return ""
-    rows = [(one.host or "cluster", one) for one in findings]
-    name, check = max(len(host) for host, _one in rows), max(len(one.check) for one in findings)
-    lines = (f"    {host:<{name}}  {one.check:<{check}}  {one.outcome}" for host, one in rows)
-    return "\n".join(("Checks:", *lines))
+    hosts = [finding.host or "cluster" for finding in findings]
+    host_width = max(len(host) for host in hosts)
+    check_width = max(len(finding.check) for finding in findings)
+    lines = ["Checks:"]
+    for host, finding in zip(hosts, findings):
+        lines.append(f"    {host:<{host_width}}  {finding.check:<{check_width}}  {finding.outcome}")
+    return "\n".join(lines)

@@ -34,37 +34,42 @@ _STOP_COPY = "Stop etcd on the copy, and delete its data directory. If the origi
 
 
 def check_endpoints_distinct(cluster: Cluster | None) -> Refusal | None:
+    """Refuses a cluster whose endpoints lead to several processes with the same member ID."""
     if cluster is None or not cluster.duplicates:
         return None
-    return duplicate_member(cluster.duplicates[0], len(cluster.members) == 1)
+    return duplicate_member(cluster.duplicates[0], is_alone=len(cluster.members) == 1)
 
 
 def check_hosts_distinct(hosts: t.Iterable[tuple[str, t.Mapping[str, t.Any]]]) -> Refusal | None:
-    """Finds processes that no endpoint leads to, such as those that listen on localhost only.
+    """Refuses if several hosts run etcd with the same cluster ID and member ID.
 
-    `hosts` pairs a label with the `host` that etcd_host_info returns.
+    This also finds processes that no endpoint leads to, such as those that listen on localhost only. `hosts` pairs a
+    label with the `host` that etcd_host_info returns.
     """
-    running: dict[tuple[str, str], list[str]] = {}
+    labels_by_identity: dict[tuple[str, str], list[str]] = {}
     for label, host in hosts:
-        data = host["data_dir"]
-        if host["running"] and data.get("cluster_id") and data["member_id"]:
-            running.setdefault((data["cluster_id"], data["member_id"]), []).append(label)
-    for (cluster_id, member_id), labels in running.items():
+        data_dir = host["data_dir"]
+        if host["running"] and data_dir.get("cluster_id") and data_dir["member_id"]:
+            labels_by_identity.setdefault((data_dir["cluster_id"], data_dir["member_id"]), []).append(label)
+    cluster_ids = [cluster_id for cluster_id, _member_id in labels_by_identity]
+    for (cluster_id, hex_member_id), labels in labels_by_identity.items():
         if len(labels) > 1:
-            number = int(member_id, 16)
-            # The other members of any other cluster may be stopped, or have no host in the group.
-            is_alone = number == _DEFAULT_MEMBER_ID and [key[0] for key in running].count(cluster_id) == 1
-            return duplicate_member(Duplicate(number, tuple(labels)), is_alone)
+            member_id = int(hex_member_id, 16)
+            # With any other ID, the cluster may have more members that are stopped, or have no host in the group.
+            is_alone = member_id == _DEFAULT_MEMBER_ID and cluster_ids.count(cluster_id) == 1
+            return duplicate_member(Duplicate(member_id, tuple(labels)), is_alone)
     return None
 
 
 def duplicate_member(duplicate: Duplicate, is_alone: bool) -> Refusal:
-    """`is_alone`: the member is the only one in its cluster, so each process is a cluster of its own."""
-    cause = (
-        "they were first started with etcd's defaults, and etcd ignores initial-cluster once it has data"
-        if duplicate.member_id == _DEFAULT_MEMBER_ID
-        else "one has a copy of another's data directory, or they were first started with the same settings"
-    )
+    """Returns the split-brain refusal for several processes that use one member ID.
+
+    `is_alone` means that the cluster has no other member, so each process is a cluster of its own.
+    """
+    if duplicate.member_id == _DEFAULT_MEMBER_ID:
+        cause = "they were first started with etcd's defaults, and etcd ignores initial-cluster once it has data"
+    else:
+        cause = "one has a copy of another's data directory, or they were first started with the same settings"
     return Refusal(
         codes.SPLIT_BRAIN,
         f"separate etcd processes run as member {hex_id(duplicate.member_id)} ({', '.join(duplicate.places)}): {cause}",

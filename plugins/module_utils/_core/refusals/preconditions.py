@@ -12,12 +12,12 @@ from .refusal import Refusal
 
 
 def check_changeable(cluster: Cluster) -> Refusal | None:
-    """Requires a single cluster that has quorum."""
+    """Refuses any change unless the endpoints belong to a single cluster that has quorum."""
     return check_single_cluster(cluster) or _check_quorum(cluster)
 
 
 def check_single_cluster(cluster: Cluster) -> Refusal | None:
-    """Requires all endpoints to belong to one cluster, without a split brain."""
+    """Refuses if the endpoints belong to different clusters, or if the cluster has a split brain."""
     if cluster.foreign_cluster_ids:
         ids = ", ".join(hex_id(number) for number in (cluster.cluster_id, *cluster.foreign_cluster_ids))
         return Refusal(
@@ -44,6 +44,7 @@ def check_single_cluster(cluster: Cluster) -> Refusal | None:
 
 
 def _check_quorum(cluster: Cluster) -> Refusal | None:
+    """Refuses unless the cluster has a leader with quorum."""
     quorum = quorum_of(cluster)
     if cluster.has_quorum and cluster.leader_id:
         return None

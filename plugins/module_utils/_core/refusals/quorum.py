@@ -35,20 +35,23 @@ _WILDCARD = re.compile(r"://(0\.0\.0\.0|\[[0:]+\])?:")
 
 
 def would_lose_quorum(cluster: Cluster, step: Step, after: Quorum, why: str = "", otherwise: Text = "") -> Refusal:
-    """`otherwise` is the next step to suggest when no unhealthy voting member is the cause."""
+    """Returns the refusal of a step that would leave too few healthy voting members, as counted in `after`.
+
+    `why` is added to the message. `otherwise` is the next step if no unhealthy member or broken link is the cause.
+    """
     before = quorum_of(cluster)
     unhealthy = unhealthy_voters(cluster)
-    lagging = sum(1 for _voter, found in unhealthy if found.kind == LAGGING)
+    to_repair = [(voter, fault) for voter, fault in unhealthy if not _is_being_removed(step, voter)]
+    lagging = [voter for voter, fault in unhealthy if fault.kind == LAGGING]
+    after_catching_up = Quorum(after.voters, after.healthy + len(lagging))
     message = f"cannot {step}: {after.healthy} of {after.voters} voters would be healthy and {after.size} are needed"
     return Refusal(
         WOULD_LOSE_QUORUM,
         "; ".join(part for part in (message, why, describe_unhealthy(cluster)) if part),
-        _remedies(cluster, [one for one in unhealthy if not _is_being_removed(step, one[0])])
-        or links_remedy(cluster)
-        or otherwise,
+        _unhealthy_voters_remedy(cluster, to_repair) or links_remedy(cluster) or otherwise,
         before=before,
         after=after,
-        passing=Quorum(after.voters, after.healthy + lagging).holds,
+        passing=after_catching_up.holds,
     )
 
 
@@ -56,18 +59,23 @@ def _is_being_removed(step: Step, voter: Member) -> bool:
     return step.action == REMOVE and step.member_id == voter.member_id
 
 
-def _remedies(cluster: Cluster, unhealthy: t.Sequence[tuple[Member, Diagnosis]]) -> Text:
-    by_kind: dict[str, list[Member]] = {}
-    for voter, found in unhealthy:
-        by_kind.setdefault(found.kind, []).append(voter)
-    return in_order(*(_remedy(cluster, kind, voters) for kind, voters in by_kind.items())) if by_kind else ""
+def _unhealthy_voters_remedy(cluster: Cluster, unhealthy: t.Sequence[tuple[Member, Diagnosis]]) -> Text:
+    """Returns one next step for each kind of fault among the unhealthy voting members; empty if there are none."""
+    if not unhealthy:
+        return ""
+    voters_by_kind: dict[str, list[Member]] = {}
+    for voter, fault in unhealthy:
+        voters_by_kind.setdefault(fault.kind, []).append(voter)
+    return in_order(*(_fault_remedy(cluster, kind, voters) for kind, voters in voters_by_kind.items()))
 
 
-def _remedy(cluster: Cluster, kind: str, voters: t.Sequence[Member]) -> Text:
-    names, removal = labels(voters), terms.removal(voters[0])
-    unlisted = endpoints_remedy(cluster, voters)
-    if unlisted:
-        return unlisted
+def _fault_remedy(cluster: Cluster, kind: str, voters: t.Sequence[Member]) -> Text:
+    """Returns the next step for voting members that all have the same kind of fault."""
+    names = labels(voters)
+    removal = terms.removal(voters[0])
+    endpoints_step = endpoints_remedy(cluster, voters)
+    if endpoints_step:
+        return endpoints_step
     if kind == UNRESPONSIVE and has_unreachable_live_voters(cluster):
         return advise(
             "Do not remove {}: etcd has quorum, so at least one unreachable member is still voting. Open the client "
@@ -90,7 +98,7 @@ def _remedy(cluster: Cluster, kind: str, voters: t.Sequence[Member]) -> Text:
 
 
 def snapshot_remedy(cluster: Cluster, members: t.Sequence[Member]) -> Text:
-    """The next step after a wait, if some of the members are receiving a snapshot; otherwise empty."""
+    """Returns the advice to wait longer if some of the members are receiving a snapshot; otherwise empty."""
     receiving = [member for member in members if cluster.is_receiving_snapshot(member.member_id)]
     if not receiving:
         return ""
@@ -102,12 +110,12 @@ def snapshot_remedy(cluster: Cluster, members: t.Sequence[Member]) -> Text:
 
 
 def vote_remedy(member: Member) -> Text:
-    """The next step for a member that has lost its vote. etcd refuses to promote it again."""
+    """Returns the advice to rebuild a voting member that Raft treats as a learner: etcd refuses to promote it again."""
     return advise("Rebuild {} from the other members ({}).", member.label, terms.rebuild(member.name))
 
 
 def vote_lost(cluster: Cluster, member: Member, attempt: str = "") -> Refusal | None:
-    """Refuses if the member has lost its vote. `attempt` begins the message."""
+    """Refuses if Raft treats this listed voting member as a learner. `attempt` is a prefix for the message."""
     if not has_lost_vote(cluster, member):
         return None
     message = f"{attempt}{member.label} {unhealthy_reason(cluster, member)}"
@@ -115,84 +123,107 @@ def vote_lost(cluster: Cluster, member: Member, attempt: str = "") -> Refusal | 
 
 
 def awaited_voters(cluster: Cluster) -> tuple[Member, ...]:
-    """The unstarted voting members whose first start safely restores a lost quorum, as after `etcdctl member add`.
+    """Returns the unstarted voting members whose first start safely restores a lost quorum.
 
-    No quorum confirms the member list. It is trusted only if exactly half of the voting members respond: the others
-    cannot have committed anything without them, and one more vote is enough. If more are silent, the member may have
-    started and acknowledged writes that the responding ones lack.
+    Such an outage can follow `etcdctl member add`.
     """
     silent = [voter for voter in cluster.voters if not cluster.status_of(voter.member_id)]
+    # No quorum confirms the member list. It is trusted only if exactly half of the voting members respond: the others
+    # cannot have committed anything without them, and one more vote is enough. If more are silent, the new member may
+    # have started and acknowledged writes that the responding members lack.
     if cluster.has_quorum or 2 * len(silent) != len(cluster.voters):
         return ()
-    # A leader or a rejection from a silent member shows that it runs. An unlisted member shows that the list is stale.
+    if cluster.removed_ids:
+        # A response from an unlisted member shows that the list is stale.
+        return ()
+    # A silent member is running if another member follows it, or if it has rejected the request.
     leader_ids = {status.leader_id for status in cluster.statuses}
-    if cluster.removed_ids or any(
-        voter.member_id in leader_ids or cluster.is_running(voter.member_id) for voter in silent
-    ):
+    if any(voter.member_id in leader_ids or cluster.is_running(voter.member_id) for voter in silent):
         return ()
     return tuple(voter for voter in silent if not voter.is_started)
 
 
 def no_quorum_remedy(cluster: Cluster) -> Text:
-    """The next step if too few voting members respond."""
-    for voter in awaited_voters(cluster):
-        start = advise(
-            "The {} counts towards the quorum, and its first start ends the outage. {}{}.",
-            voter.label,
-            terms.FIRST_START,
-            Advice(f" for peer_urls: [{', '.join(voter.peer_urls)}]", ""),
-        )
-        return in_order(start, Advice("", advise("If it cannot be started, run {}.", terms.playbook("status"))))
-    return terms.RESTORE_QUORUM
+    """Returns the next step for a cluster in which too few voting members respond."""
+    unstarted = awaited_voters(cluster)
+    if not unstarted:
+        return terms.RESTORE_QUORUM
+    voter = unstarted[0]
+    start = advise(
+        "The {} counts towards the quorum, and its first start ends the outage. {}{}.",
+        voter.label,
+        terms.FIRST_START,
+        Advice(f" for peer_urls: [{', '.join(voter.peer_urls)}]", ""),
+    )
+    return in_order(start, Advice("", advise("If it cannot be started, run {}.", terms.playbook("status"))))
 
 
 def endpoints_remedy(cluster: Cluster, members: t.Sequence[Member]) -> Text:
-    """The next step if neither an endpoint nor an advertised URL leads to some of the members; otherwise empty."""
-    hidden = [one for one in members if not cluster.status_of(one.member_id) and _advertises_no_address(one)]
+    """Returns the next step if no endpoint or advertised client URL leads to some of the members; otherwise empty."""
+    unaddressable = [
+        member
+        for member in members
+        if not cluster.status_of(member.member_id) and _advertises_only_unusable_urls(member)
+    ]
     # Each endpoint that does not respond may be one of them, which is then down.
-    if len(hidden) <= len(cluster.unclaimed_endpoints):
+    if len(unaddressable) <= len(cluster.unclaimed_endpoints):
         return ""
     return advise(
         "{} may be running, but other hosts cannot use the advertised client URL {}. List all members in {}, or "
         "correct advertise-client-urls.",
-        labels(hidden),
-        hidden[0].client_urls[0],
+        labels(unaddressable),
+        unaddressable[0].client_urls[0],
         terms.option("endpoints"),
     )
 
 
 def links_remedy(cluster: Cluster) -> Text:
-    """The next step if some members cannot reach each other; otherwise empty."""
-    ids = {one for pair in cluster.disconnected_pairs for one in pair}
-    members = sorted((one for one in cluster.members if one.member_id in ids), key=lambda one: one.label)
+    """Returns the next step if some members cannot reach each other; otherwise empty."""
+    disconnected_ids: set[int] = set()
+    for pair in cluster.disconnected_pairs:
+        disconnected_ids.update(pair)
+    members = [member for member in cluster.members if member.member_id in disconnected_ids]
+    members.sort(key=lambda member: member.label)
     if not members:
         return ""
     return advise(
         "First correct the peer URLs of {}, or the network between them. {} shows what responds at each URL.",
-        " and ".join(f"{one.label} ({', '.join(one.peer_urls)})" for one in members),
+        " and ".join(f"{member.label} ({', '.join(member.peer_urls)})" for member in members),
         Advice("etcd_cluster_info", terms.playbook("status")),
     )
 
 
-def _advertises_no_address(member: Member) -> bool:
-    """A loopback URL is usable if the whole cluster runs on one host."""
-    specific = [url for url in member.client_urls if not _WILDCARD.search(url)]
-    return are_loopback(specific) and not are_loopback(member.peer_urls) if specific else bool(member.client_urls)
+def _advertises_only_unusable_urls(member: Member) -> bool:
+    """Returns whether the member advertises only wildcard or loopback client URLs, which other hosts cannot use."""
+    specific_urls = [url for url in member.client_urls if not _WILDCARD.search(url)]
+    if not specific_urls:
+        return bool(member.client_urls)
+    # A loopback URL is usable if the whole cluster runs on one host.
+    return are_loopback(specific_urls) and not are_loopback(member.peer_urls)
 
 
 def unhealthy_voters(cluster: Cluster) -> list[tuple[Member, Diagnosis]]:
-    found = ((voter, diagnosis(cluster, voter)) for voter in cluster.voters)
-    return [(voter, one) for voter, one in found if one]
+    unhealthy = []
+    for voter in cluster.voters:
+        fault = diagnosis(cluster, voter)
+        if fault:
+            unhealthy.append((voter, fault))
+    return unhealthy
 
 
 def describe_unhealthy(cluster: Cluster) -> str:
-    unhealthy = (f"{voter.label} {found.description}" for voter, found in unhealthy_voters(cluster))
+    unhealthy = (f"{voter.label} {fault.description}" for voter, fault in unhealthy_voters(cluster))
     return "; ".join((*unhealthy, *describe_disconnected(cluster)))
 
 
 def describe_disconnected(cluster: Cluster) -> list[str]:
-    pairs = ([one for one in cluster.voters if one.member_id in pair] for pair in cluster.disconnected_pairs)
-    return sorted(f"{labels(pair)} cannot reach each other" for pair in pairs if len(pair) == 2)
+    """Returns a phrase for each pair of voting members that cannot reach each other."""
+    phrases = []
+    for pair in cluster.disconnected_pairs:
+        voters = [voter for voter in cluster.voters if voter.member_id in pair]
+        if len(voters) == 2:
+            phrases.append(f"{labels(voters)} cannot reach each other")
+    return sorted(phrases)
 
 
 def labels(members: t.Sequence[Member]) -> str:

@@ -252,7 +252,7 @@ ACCEPTABLE: tuple[str, ...] = tuple(sorted(code for code, rule in CODES.items() 
 
 
 class Stall(t.NamedTuple):
-    """Ends a wait once `state` has been the same for so many seconds."""
+    """A limit for a wait without progress: the wait ends once `state` has been unchanged for `seconds`."""
 
     seconds: float
     state: tuple[object, ...]
@@ -287,38 +287,48 @@ class Refusal(t.NamedTuple):
     stall: Stall | None = None
 
     def is_accepted(self, accept: t.Container[str]) -> bool:
+        """Returns whether the codes in the user's `accept` option override this refusal."""
         return self.code in accept and self.code in ACCEPTABLE and not self.binding
 
     @property
     def retry_policy(self) -> str:
+        """How long to retry the refused change: FINAL (not at all), ELECTION (briefly) or WAIT (until the timeout)."""
         if self.final:
             return FINAL
         if self.brief:
             return ELECTION
-        return WAIT if self.passing else CODES[self.code].retry_policy
+        if self.passing:
+            return WAIT
+        return CODES[self.code].retry_policy
 
 
 def combined(refusals: t.Sequence[Refusal]) -> Refusal:
-    """The first refusal, with the messages and the next steps of all."""
+    """Merges refusals into one, which has the code of the first, and the messages and next steps of all."""
     first, *others = refusals
     if not others:
         return first
-    lines = [first.message, *(f"Also ({one.code}): {one.message}" for one in others)]
+    lines = [first.message, *(f"Also ({refusal.code}): {refusal.message}" for refusal in others)]
     message = "\n".join([*map(sentence, lines[:-1]), lines[-1]])
-    return first._replace(message=message, next_step=in_order(*(one.next_step for one in refusals)))
+    return first._replace(message=message, next_step=in_order(*(refusal.next_step for refusal in refusals)))
 
 
 def sentence(message: str) -> str:
+    """Appends a period to the message, unless it is a question."""
     return message if message.endswith("?") else f"{message}."
 
 
 def from_problems(code: str, problems: t.Sequence[str], next_step: Text) -> list[Refusal]:
-    """One refusal for problems that are whole sentences, or none."""
-    return [Refusal(code, "\n".join(problems).rstrip("."), next_step, binding=True)] if problems else []
+    """Returns a list with one refusal that states all problems, which are whole sentences; empty without problems."""
+    if not problems:
+        return []
+    return [Refusal(code, "\n".join(problems).rstrip("."), next_step, binding=True)]
 
 
 def invalid_variables(problems: t.Sequence[str]) -> list[Refusal]:
-    """Each problem names its variable and the remedy."""
+    """Returns a list with one refusal for all invalid role variables; empty if there are no problems.
+
+    Each problem must name its variable and the remedy.
+    """
     return from_problems(INVALID_VARIABLE, problems, "Correct the variables, and run this again.")
 
 

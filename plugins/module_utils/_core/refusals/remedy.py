@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A next step is an ordered list of remedies. The operator takes the first one that applies."""
+"""The structure of advice: a next step is a list of remedies, of which the operator takes the first that applies."""
 
 from __future__ import annotations
 
@@ -42,9 +42,9 @@ Part = t.Union[str, Command]
 
 
 class Remedy(t.NamedTuple):
-    """One or more sentences that are kept or dropped together. Their commands are run in order.
+    """One way to resolve a problem: sentences that are kept or dropped together, with commands to run in order.
 
-    An alternative continues the last sentence of the previous remedy with "or".
+    With `is_alternative`, the text continues the last sentence of the previous remedy with "or".
     """
 
     parts: tuple[Part, ...]
@@ -56,6 +56,7 @@ class Remedy(t.NamedTuple):
 
     @property
     def discards(self) -> bool:
+        """Whether following this remedy discards data or a member."""
         return any(command.discards for command in self.commands)
 
     @property
@@ -67,7 +68,7 @@ Remedies = t.Tuple[Remedy, ...]
 
 
 def printed(remedies: t.Sequence[Remedy]) -> str:
-    """Returns the text of a next step."""
+    """Returns the remedies as one paragraph, in which alternatives are joined with `or`."""
     text = ""
     for remedy in remedies:
         if not text:
@@ -80,17 +81,24 @@ def printed(remedies: t.Sequence[Remedy]) -> str:
 
 
 def concatenated(first: Remedies, second: Remedies) -> Remedies:
-    """Appends text: the last remedy of `first` continues with the first of `second`."""
+    """Concatenates two pieces of advice, merging the last remedy of `first` with the first remedy of `second`."""
     if not (first and second):
         return first or second
     *before, end = first[-1].parts
     start, *after = second[0].parts
-    middle: list[Part] = [end + start] if isinstance(end, str) and isinstance(start, str) else [end, start]
-    return (*first[:-1], Remedy((*before, *middle, *after), first[-1].is_alternative), *second[1:])
+    if isinstance(end, str) and isinstance(start, str):
+        middle: list[Part] = [end + start]
+    else:
+        middle = [end, start]
+    merged = Remedy((*before, *middle, *after), first[-1].is_alternative)
+    return (*first[:-1], merged, *second[1:])
 
 
 def without(remedies: t.Sequence[Remedy], is_dropped: t.Callable[[Remedy], bool]) -> Remedies:
-    """Drops some remedies. An alternative to dropped ones becomes a sentence of its own."""
+    """Returns the remedies for which `is_dropped` is false.
+
+    If the start of an "A, or B" sentence is dropped, the first remaining alternative begins the sentence.
+    """
     kept = []
     begins_sentence = True
     for remedy in remedies:
@@ -112,7 +120,7 @@ def _command_data(command: Command) -> dict[str, t.Any]:
 
 
 def remedy_of(data: t.Mapping[str, t.Any]) -> Remedy:
-    """Parses the result of `remedy_data`."""
+    """Parses a remedy from the JSON form that `remedy_data` returns."""
     parts = tuple(part if isinstance(part, str) else _command_of(part) for part in data["parts"])
     return Remedy(parts, data["is_alternative"])
 

@@ -18,7 +18,10 @@ from .refusal import Refusal
 
 
 def unsettled(step: Step, cluster: Cluster, server_error: str) -> Refusal:
-    """etcd server/etcdserver/server.go, mayAddMember and mayRemoveMember: ErrUnhealthy."""
+    """Returns the refusal for a membership change that etcd has rejected with "unhealthy cluster".
+
+    See ErrUnhealthy in etcd's server/etcdserver/server.go, mayAddMember and mayRemoveMember.
+    """
     return Refusal(
         codes.CLUSTER_UNSETTLED,
         f"cannot {step}: etcd returned {server_error!r} because its voting members have not all been connected to "
@@ -29,7 +32,10 @@ def unsettled(step: Step, cluster: Cluster, server_error: str) -> Refusal:
 
 
 def not_enough_started(step: Step, cluster: Cluster, server_error: str) -> Refusal:
-    """etcd server/etcdserver/server.go, mayAddMember: ErrNotEnoughStartedMembers."""
+    """Returns the refusal for a membership change that etcd has rejected because too few members have started.
+
+    See ErrNotEnoughStartedMembers in etcd's server/etcdserver/server.go, mayAddMember.
+    """
     return Refusal(
         codes.WOULD_LOSE_QUORUM,
         f"cannot {step}: etcd returned {server_error!r}",
@@ -40,7 +46,10 @@ def not_enough_started(step: Step, cluster: Cluster, server_error: str) -> Refus
 
 
 def not_a_learner(step: Step, cluster: Cluster, server_error: str) -> Refusal:
-    """etcd server/etcdserver/api/membership/cluster.go, ErrMemberNotLearner: raft and the record disagree."""
+    """Returns the refusal for a promotion that etcd has rejected because Raft and the member list disagree.
+
+    See ErrMemberNotLearner in etcd's server/etcdserver/api/membership/cluster.go.
+    """
     return Refusal(
         codes.NOT_A_LEARNER,
         f"cannot {step}: etcd returned {server_error!r}, although the member list shows a learner",
@@ -51,6 +60,7 @@ def not_a_learner(step: Step, cluster: Cluster, server_error: str) -> Refusal:
 
 
 def locked(cluster: Cluster, may_be_our_own: bool) -> Refusal:
+    """Returns the refusal for a membership change while the lock that serializes such changes is taken."""
     holder = "a request from this run whose response was lost, or another run," if may_be_our_own else "another run"
     return Refusal(
         codes.CLUSTER_UNSETTLED,
@@ -61,29 +71,29 @@ def locked(cluster: Cluster, may_be_our_own: bool) -> Refusal:
 
 
 def login_unavailable(healths: t.Sequence[EndpointHealth]) -> Refusal:
-    """Authentication is enabled, and no member issues a token.
-
-    Issuing a token requires quorum, and listing the members requires a token. The cluster size is therefore the member
-    count that the endpoints report, or else the number of endpoints.
-    """
-    known = max((health.known_members for health in healths), default=0) or len(healths)
+    """Returns the refusal for a cluster that requires a login, but in which no member issues a token."""
+    # Issuing a token requires quorum, and listing the members requires a token. The cluster size is therefore the
+    # member count that the endpoints report, or else the number of endpoints.
+    cluster_size = max((health.known_members for health in healths), default=0) or len(healths)
     responding = [health for health in healths if not health.query_error]
-    quorum = Quorum(known, sum(1 for health in responding if not health.unhealthy_reason))
+    quorum = Quorum(cluster_size, sum(1 for health in responding if not health.unhealthy_reason))
     details = "; ".join(_describe_health(health) for health in healths)
     if quorum.holds:
         return Refusal(
             codes.CLUSTER_UNSETTLED,
-            f"no member issued an authentication token in time, although {quorum.healthy} of {known} members are "
-            f"healthy and {quorum.size} are needed ({details})",
+            f"no member issued an authentication token in time, although {quorum.healthy} of {cluster_size} members "
+            f"are healthy and {quorum.size} are needed ({details})",
             advise("Retry. If this persists, the members are overloaded: raise {}.", terms.option("request_timeout")),
             before=quorum,
         )
-    # The endpoints may be only some of the members.
-    is_counted = any(health.known_members for health in healths)
-    count = f"{known} members respond, {quorum.size} are needed" if is_counted else f"{known} endpoints respond"
+    if any(health.known_members for health in healths):
+        total_text = f"{cluster_size} members respond, {quorum.size} are needed"
+    else:
+        # The endpoints may be only some of the members.
+        total_text = f"{cluster_size} endpoints respond"
     return Refusal(
         codes.NO_QUORUM,
-        f"cannot authenticate without quorum: {len(responding)} of {count} ({details})",
+        f"cannot authenticate without quorum: {len(responding)} of {total_text} ({details})",
         Advice("If a voting member was just added, start it with the settings that etcdctl member add printed. ", "")
         + terms.RESTORE_QUORUM,
         before=quorum,
@@ -93,11 +103,15 @@ def login_unavailable(healths: t.Sequence[EndpointHealth]) -> Refusal:
 def _describe_health(health: EndpointHealth) -> str:
     if health.query_error:
         return health.query_error
-    checks = f"failed check {', '.join(health.failed_checks)}" if health.failed_checks else ""
     release = f"etcd {health.version}" if health.version else "unknown version"
-    return f"{health.url} responds ({', '.join(part for part in (release, health.unhealthy_reason, checks) if part)})"
+    details = [release]
+    if health.unhealthy_reason:
+        details.append(health.unhealthy_reason)
+    if health.failed_checks:
+        details.append(f"failed check {', '.join(health.failed_checks)}")
+    return f"{health.url} responds ({', '.join(details)})"
 
 
 def stopped_responding(cluster: Cluster, message: str, next_step: Text) -> Refusal:
-    """The cluster responded earlier in this run but no longer does."""
+    """Returns the refusal for a cluster that responded earlier in this run, but no longer does."""
     return Refusal(codes.NO_QUORUM, message, next_step, before=quorum_of(cluster))

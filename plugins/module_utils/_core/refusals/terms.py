@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The options and commands that advice refers to, as each context calls them."""
+"""The options and commands that advice refers to, worded for the users of modules and of playbooks."""
 
 from __future__ import annotations
 
@@ -40,30 +40,35 @@ FOREIGN_VARIABLES = {name: f"host_{name}" for name in ("ca_cert", "client_cert",
 
 
 def option(name: str) -> Advice:
-    """A module option, or the role variable that sets it."""
+    """Returns the name of an option for use in advice: the module option, or in a playbook its role variable."""
     variable = VARIABLES.get(name, name)
     return Advice(name, _PREFIX + variable, _PREFIX + FOREIGN_VARIABLES.get(name, variable))
 
 
 def setting(name: str, value: str) -> Advice:
-    """An option with its value, as it is written in a task or on the command line."""
+    """Returns an option with its value for use in advice: `name: value` in a task, or `-e ...` for a playbook."""
     variables = {VARIABLES.get(name, name): value}
     texts = [f"-e {wording(option(name), context)}={shlex.quote(value)}" for context in (PLAYBOOK, FOREIGN)]
     return Advice(f"{name}: {value}", *(_command(text, remedy.RERUN, variables) for text in texts))
 
 
 def accept(code: str) -> Advice:
+    """Returns the setting with which the user overrides the refusal that has this code."""
     return Advice(f"accept: [{code}]", setting("accept", code))
 
 
 def playbook(name: str, **variables: str) -> Advice:
-    """The arguments of ansible-playbook, apart from the inventory. A module names only the playbook."""
+    """Returns the advice to run one of the collection's playbooks with these role variables.
+
+    The text is the arguments of ansible-playbook, apart from the inventory. A module names only the playbook.
+    """
     values = (f"-e {_PREFIX}{variable}={shlex.quote(value)}" for variable, value in variables.items())
     text = " ".join((f"quorum.etcd.{name}", *values))
     return Advice(f"quorum.etcd.{name}", _command(text, name, variables))
 
 
 def _command(text: str, action: str, variables: t.Mapping[str, str]) -> Command:
+    """Builds a command for the operator, working out which members it acts on and whether it discards data."""
     targets = tuple(variables[name] for name in ("member", "members") if name in variables)
     discards = (
         action in _DISCARDING_PLAYBOOKS
@@ -74,24 +79,25 @@ def _command(text: str, action: str, variables: t.Mapping[str, str]) -> Command:
 
 
 def managed(command: Text) -> Advice:
-    """A command that changes what another tool would manage."""
+    """Returns the command as advice, except on a cluster that another tool manages, where it refers to that tool."""
     return Advice(command, foreign="with the tool that manages the cluster")
 
 
 def removal(member: Member) -> Advice:
-    """An unstarted member has no name."""
-    number = f"0x{member.member_id:x}"
-    return Advice(
-        f'etcd_member with state: absent, member_id: "{number}"', playbook("remove", member=member.name or number)
-    )
+    """Returns the task or the playbook command that removes the member."""
+    member_id = f"0x{member.member_id:x}"
+    # An unstarted member has no name.
+    target = member.name or member_id
+    return Advice(f'etcd_member with state: absent, member_id: "{member_id}"', playbook("remove", member=target))
 
 
 def or_removal(step: Text, member: Member) -> Advice:
-    """Adds the removal of the member as an alternative."""
+    """Returns the next step, followed by the alternative of removing the member."""
     return either(step, advise("Remove it ({}).", removal(member)))
 
 
 def promotion(member: Member) -> Advice:
+    """Returns the task, the playbook or the etcdctl command that promotes the learner."""
     return Advice(
         "etcd_member with state: promoted",
         playbook("deploy") + ", with its host in the group",
@@ -104,22 +110,26 @@ def manual_promotion(member_id: str) -> Command:
 
 
 def rebuild(name: str) -> Advice:
+    """Returns the tasks or the playbook command that remove a member and add it again without its data."""
     return Advice(
         "etcd_member with state: absent, then a join with an empty data directory", playbook("replace", member=name)
     )
 
 
 def _version_change(name: str, version: str) -> Advice:
-    """Unlike the playbook's own target, the version also selects the release to download."""
+    """Returns the command that runs the playbook `name`, which is upgrade or downgrade, for a target version."""
+    # Unlike the playbook's own target variable, etcd_cluster_version also selects the release to download.
     source = Advice("", ", with etcd_cluster_packages or etcd_cluster_archive for that version if you set one")
     return managed(playbook(name, version=version) + source)
 
 
 def upgrade(version: str = "VERSION") -> Advice:
+    """Returns the playbook command that upgrades the cluster, for use in advice."""
     return _version_change("upgrade", version)
 
 
 def downgrade(version: str = "VERSION") -> Advice:
+    """Returns the playbook command that downgrades the cluster, for use in advice."""
     return _version_change("downgrade", version)
 
 
