@@ -65,7 +65,7 @@ class KeyValue(t.NamedTuple):
 
 
 class TxnResult(t.NamedTuple):
-    """`found` has the keys that the transaction has read and that exist."""
+    """The response to a transaction. `found` has the keys that it has read and that exist."""
 
     succeeded: bool
     revision: int
@@ -93,11 +93,11 @@ class Endpoint(abc.ABC):
 
     @abc.abstractmethod
     def status(self, timeout: float | None = None) -> Status:
-        """The member's local status. Works without quorum, and on learners."""
+        """Returns the member's local status. Works without quorum, and on learners."""
 
     @abc.abstractmethod
     def member_list(self, linearizable: bool = True, timeout: float | None = None) -> MemberList:
-        """The member list: confirmed by a quorum if `linearizable`, otherwise local and possibly stale.
+        """Returns the member list: confirmed by a quorum if `linearizable`, otherwise local and possibly stale.
 
         Before 3.5 the list cannot be linearizable, so a linearizable read of one key on the same endpoint precedes it.
         """
@@ -148,7 +148,7 @@ class Endpoint(abc.ABC):
 
     @abc.abstractmethod
     def alarms(self, timeout: float | None = None) -> tuple[Alarm, ...]:
-        """All active alarms.
+        """Returns all active alarms.
 
         The call goes through raft, so it needs quorum and advances the raft index by one, without changing the keyspace
         (etcd server/etcdserver/v3_server.go Alarm).
@@ -156,13 +156,13 @@ class Endpoint(abc.ABC):
 
     @abc.abstractmethod
     def alarm_disarm(self, alarm: Alarm, timeout: float | None = None) -> None:
-        """Does nothing if the alarm is not active."""
+        """Disarms an alarm. Does nothing if the alarm is not active."""
 
     @abc.abstractmethod
     def compact(self, revision: int, timeout: float | None = None) -> None:
         """Discards the history before `revision`, and blocks until this member has freed the space.
 
-        COMPACTED_REVISION if it is already compacted. Watchers at an earlier revision are cancelled.
+        Raises COMPACTED_REVISION if it is already compacted. Watchers at an earlier revision are cancelled.
         """
 
     @abc.abstractmethod
@@ -182,21 +182,24 @@ class Endpoint(abc.ABC):
 
     @abc.abstractmethod
     def count_keys(self, key: bytes, range_end: bytes = b"", timeout: float | None = None) -> int:
-        """The number of keys in the range, as this member knows it. Needs no quorum."""
+        """Returns the number of keys in the range, as this member knows it. Needs no quorum."""
 
     @abc.abstractmethod
     def txn(self, request: dict[str, t.Any], timeout: float | None = None) -> TxnResult:
-        """Sends a transaction from `transactions`. One without a put is a linearizable read, and adds no raft entry."""
+        """Runs a transaction that the module `transactions` has built.
+
+        A transaction without a put is a linearizable read, and adds no Raft entry.
+        """
 
     @abc.abstractmethod
     def hash_kv(self, revision: int = 0, timeout: float | None = None) -> KeyspaceHash:
-        """Hash of the keyspace up to `revision` (0: the member's newest)."""
+        """Returns the hash of the member's keyspace up to `revision`, or up to its newest revision if that is 0."""
 
     @abc.abstractmethod
     def lease_grant(self, lease_id: int, ttl: int, timeout: float | None = None) -> int:
         """Grants a lease with the given ID. `ttl` is in seconds.
 
-        LEASE_EXISTS if the ID is in use. Changes neither keys nor the revision.
+        Raises LEASE_EXISTS if the ID is in use. Changes neither keys nor the revision.
         """
 
     @abc.abstractmethod
@@ -207,15 +210,15 @@ class Endpoint(abc.ABC):
 
     @abc.abstractmethod
     def requires_users(self, timeout: float | None = None) -> bool:
-        """Whether authentication is enabled. Logs in as the connection's user, which works on every release.
+        """Returns whether authentication is enabled, by logging in as the connection's user. Works on every release.
 
-        AUTH_FAILED if it is enabled and the password is wrong. While it is disabled, etcd ignores the password (etcd
-        server/auth/store.go CheckPassword). Without a user, the login uses an empty name.
+        Raises AUTH_FAILED if it is enabled and the password is wrong. While it is disabled, etcd ignores the password
+        (etcd server/auth/store.go CheckPassword). Without a user, the login uses an empty name.
         """
 
     @abc.abstractmethod
     def check_password(self, user: str, password: str, timeout: float | None = None) -> PasswordCheck:
-        """Tries to log in as any user. The connection keeps its own login."""
+        """Tests a user's password with a trial login. The connection keeps its own login."""
 
     @abc.abstractmethod
     def auth_enable(self, timeout: float | None = None) -> None:
@@ -229,46 +232,55 @@ class Endpoint(abc.ABC):
 
     @abc.abstractmethod
     def user_add(self, user: str, password: str | None, timeout: float | None = None) -> None:
-        """USER_EXISTS if the user exists. None adds a user that cannot log in with a password; 3.4 and newer."""
+        """Adds a user. Raises USER_EXISTS if the user exists.
+
+        If `password` is None, the user cannot log in with a password. That needs etcd 3.4 or newer.
+        """
 
     @abc.abstractmethod
     def user_delete(self, user: str, timeout: float | None = None) -> None:
-        """AUTH_FAILED if the user does not exist."""
+        """Deletes a user. Raises AUTH_FAILED if the user does not exist."""
 
     @abc.abstractmethod
     def user_change_password(self, user: str, password: str, timeout: float | None = None) -> None:
-        """Invalidates the user's simple tokens. Succeeds without effect for a user without a password."""
+        """Sets a user's password, and invalidates the user's simple tokens.
+
+        Succeeds without effect for a user that was added without a password.
+        """
 
     @abc.abstractmethod
     def user_grant_role(self, user: str, role: str, timeout: float | None = None) -> None:
-        """Does nothing if the user has the role. The root role does not have to be created first."""
+        """Grants a role to a user, unless the user has it. The root role does not have to be created first."""
 
     @abc.abstractmethod
     def user_revoke_role(self, user: str, role: str, timeout: float | None = None) -> None:
-        """NOT_GRANTED if the user lacks the role."""
+        """Revokes a role from a user. Raises NOT_GRANTED if the user lacks the role."""
 
     @abc.abstractmethod
     def role_list(self, timeout: float | None = None) -> tuple[str, ...]: ...
 
     @abc.abstractmethod
     def role_add(self, role: str, timeout: float | None = None) -> None:
-        """ROLE_EXISTS if the role exists. A new role has no permissions."""
+        """Adds a role without permissions. Raises ROLE_EXISTS if the role exists."""
 
     @abc.abstractmethod
     def role_permissions(self, role: str, timeout: float | None = None) -> tuple[Permission, ...]:
-        """May list a range several times."""
+        """Returns a role's permissions, which may list the same key range several times."""
 
     @abc.abstractmethod
     def role_grant_permission(self, role: str, permission: Permission, timeout: float | None = None) -> None:
-        """Replaces the first entry with that key if it has the same range end, and otherwise adds an entry."""
+        """Grants a permission to a role.
+
+        etcd replaces the role's first entry with that key if it has the same range end, and otherwise adds an entry.
+        """
 
     @abc.abstractmethod
     def role_revoke_permission(self, role: str, permission: Permission, timeout: float | None = None) -> None:
-        """Removes all entries for the range, whatever their access. NOT_GRANTED if there is none."""
+        """Revokes a role's permissions for a key range, whatever their access. Raises NOT_GRANTED if it has none."""
 
     @abc.abstractmethod
     def role_delete(self, role: str, timeout: float | None = None) -> None:
-        """ROLE_NOT_FOUND if the role does not exist."""
+        """Deletes a role. Raises ROLE_NOT_FOUND if the role does not exist."""
 
     @abc.abstractmethod
     def close(self) -> None: ...

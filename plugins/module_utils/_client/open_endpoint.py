@@ -20,7 +20,7 @@ if t.TYPE_CHECKING:
 
 
 def open_endpoint(url: str, connection: Connection, login: Login | None = None) -> Endpoint:
-    """The endpoint at `url`, using the transport set in `connection`. Nothing is sent before the first request.
+    """Returns a client for `url`, using the transport set in `connection`. Nothing is sent before the first request.
 
     Endpoints of one cluster should share a `login`, so that only one of them has to log in.
 
@@ -31,11 +31,12 @@ def open_endpoint(url: str, connection: Connection, login: Login | None = None) 
     if connection.username and not address.is_tls and not _allows_plaintext(connection):
         raise _plaintext_password_error(address)
     return TransportEndpoint(
-        connection, _transport(address, connection), login, lambda: _transport(address, connection)
+        connection, _create_transport(address, connection), login, lambda: _create_transport(address, connection)
     )
 
 
 def _allows_plaintext(connection: Connection) -> bool:
+    """Returns whether the user has configured at least one endpoint without TLS."""
     return not all(parse_endpoint(url, connection.default_scheme).is_tls for url in connection.endpoints)
 
 
@@ -52,7 +53,7 @@ def _plaintext_password_error(address: Address) -> EtcdError:
     )
 
 
-def _transport(address: Address, connection: Connection) -> Transport:
+def _create_transport(address: Address, connection: Connection) -> Transport:
     # Imported lazily: module code is compiled from source on every run.
     if connection.transport == "grpc":
         from .grpc.transport_grpc import GrpcTransport  # pylint: disable=import-outside-toplevel

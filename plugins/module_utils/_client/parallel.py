@@ -17,12 +17,16 @@ _GRACE_SECONDS = 0.5
 
 
 def in_parallel(keys: t.Sequence[Key], query: t.Callable[[Key], Value], seconds: float) -> dict[Key, Value]:
-    """Returns the results by key, omitting late ones. `query` must enforce the timeout itself and must not raise."""
+    """Calls `query` for each key in its own thread, and returns the results by key.
+
+    Omits the results that take longer than about `seconds`. `query` must enforce the timeout itself and must not raise.
+    """
     results: dict[Key, Value] = {}
-    threads = [
-        threading.Thread(target=lambda key=key: results.update({key: query(key)}), daemon=True)  # type: ignore[misc]
-        for key in dict.fromkeys(keys)
-    ]
+
+    def store_result(key: Key) -> None:
+        results[key] = query(key)
+
+    threads = [threading.Thread(target=store_result, args=(key,), daemon=True) for key in dict.fromkeys(keys)]
     for thread in threads:
         thread.start()
     deadline = time.monotonic() + seconds + _GRACE_SECONDS

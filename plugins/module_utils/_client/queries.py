@@ -36,11 +36,13 @@ def query_each(
     is a bug in the query and is re-raised.
     """
     if len(endpoints) == 1:
-        return (_query(endpoints[0], query, timeout),)
+        return (_query_within_timeout(endpoints[0], query, timeout),)
     return _query_in_parallel(endpoints, query, timeout)
 
 
-def _query(endpoint: Endpoint, query: t.Callable[[Endpoint], Value], timeout: float) -> QueryResult[Value]:
+def _query_within_timeout(
+    endpoint: Endpoint, query: t.Callable[[Endpoint], Value], timeout: float
+) -> QueryResult[Value]:
     endpoint.overall_deadline = time.monotonic() + timeout
     try:
         return QueryResult(endpoint, query(endpoint))
@@ -55,17 +57,18 @@ def _query_in_parallel(
 ) -> tuple[QueryResult[Value], ...]:
     def run(index: int) -> QueryResult[Value] | BaseException:
         try:
-            return _query(endpoints[index], query, timeout)
+            return _query_within_timeout(endpoints[index], query, timeout)
         except BaseException as error:  # noqa: BLE001  # pylint: disable=broad-exception-caught  # re-raised by the caller
             return error
 
     outcomes = in_parallel(range(len(endpoints)), run, timeout)
-    return tuple(_outcome(endpoint, outcomes.get(index), timeout) for index, endpoint in enumerate(endpoints))
+    return tuple(_thread_result(endpoint, outcomes.get(index), timeout) for index, endpoint in enumerate(endpoints))
 
 
-def _outcome(
+def _thread_result(
     endpoint: Endpoint, outcome: QueryResult[Value] | BaseException | None, timeout: float
 ) -> QueryResult[Value]:
+    """Returns the result of a query's thread, or a timeout error if it has not finished. Re-raises its exception."""
     if outcome is None:
         message = f"querying {endpoint.url}: no response within {timeout:g} seconds"
         return QueryResult(endpoint, error=errors.EtcdError(errors.TIMEOUT, message, endpoint=endpoint.url))

@@ -31,7 +31,7 @@ _MAX_STRING_LENGTH = 4096
 
 
 def parse(rpc: Rpc, url: str, response: Fields, parser: t.Callable[[Fields], Value]) -> Value:
-    """Applies one of the parsers below. Raises EtcdError `not_etcd` if the structure is unexpected."""
+    """Returns `parser(response)`. Raises EtcdError `not_etcd` if the response has an unexpected structure."""
     try:
         return parser(response)
     except PARSE_ERRORS as error:
@@ -41,146 +41,158 @@ def parse(rpc: Rpc, url: str, response: Fields, parser: t.Callable[[Fields], Val
 def status(response: Fields) -> Status:
     header = _header(response)
     return Status(
-        cluster_id=_number(header, "cluster_id"),
-        member_id=_number(header, "member_id"),
-        version=_text(response.get("version", "")),
-        leader_id=_number(response, "leader"),
-        raft_term=_number(response, "raftTerm"),
-        raft_index=_number(response, "raftIndex"),
-        raft_applied_index=_number(response, "raftAppliedIndex"),
-        revision=_number(header, "revision"),
-        db_size=_number(response, "dbSize"),
-        db_size_in_use=_number(response, "dbSizeInUse"),
-        db_size_quota=_number(response, "dbSizeQuota"),
-        storage_version=_text(response.get("storageVersion", "")),
+        cluster_id=_int_field(header, "cluster_id"),
+        member_id=_int_field(header, "member_id"),
+        version=_bounded_text(response.get("version", "")),
+        leader_id=_int_field(response, "leader"),
+        raft_term=_int_field(response, "raftTerm"),
+        raft_index=_int_field(response, "raftIndex"),
+        raft_applied_index=_int_field(response, "raftAppliedIndex"),
+        revision=_int_field(header, "revision"),
+        db_size=_int_field(response, "dbSize"),
+        db_size_in_use=_int_field(response, "dbSizeInUse"),
+        db_size_quota=_int_field(response, "dbSizeQuota"),
+        storage_version=_bounded_text(response.get("storageVersion", "")),
         downgrade_target=_downgrade_target(response.get("downgradeInfo") or {}),
         is_learner=bool(response.get("isLearner")),
-        errors=_texts(response, "errors"),
+        errors=_text_list_field(response, "errors"),
     )
 
 
 def _downgrade_target(info: Fields) -> str:
-    return _text(info.get("targetVersion", "")) if info.get("enabled") else ""
+    return _bounded_text(info.get("targetVersion", "")) if info.get("enabled") else ""
 
 
 def member_list(response: Fields) -> MemberList:
     header = _header(response)
     members = response.get("members") or ()
-    if sum(1 + len(fields.get("clientURLs") or ()) for fields in members) > _MAX_MEMBERS_AND_URLS:
+    member_and_url_count = sum(1 + len(fields.get("clientURLs") or ()) for fields in members)
+    if member_and_url_count > _MAX_MEMBERS_AND_URLS:
         raise ValueError(f"it lists more than {_MAX_MEMBERS_AND_URLS} members and client URLs")
     return MemberList(
-        cluster_id=_number(header, "cluster_id"),
-        answered_by=_number(header, "member_id"),
-        members=tuple(_member(fields) for fields in members),
-        raft_term=_number(header, "raft_term"),
+        cluster_id=_int_field(header, "cluster_id"),
+        answered_by=_int_field(header, "member_id"),
+        members=tuple(_parse_member(fields) for fields in members),
+        raft_term=_int_field(header, "raft_term"),
     )
 
 
 def added_member(response: Fields) -> tuple[int, MemberList]:
-    """The new member's ID and the new member list."""
-    return _number(response.get("member") or {}, "ID"), member_list(response)
+    """Parses a MemberAdd response into the new member's ID and the new member list."""
+    return _int_field(response.get("member") or {}, "ID"), member_list(response)
 
 
 def alarms(response: Fields) -> tuple[Alarm, ...]:
     return tuple(
-        Alarm(_number(alarm, "memberID"), _text(alarm.get("alarm", "NONE"))) for alarm in response.get("alarms") or ()
+        Alarm(_int_field(alarm, "memberID"), _bounded_text(alarm.get("alarm", "NONE")))
+        for alarm in response.get("alarms") or ()
     )
 
 
 def keyspace_hash(response: Fields) -> KeyspaceHash:
-    """Uses `hash_revision` if the response has it (3.6 and newer), and otherwise the store's revision."""
+    """Parses a HashKV response. Before etcd 3.6, it has no `hash_revision`, so the store's revision is used."""
     header = _header(response)
     return KeyspaceHash(
-        member_id=_number(header, "member_id"),
-        hash=_number(response, "hash"),
-        revision=_number(response, "hash_revision") or _number(header, "revision"),
-        compact_revision=_number(response, "compact_revision"),
+        member_id=_int_field(header, "member_id"),
+        hash=_int_field(response, "hash"),
+        revision=_int_field(response, "hash_revision") or _int_field(header, "revision"),
+        compact_revision=_int_field(response, "compact_revision"),
     )
 
 
 def count(response: Fields) -> int:
-    return _number(response, "count")
+    return _int_field(response, "count")
 
 
 def txn(response: Fields) -> TxnResult:
-    found = {}
+    key_values = {}
     for operation in response.get("responses") or ():
         for fields in operation.get("response_range", {}).get("kvs") or ():
-            found[_bytes(fields, "key")] = KeyValue(_bytes(fields, "value"), _number(fields, "mod_revision"))
-    return TxnResult(bool(response.get("succeeded")), _number(_header(response), "revision"), found)
+            key_values[_bytes_field(fields, "key")] = KeyValue(
+                _bytes_field(fields, "value"), _int_field(fields, "mod_revision")
+            )
+    return TxnResult(bool(response.get("succeeded")), _int_field(_header(response), "revision"), key_values)
 
 
 def lease_exists(response: Fields) -> bool:
-    """etcd reports a negative TTL for a lease that has expired or does not exist."""
-    return _number(response, "grantedTTL") > 0 and _number(response, "TTL") >= 0
+    """Returns whether a LeaseTimeToLive response describes a live lease."""
+    # etcd reports a negative TTL for a lease that has expired or does not exist.
+    return _int_field(response, "grantedTTL") > 0 and _int_field(response, "TTL") >= 0
 
 
 def lease_id(response: Fields) -> int:
-    return _number(response, "ID")
+    return _int_field(response, "ID")
 
 
 def token(response: Fields) -> str:
-    """The token is sent in request headers, also to other members, so it must not contain a line break."""
-    found = str(response["token"])
-    if not found.isascii() or not found.isprintable():
+    """Returns the token from an Authenticate response."""
+    auth_token = str(response["token"])
+    # The token is sent in request headers, also to other members, so it must not contain a line break.
+    if not auth_token.isascii() or not auth_token.isprintable():
         raise ValueError("the token contains characters that are invalid in a header")
-    return found
+    return auth_token
 
 
 def users(response: Fields) -> tuple[str, ...]:
-    return _texts(response, "users")
+    return _text_list_field(response, "users")
 
 
 def roles(response: Fields) -> tuple[str, ...]:
-    return _texts(response, "roles")
+    return _text_list_field(response, "roles")
 
 
 def permissions(response: Fields) -> tuple[Permission, ...]:
     return tuple(
-        Permission(_bytes(entry, "key"), _bytes(entry, "range_end"), _text(entry.get("permType", "READ")).lower())
+        Permission(
+            _bytes_field(entry, "key"),
+            _bytes_field(entry, "range_end"),
+            _bounded_text(entry.get("permType", "READ")).lower(),
+        )
         for entry in response.get("perm") or ()
     )
 
 
 def release(version: str) -> tuple[int, int] | None:
-    """Major and minor of a version such as `3.5.30`."""
+    """Returns (major, minor) for a version such as `3.5.30`, or None if the text is not a version."""
     parts = version.split(".")
-    return (int(parts[0]), int(parts[1])) if len(parts) > 1 and parts[0].isdecimal() and parts[1].isdecimal() else None
+    if len(parts) > 1 and parts[0].isdecimal() and parts[1].isdecimal():
+        return int(parts[0]), int(parts[1])
+    return None
 
 
 def _header(response: Fields) -> Fields:
     header = response.get("header")
-    if not isinstance(header, dict) or not _number(header, "cluster_id"):
+    if not isinstance(header, dict) or not _int_field(header, "cluster_id"):
         raise ValueError("the response has no cluster ID")
     return header
 
 
-def _member(fields: Fields) -> Member:
+def _parse_member(fields: Fields) -> Member:
     return Member(
-        member_id=_number(fields, "ID"),
-        name=_text(fields.get("name", "")),
-        peer_urls=_texts(fields, "peerURLs"),
-        client_urls=_texts(fields, "clientURLs"),
+        member_id=_int_field(fields, "ID"),
+        name=_bounded_text(fields.get("name", "")),
+        peer_urls=_text_list_field(fields, "peerURLs"),
+        client_urls=_text_list_field(fields, "clientURLs"),
         is_learner=bool(fields.get("isLearner")),
     )
 
 
-def _texts(fields: Fields, name: str) -> tuple[str, ...]:
-    return tuple(_text(value) for value in fields.get(name) or ())
+def _text_list_field(fields: Fields, name: str) -> tuple[str, ...]:
+    return tuple(_bounded_text(value) for value in fields.get(name) or ())
 
 
-def _text(value: t.Any) -> str:
+def _bounded_text(value: t.Any) -> str:
     text = str(value)
     if len(text) > _MAX_STRING_LENGTH:
         raise ValueError(f"oversized string of {len(text)} characters")
     return text
 
 
-def _bytes(fields: Fields, name: str) -> bytes:
-    """The gateway sends bytes in Base64."""
+def _bytes_field(fields: Fields, name: str) -> bytes:
+    """Returns a bytes field of a response, decoding the Base64 in which the JSON gateway sends it."""
     value = fields.get(name) or b""
     return value if isinstance(value, bytes) else binascii.a2b_base64(value)
 
 
-def _number(fields: Fields, name: str) -> int:
+def _int_field(fields: Fields, name: str) -> int:
     return int(fields.get(name) or 0)

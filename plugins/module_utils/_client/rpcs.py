@@ -34,7 +34,9 @@ class Rpc(t.NamedTuple):
     @property
     def message(self) -> str:
         """The prefix of the request and response type names. Auth messages start with `Auth` (AuthUserAddRequest)."""
-        return f"Auth{self.method}" if self.service == "Auth" and not self.method.startswith("Auth") else self.method
+        if self.service == "Auth" and not self.method.startswith("Auth"):
+            return f"Auth{self.method}"
+        return self.method
 
 
 AUTHENTICATE = Rpc("Auth", "Authenticate", "/auth/authenticate", "authenticating at", is_read=True)

@@ -13,8 +13,15 @@ from .._core.refusals import terms
 from .._core.refusals.advice import Advice, Text, advise
 from . import errors
 
+# gRPC status codes.
+_CANCELLED = 1
 DEADLINE_EXCEEDED = 4
+NOT_FOUND = 5
+_PERMISSION_DENIED = 7
+_UNIMPLEMENTED = 12
 UNAVAILABLE = 14
+_UNAUTHENTICATED = 16
+
 NO_PASSWORD_USER = "authentication failed, password was given for no password user"
 
 # Messages without the prefix `etcdserver: ` (or `auth: `, on internal errors that releases up to 3.5 pass through).
@@ -67,11 +74,11 @@ _BY_MESSAGE = {
 }
 
 _BY_GRPC_CODE = {
-    1: errors.TIMEOUT,
+    _CANCELLED: errors.TIMEOUT,
     DEADLINE_EXCEEDED: errors.TIMEOUT,
-    7: errors.PERMISSION_DENIED,
-    12: errors.UNIMPLEMENTED,
-    16: errors.INVALID_TOKEN,
+    _PERMISSION_DENIED: errors.PERMISSION_DENIED,
+    _UNIMPLEMENTED: errors.UNIMPLEMENTED,
+    _UNAUTHENTICATED: errors.INVALID_TOKEN,
 }
 
 _NEXT_STEPS: dict[str, Text] = {
@@ -86,7 +93,7 @@ _OUTCOME_UNKNOWN = frozenset((errors.TIMEOUT, errors.REQUEST_TIMED_OUT, errors.S
 
 
 def code_of(grpc_code: int, message: str) -> str:
-    """The error code for a server's response; `server_error` if it is not recognized."""
+    """Returns the collection's error code for an error response from etcd; `server_error` if it is not recognized."""
     bare = message.strip()
     for prefix in ("etcdserver: ", "auth: "):
         if bare.startswith(prefix):
@@ -100,11 +107,12 @@ def code_of(grpc_code: int, message: str) -> str:
 
 
 def from_status(attempt: str, endpoint: str, grpc_code: int, message: str) -> errors.EtcdError:
-    """Converts an error response from etcd. `attempt` is a phrase such as `listing the members at`."""
+    """Converts etcd's gRPC error status to an EtcdError. `attempt` is a phrase such as `listing the members at`."""
     code = code_of(grpc_code, message)
+    cause = message or f"etcd returned gRPC code {grpc_code} without a message"
     return errors.EtcdError(
         code,
-        f"{attempt} {endpoint}: {message or f'etcd returned gRPC code {grpc_code} without a message'}",
+        f"{attempt} {endpoint}: {cause}",
         endpoint=endpoint,
         server_message=message,
         grpc_code=grpc_code,

@@ -32,5 +32,8 @@ def open_stream(address: Address, connection: Connection, idle_timeout: float, t
 
 
 def _prefetch_first(stream: t.Iterator[Blob]) -> t.Iterator[Blob]:
+    """Returns the whole stream after reading its first chunk, so that a failed request raises its error now."""
     first = next(stream, None)
-    return stream if first is None else itertools.chain((first,), stream)
+    if first is None:
+        return stream
+    return itertools.chain((first,), stream)

@@ -11,22 +11,27 @@ from .transport import Fields
 
 
 def read_values(keys: t.Iterable[bytes]) -> Fields:
+    """Returns a transaction that reads these keys with their values."""
     return {"success": [{"request_range": {"key": key}} for key in keys]}
 
 
 def read_at_revision(key: bytes, revision: int) -> Fields:
-    """Reads a key without its value."""
+    """Returns a transaction that reads a key at a revision, without its value."""
     return {"success": [{"request_range": {"key": key, "revision": revision, "keys_only": True}}]}
 
 
 def compare_value(key: bytes, value: bytes) -> Fields:
-    """Succeeds if the key has this value. The response omits the stored value, which may have any size."""
+    """Returns a transaction that succeeds if the key has this value."""
+    # The response omits the stored value, which may have any size.
     read = [{"request_range": {"key": key, "keys_only": True}}]
     return {"compare": [{"target": "VALUE", "key": key, "value": value}], "success": read, "failure": read}
 
 
 def put_guarded(puts: t.Iterable[tuple[bytes, bytes, int, int]]) -> Fields:
-    """Writes each key, value and lease, if all keys have the given mod_revision. That of a missing key is 0."""
+    """Returns a transaction that writes the keys only if all of them still have the expected mod_revision.
+
+    Each put is (key, value, lease ID, expected mod_revision). The mod_revision of a missing key is 0.
+    """
     request: Fields = {"compare": [], "success": []}
     for key, value, lease, mod_revision in puts:
         request["compare"].append({"target": "MOD", "key": key, "mod_revision": mod_revision})

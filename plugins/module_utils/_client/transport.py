@@ -43,7 +43,7 @@ class Transport(abc.ABC):
 def failure(
     code: str, rpc: Rpc, url: str, reason: str, sent: bool = True, next_step: Text = "", server_message: str = ""
 ) -> errors.EtcdError:
-    """The error for a call that failed without a response from etcd."""
+    """Returns the error for a call that failed without a response from etcd."""
     error = errors.EtcdError(
         code,
         f"{rpc.attempt} {url}: {reason}",

@@ -23,7 +23,10 @@ _NO_RESPONSE = (errors.NOT_ETCD, errors.TLS_ERROR, errors.CONNECTION_REFUSED)
 
 
 class AutoTransport(Transport):
-    """Starts with the gateway, and stays with gRPC once that has responded in its place. Never sends a change twice."""
+    """A transport that tries etcd's JSON gateway first, and switches to gRPC if only that responds.
+
+    It never sends a change twice.
+    """
 
     def __init__(self, address: Address, connection: Connection) -> None:
         self.url = address.url
@@ -48,7 +51,10 @@ class AutoTransport(Transport):
         self._current.close()
 
     def _select_protocol(self, change: rpcs.Rpc, deadline: float) -> None:
-        """Sends a read before the first change, because only a read can be repeated over gRPC after any failure."""
+        """Finds out with a status request whether to use the gateway or gRPC, before the first change is sent.
+
+        Unlike a change, a read can be repeated over gRPC after any failure.
+        """
         try:
             self.unary(rpcs.STATUS._replace(attempt=change.attempt), {}, deadline, None)
         except errors.EtcdError as error:
@@ -57,6 +63,7 @@ class AutoTransport(Transport):
                 raise
 
     def _send(self, rpc: rpcs.Rpc, request: Fields, deadline: float, token: str | None) -> Fields:
+        """Sends a call over the current transport. If the gateway fails, repeats it over gRPC where that is safe."""
         try:
             return self._current.unary(rpc, request, deadline, token)
         except errors.EtcdError as error:
@@ -68,7 +75,10 @@ class AutoTransport(Transport):
     def _fall_back(
         self, cause: errors.EtcdError, rpc: rpcs.Rpc, request: Fields, deadline: float, token: str | None
     ) -> Fields:
-        """Repeats a call over gRPC. If the server does not speak that either, the gateway's error applies."""
+        """Repeats a call over gRPC after the gateway has failed with `cause`.
+
+        Raises the gateway's error if the server does not speak gRPC either.
+        """
         # Imported lazily: most endpoints serve the gateway.
         from .grpc.transport_http2 import Http2Transport  # pylint: disable=import-outside-toplevel
 
@@ -79,7 +89,7 @@ class AutoTransport(Transport):
             if error.grpc_code is not None:
                 self._switch(grpc, cause)
             elif error.code == errors.NOT_ETCD:
-                raise _neither_protocol(cause, error, rpc) from error
+                raise _neither_protocol_error(cause, error, rpc) from error
             elif not grpc.has_responded and cause.code not in _REJECTED:
                 raise cause from error
             raise
@@ -87,13 +97,15 @@ class AutoTransport(Transport):
         return fields
 
     def _switch(self, grpc: Transport, cause: errors.EtcdError) -> None:
-        """A gateway that only lacks one call remains in use for the others."""
+        """Uses gRPC for all later calls, unless the gateway's error shows that it lacks only this call."""
         if cause.code != errors.UNIMPLEMENTED:
             self._current.close()
-            self._current, self._uses_gateway = grpc, False
+            self._current = grpc
+            self._uses_gateway = False
 
 
-def _neither_protocol(gateway: errors.EtcdError, grpc: errors.EtcdError, rpc: rpcs.Rpc) -> errors.EtcdError:
+def _neither_protocol_error(gateway: errors.EtcdError, grpc: errors.EtcdError, rpc: rpcs.Rpc) -> errors.EtcdError:
+    """Combines the errors of a call that has failed over both the JSON gateway and gRPC."""
     return errors.EtcdError(
         gateway.code,
         f"{gateway.message}; the fallback to gRPC failed: {grpc.reason}",

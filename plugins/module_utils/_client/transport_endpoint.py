@@ -27,7 +27,11 @@ _LINEARIZABLE_LIST_SINCE = (3, 5)
 
 
 class TransportEndpoint(Endpoint):
-    """An endpoint over any transport."""
+    """A client for one etcd endpoint, which sends its RPCs over a gateway or gRPC transport.
+
+    `login` is shared by all endpoints of the cluster; None creates a separate login. `open_another` opens a second
+    transport to the same endpoint, for use from another thread.
+    """
 
     def __init__(
         self,
@@ -36,10 +40,6 @@ class TransportEndpoint(Endpoint):
         login: Login | None,
         open_another: t.Callable[[], Transport],
     ) -> None:
-        """`login` is shared by all endpoints of the cluster; None creates a separate one.
-
-        `open_another` opens a second transport to the same endpoint, for use from another thread.
-        """
         self.url = transport.url
         self._connection = connection
         self._transport = transport
@@ -62,7 +62,7 @@ class TransportEndpoint(Endpoint):
         deadline = self._deadline(timeout)
         if not linearizable:
             return self._call(rpcs.MEMBER_LIST_LOCAL, {}, deadline, responses.member_list)
-        if self._release(deadline) < _LINEARIZABLE_LIST_SINCE:
+        if self._server_version(deadline) < _LINEARIZABLE_LIST_SINCE:
             self._confirm_by_quorum(deadline)
         return self._call(rpcs.MEMBER_LIST, {"linearizable": True}, deadline, responses.member_list)
 
@@ -123,22 +123,24 @@ class TransportEndpoint(Endpoint):
         )
 
     def count_keys(self, key: bytes, range_end: bytes = b"", timeout: float | None = None) -> int:
+        request: Fields = {"key": key}
         # Before 3.5.37, 3.6.18 and 3.7.5, an explicitly empty end extends the range to all later keys.
-        request = {
-            "key": key,
-            **({"range_end": range_end} if range_end else {}),
-            "count_only": True,
-            "serializable": True,
-        }
+        if range_end:
+            request["range_end"] = range_end
+        request["count_only"] = True
+        request["serializable"] = True
         return self._call(rpcs.COUNT, request, self._deadline(timeout), responses.count)
 
     def txn(self, request: Fields, timeout: float | None = None) -> TxnResult:
         writes = any("request_put" in operation for operation in request["success"])
-        return self._call(rpcs.TXN_WRITE if writes else rpcs.TXN_READ, request, self._deadline(timeout), responses.txn)
+        rpc = rpcs.TXN_WRITE if writes else rpcs.TXN_READ
+        return self._call(rpc, request, self._deadline(timeout), responses.txn)
 
     def hash_kv(self, revision: int = 0, timeout: float | None = None) -> KeyspaceHash:
         response = self._call(rpcs.HASH_KV, {"revision": revision}, self._deadline(timeout), responses.keyspace_hash)
-        return response._replace(revision=revision) if revision else response
+        if revision:
+            return response._replace(revision=revision)
+        return response
 
     def lease_grant(self, lease_id: int, ttl: int, timeout: float | None = None) -> int:
         return self._call(rpcs.LEASE_GRANT, {"ID": lease_id, "TTL": ttl}, self._deadline(timeout), responses.lease_id)
@@ -163,7 +165,7 @@ class TransportEndpoint(Endpoint):
             if error.code not in (errors.AUTH_FAILED, errors.AUTH_NOT_ENABLED):
                 raise
             return PasswordCheck(
-                error.code == errors.AUTH_FAILED, is_passwordless=NO_PASSWORD_USER in error.server_message
+                is_enabled=error.code == errors.AUTH_FAILED, is_passwordless=NO_PASSWORD_USER in error.server_message
             )
         return PasswordCheck(is_enabled=True, matches=True)
 
@@ -178,8 +180,12 @@ class TransportEndpoint(Endpoint):
         return self._call(rpcs.USER_GET, {"name": user}, self._deadline(timeout), responses.roles)
 
     def user_add(self, user: str, password: str | None, timeout: float | None = None) -> None:
-        login: Fields = {"options": {"no_password": True}} if password is None else {"password": password}
-        self._call(rpcs.USER_ADD, {"name": user, **login}, self._deadline(timeout), _discard)
+        request: Fields = {"name": user}
+        if password is None:
+            request["options"] = {"no_password": True}
+        else:
+            request["password"] = password
+        self._call(rpcs.USER_ADD, request, self._deadline(timeout), _discard)
 
     def user_delete(self, user: str, timeout: float | None = None) -> None:
         self._call(rpcs.USER_DELETE, {"name": user}, self._deadline(timeout), _discard)
@@ -218,13 +224,19 @@ class TransportEndpoint(Endpoint):
         self._transport.close()
 
     def _deadline(self, timeout: float | None) -> float:
-        own = time.monotonic() + (self._connection.request_timeout if timeout is None else timeout)
-        return own if self.overall_deadline is None else min(own, self.overall_deadline)
+        """Returns the time.monotonic() deadline for a call that starts now."""
+        if timeout is None:
+            timeout = self._connection.request_timeout
+        deadline = time.monotonic() + timeout
+        if self.overall_deadline is None:
+            return deadline
+        return min(deadline, self.overall_deadline)
 
     def _call(self, rpc: rpcs.Rpc, request: Fields, deadline: float, parser: t.Callable[[Fields], Value]) -> Value:
         return responses.parse(rpc, self.url, self._answer(rpc, request, deadline), parser)
 
     def _answer(self, rpc: rpcs.Rpc, request: Fields, deadline: float) -> Fields:
+        """Sends a call, with a token if the connection has a user, and returns the unparsed response."""
         if not self._connection.username:
             return self._transport.unary(rpc, request, deadline, None)
         return self._tokens.call(rpc, request, deadline)
@@ -235,7 +247,8 @@ class TransportEndpoint(Endpoint):
             self._cached_tokens = Tokens(self._connection, self._transport, self._login, self._open_another)
         return self._cached_tokens
 
-    def _release(self, deadline: float) -> tuple[int, int]:
+    def _server_version(self, deadline: float) -> tuple[int, int]:
+        """Returns the server's (major, minor) version, requesting its status if necessary; (0, 0) if unknown."""
         if self._version is None:
             try:
                 self.status(max(0.0, deadline - time.monotonic()))
@@ -245,7 +258,7 @@ class TransportEndpoint(Endpoint):
         return self._version or (0, 0)
 
     def _confirm_by_quorum(self, deadline: float) -> None:
-        """Performs a linearizable read of one key.
+        """Confirms that the member has quorum, with a linearizable read of one key.
 
         PERMISSION_DENIED counts as success, because etcd confirms the quorum before it checks permissions (etcd
         server/etcdserver/v3_server.go Range).
@@ -258,4 +271,4 @@ class TransportEndpoint(Endpoint):
 
 
 def _discard(_response: Fields) -> None:
-    """The parser for responses whose content is not needed."""
+    """Ignores a response. Serves as the parser for calls whose result is not needed."""

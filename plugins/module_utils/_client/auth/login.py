@@ -18,7 +18,7 @@ _WAIT_FRACTION = 0.8
 _REPLICATION_SECONDS = 1.0
 
 LogIn = t.Callable[[float], str]
-"""Fetches a token before a time.monotonic() deadline. Raises EtcdError."""
+"""A function that fetches an auth token before a time.monotonic() deadline. Raises EtcdError."""
 
 
 class Login:
@@ -43,13 +43,14 @@ class Login:
         return self._token
 
     def publish(self, token: str) -> None:
+        """Stores a new token, and wakes the threads that are waiting for it."""
         with self._changed:
             self._token = token
             self._published_at = time.monotonic()
             self._changed.notify_all()
 
     def is_fresh(self, token: str | None) -> bool:
-        """Whether the token is so new that a member may reject it only because it has not applied it yet."""
+        """Returns whether the token is so new that a member may not have applied the Raft entry that issued it."""
         with self._changed:
             is_new = time.monotonic() - self._published_at < _REPLICATION_SECONDS
             return token is not None and token == self._token and is_new
@@ -60,9 +61,9 @@ class Login:
             self._voters.setdefault(url, log_in)
 
     def for_learner(self, refused: str | None, deadline: float) -> str | None:
-        """A token from a voter, or None if there is none by the deadline.
+        """Returns a voting member's token for a learner, which cannot issue tokens; None if there is none in time.
 
-        If the learner rejected a token, the result is a newer one, which all learners share.
+        If the learner has rejected the token `refused`, the result is a newer token, which all learners share.
         """
         if refused is not None and self._renewing.acquire(timeout=max(0.0, deadline - time.monotonic())):
             try:
@@ -86,7 +87,10 @@ class Login:
                     self._voters.pop(url, None)
 
     def token_other_than(self, refused: str | None, deadline: float = 0.0) -> str | None:
-        """Waits until shortly before the time.monotonic() deadline for a token other than `refused`, else None."""
+        """Returns the shared token once it differs from `refused`, or None if it does not in time.
+
+        Waits until shortly before the time.monotonic() deadline, and by default not at all.
+        """
         seconds = max(0.0, deadline - time.monotonic()) * _WAIT_FRACTION
         with self._changed:
             self._changed.wait_for(lambda: self._token not in (None, refused), seconds)

@@ -11,7 +11,7 @@ from ..errors import AUTH_FAILED, EtcdError
 
 
 def root_login(path: str) -> dict[str, str]:
-    """The user name and the password for a Connection. Raises EtcdError."""
+    """Returns `username` and `password` for root, whose password is the first line of a file. Raises EtcdError."""
     step = Advice("Correct root_password_file, or set username and password.", terms.LOG_IN)
     try:
         with open(path, encoding="utf-8-sig") as file:

@@ -28,7 +28,10 @@ _NEEDS_TOKEN = (errors.INVALID_TOKEN, errors.AUTH_REQUIRED, errors.PERMISSION_DE
 
 
 class Tokens:
-    """Sends calls as a user. `login` is shared by all endpoints of the cluster; None creates a separate one."""
+    """The authentication of calls to one endpoint, which fetches, attaches and renews the user's token.
+
+    `login` is shared by all endpoints of the cluster; None creates a separate login.
+    """
 
     def __init__(
         self,
@@ -51,19 +54,20 @@ class Tokens:
         """Sends a call, and retries it once with a new token if the server requires one."""
         token = self._current_token(rpc, deadline)
         try:
-            return self._with_token(rpc, send, deadline, token)
+            return self._send_with_token(rpc, send, deadline, token)
         except errors.EtcdError as error:
             may_need_token = error.code == errors.INVALID_TOKEN or (token is None and error.code in _NEEDS_TOKEN)
             if not self._may_log_in or not may_need_token:
                 raise
-        return self._with_token(rpc, send, deadline, self._authenticate(deadline, refused=token))
+        return self._send_with_token(rpc, send, deadline, self._authenticate(deadline, refused=token))
 
-    def _with_token(
+    def _send_with_token(
         self, rpc: rpcs.Rpc, send: t.Callable[[str | None], Result], deadline: float, token: str | None
     ) -> Result:
-        """Retries while the token may be too new for this member. This is safe: a rejected call has no effect.
+        """Sends a call with a token, and retries while the token may be too new for this member to know.
 
-        Raises TIMEOUT if the member timed out waiting for the token, because another login would not help.
+        Retrying is safe, because a rejected call has no effect. Raises TIMEOUT if the member timed out waiting for the
+        token, because another login would not help.
         """
         now = time.monotonic()
         slow_after = now + (deadline - now) * _SLOW_REJECTION_FRACTION
@@ -102,13 +106,17 @@ class Tokens:
         return bool(self._connection.username) and not self.login.auth_disabled
 
     def _current_token(self, rpc: rpcs.Rpc, deadline: float) -> str | None:
-        """The token to send. Login needs quorum, so calls that may allow anonymous access are tried without it."""
+        """Returns the token to send with a call, logging in first if necessary; None to send it anonymously."""
+        # A login needs quorum, so calls that may allow anonymous access are tried without it.
         if self.login.token is None and self._may_log_in and not rpc.allows_anonymous:
             return self._authenticate(deadline)
         return self.login.token
 
     def _authenticate(self, deadline: float, refused: str | None = None) -> str | None:
-        """A token other than `refused`: one that another endpoint has fetched meanwhile, or a new one."""
+        """Returns a token to replace `refused`: the token that another endpoint has fetched meanwhile, or a new token.
+
+        If the login shows that authentication is disabled, records that and leaves the token unchanged.
+        """
         token = self.login.token_other_than(refused)
         if token is not None:
             return token
@@ -125,6 +133,7 @@ class Tokens:
         return self.login.token
 
     def _log_in(self, transport: Transport, deadline: float) -> str:
+        """Fetches a token with the password, or with the previous password if etcd rejects the current password."""
         try:
             return self._request_token(transport, self._connection.password or "", deadline)
         except errors.EtcdError as error:
@@ -134,9 +143,8 @@ class Tokens:
 
     def _request_token(self, transport: Transport, password: str, deadline: float) -> str:
         request = {"name": self._connection.username, "password": password}
-        return responses.parse(
-            rpcs.AUTHENTICATE, self._url, transport.unary(rpcs.AUTHENTICATE, request, deadline, None), responses.token
-        )
+        response = transport.unary(rpcs.AUTHENTICATE, request, deadline, None)
+        return responses.parse(rpcs.AUTHENTICATE, self._url, response, responses.token)
 
     def _log_in_separately(self, deadline: float) -> str:
         """Fetches a token over a separate connection, because another thread may be using the main one."""

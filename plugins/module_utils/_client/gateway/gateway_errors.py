@@ -27,11 +27,12 @@ _NEVER_CONNECTED = (
 _COMMON_NAME = "CommonName of client sending a request against gateway will be ignored"
 _PLAINTEXT_AT_TLS_PORT = "HTTP request to an HTTPS server"
 _MAX_MESSAGE_LENGTH = 2000
+_HTTP_MISDIRECTED_REQUEST = 421
 _USE_GRPC = "Use transport auto, which falls back to gRPC."
 
 
 def transport_error(rpc: Rpc, url: str, error: Exception) -> errors.EtcdError:
-    """The error for a request that failed before the response was complete."""
+    """Returns the error for a request that failed before the response was complete."""
     if isinstance(error, TIMED_OUT):
         return failure(errors.TIMEOUT, rpc, url, "connected, but timed out waiting for a complete response")
     if isinstance(error, NotHttp):
@@ -46,15 +47,15 @@ def transport_error(rpc: Rpc, url: str, error: Exception) -> errors.EtcdError:
 
 
 def refused(rpc: Rpc, address: Address, fields: Fields) -> errors.EtcdError:
-    """The error for a JSON error response."""
+    """Converts an error response of etcd's JSON gateway to an EtcdError."""
     url = address.url
     code = fields.get("code")
     message = fields.get("error") or fields.get("message")
     if not isinstance(code, int) or not isinstance(message, str):
         return failure(errors.NOT_ETCD, rpc, url, "the response is JSON, but not from etcd")
     message = message[:_MAX_MESSAGE_LENGTH]
-    if code == 5 and message == NOT_FOUND:
-        return _unimplemented(rpc, url, message)
+    if code == server_errors.NOT_FOUND and message == NOT_FOUND:
+        return _unimplemented_error(rpc, url, message)
     if address.is_tls and _is_backend_connect_error(rpc, code, message):
         reason = (
             "etcd's gateway cannot reach its own server, whose certificate is probably not valid for client "
@@ -67,10 +68,10 @@ def refused(rpc: Rpc, address: Address, fields: Fields) -> errors.EtcdError:
 
 
 def not_json(rpc: Rpc, url: str, response: Response, content: bytes) -> errors.EtcdError:
-    """The error for a response that is not JSON."""
+    """Returns the error for a response that is not JSON."""
     message = content[:_MAX_MESSAGE_LENGTH].decode("utf-8", "replace").strip()
     if response.status == 404 and message == NOT_FOUND:
-        return _unimplemented(rpc, url, message)
+        return _unimplemented_error(rpc, url, message)
     if _COMMON_NAME in message:
         reason = f"etcd's gateway rejects client certificates with a common name: {message}"
         return failure(
@@ -80,7 +81,7 @@ def not_json(rpc: Rpc, url: str, response: Response, content: bytes) -> errors.E
         return failure(
             errors.TLS_ERROR, rpc, url, f"this port uses TLS ({message})", sent=False, next_step=terms.USE_HTTPS
         )
-    if response.status == 421 and "etcd" in message:
+    if response.status == _HTTP_MISDIRECTED_REQUEST and "etcd" in message:
         next_step = "Add the host to etcd's --host-whitelist, or use an address that is in it."
         return failure(
             errors.SERVER_ERROR,
@@ -101,13 +102,13 @@ def gateway_disabled(rpc: Rpc, url: str) -> errors.EtcdError:
     return failure(errors.TRANSPORT_UNAVAILABLE, rpc, url, reason, sent=False, next_step=_USE_GRPC)
 
 
-def _unimplemented(rpc: Rpc, url: str, message: str) -> errors.EtcdError:
+def _unimplemented_error(rpc: Rpc, url: str, message: str) -> errors.EtcdError:
     reason = f"the gateway of this etcd version does not support this call ({message})"
     return failure(errors.UNIMPLEMENTED, rpc, url, reason, sent=False, server_message=message, next_step=_USE_GRPC)
 
 
 def _is_backend_connect_error(rpc: Rpc, code: int, message: str) -> bool:
-    """Whether the gateway's internal gRPC client failed to connect, so the call was never made.
+    """Returns whether the gateway's internal gRPC client failed to connect, so the call was never made.
 
     The message depends on the release and on which side closes first: `connection closed`, `use of closed network
     connection`, `broken pipe`, `tls: bad certificate`. For a write, only messages that rule out a connection lost

@@ -32,7 +32,7 @@ _BLOB = b'"blob":'
 def blobs(
     rpc: Rpc, address: Address, connection: Connection, idle_timeout: float, token: str | None
 ) -> t.Iterator[Blob]:
-    """Raises EtcdError."""
+    """Yields the chunks of a snapshot from the JSON gateway, over a dedicated connection. Raises EtcdError."""
     deadline = time.monotonic() + idle_timeout
     sock = open_connection(rpc, address, connection, deadline)
     http = HttpConnection(sock, address.host_and_port, deadline)
@@ -44,8 +44,8 @@ def blobs(
             response = http.exchange("POST", "/v3" + rpc.path, headers, b"{}")
             if response.content_type != "application/json":
                 raise not_json(rpc, address.url, response, response.read(_MAX_LINE_BYTES))
-            for line in _lines(response.iter_body()):
-                yield _blob(rpc, address, line)
+            for line in _split_lines(response.iter_body()):
+                yield _parse_blob(rpc, address, line)
                 http.deadline = time.monotonic() + idle_timeout
         except TIMED_OUT as error:
             raise failure(errors.TIMEOUT, rpc, address.url, f"no data received for {idle_timeout:g} seconds") from error
@@ -55,14 +55,16 @@ def blobs(
             raise transport_error(rpc, address.url, error) from error
 
 
-def _lines(chunks: t.Iterable[bytes]) -> t.Iterator[bytes]:
+def _split_lines(chunks: t.Iterable[bytes]) -> t.Iterator[bytes]:
+    """Yields the nonempty lines of a response body that arrives in arbitrary chunks."""
     parts: list[bytes] = []
     size = 0
     for chunk in chunks:
         *complete, rest = chunk.split(b"\n")
         for part in complete:
             line = b"".join((*parts, part))
-            parts, size = [], 0
+            parts = []
+            size = 0
             if line:
                 yield line
         parts.append(rest)
@@ -73,21 +75,27 @@ def _lines(chunks: t.Iterable[bytes]) -> t.Iterator[bytes]:
         yield b"".join(parts)
 
 
-def _blob(rpc: Rpc, address: Address, line: bytes) -> Blob:
-    """Removes the base64 data, which is nearly the whole line, before parsing the JSON."""
-    name = line.find(_BLOB)
-    start = line.find(b'"', name + len(_BLOB)) + 1 if name >= 0 else len(line)
-    end = line.find(b'"', start) if name >= 0 else len(line)
+def _parse_blob(rpc: Rpc, address: Address, line: bytes) -> Blob:
+    """Parses one JSON line of a snapshot stream into a chunk. Raises EtcdError if it is an error or invalid."""
+    # The Base64 data is nearly the whole line, so it is cut out before the JSON is parsed.
+    field_position = line.find(_BLOB)
+    if field_position >= 0:
+        start = line.find(b'"', field_position + len(_BLOB)) + 1
+        end = line.find(b'"', start)
+    else:
+        start = len(line)
+        end = start
     try:
         fields = json.loads(line[:start] + line[end:])
         if "error" in fields:
-            raise _error(address, rpc, fields["error"])
+            raise _stream_error(address, rpc, fields["error"])
         return Blob(binascii.a2b_base64(line[start:end]), int(fields["result"].get("remaining_bytes", 0)))
     except PARSE_ERRORS as error:
         raise failure(errors.NOT_ETCD, rpc, address.url, f"the response is not from etcd: {error}") from error
 
 
-def _error(address: Address, rpc: Rpc, fields: t.Any) -> errors.EtcdError:
-    """The error that ends a stream. Its code field was renamed with the newer gateway in etcd 3.6."""
+def _stream_error(address: Address, rpc: Rpc, fields: t.Any) -> errors.EtcdError:
+    """Converts the JSON error object that ends a stream to an EtcdError."""
+    # The newer gateway in etcd 3.6 has another name for the code field.
     code = fields.get("grpc_code", fields.get("code"))
     return refused(rpc, address, {"code": code, "message": fields.get("message")})

@@ -52,7 +52,7 @@ class Response:
         if self.headers.get("transfer-encoding", "").lower() == "chunked":
             return self._source.read_chunked()
         if "content-length" in self.headers:
-            return self._source.read_exactly(_number(self.headers["content-length"], 10))
+            return self._source.read_exactly(_parse_unsigned(self.headers["content-length"], 10))
         return self._source.read_until_closed()
 
 
@@ -93,13 +93,15 @@ class HttpConnection:
         return count
 
     def read_chunked(self) -> t.Iterator[bytes]:
+        """Yields the content of a response body in chunked transfer encoding."""
         while True:
-            size = _number(self._line().partition(";")[0], 16)
+            size = _parse_unsigned(self._read_line().partition(";")[0], 16)
             if size == 0:
                 break
             yield from self.read_exactly(size)
-            self._line()
-        while self._line():
+            self._read_line()
+        # Skip the trailer fields.
+        while self._read_line():
             pass
 
     def read_exactly(self, size: int) -> t.Iterator[bytes]:
@@ -115,35 +117,36 @@ class HttpConnection:
         return iter(lambda: self._reader.read1(_CHUNK_BYTES), b"")
 
     def _read_response(self) -> Response:
+        """Reads the status line and the headers of a response, skipping interim (1xx) responses."""
         status = 100
         while 100 <= status < 200:
-            status, reason = self._status_line()
-            headers = self._headers()
+            status, reason = self._read_status_line()
+            headers = self._read_headers()
         if "close" in headers.get("connection", "").lower():
             self.is_open = False
         return Response(self, status, reason, headers)
 
-    def _status_line(self) -> tuple[int, str]:
-        line = self._line()
+    def _read_status_line(self) -> tuple[int, str]:
+        line = self._read_line()
         version, _space, rest = line.partition(" ")
         status, _space, reason = rest.partition(" ")
         if not version.startswith("HTTP/1.") or len(status) != 3:
             raise NotHttp(f"it begins with {line[:40]!r}")
         if version == "HTTP/1.0":
             self.is_open = False
-        return _number(status, 10), reason
+        return _parse_unsigned(status, 10), reason
 
-    def _headers(self) -> dict[str, str]:
+    def _read_headers(self) -> dict[str, str]:
         headers: dict[str, str] = {}
         for _line_number in range(_MAX_HEADERS):
-            line = self._line()
+            line = self._read_line()
             if not line:
                 return headers
             name, _colon, value = line.partition(":")
             headers[name.strip().lower()] = value.strip()
         raise NotHttp(f"more than {_MAX_HEADERS} header lines")
 
-    def _line(self) -> str:
+    def _read_line(self) -> str:
         line = self._reader.readline(_MAX_LINE_BYTES)
         if not line:
             raise ConnectionResetError("the server closed the connection")
@@ -153,6 +156,8 @@ class HttpConnection:
 
 
 class _Reader(io.RawIOBase):
+    """An adapter that lets io.BufferedReader read from an HTTP connection within its deadline."""
+
     def __init__(self, source: HttpConnection) -> None:
         super().__init__()
         self._source = source
@@ -164,7 +169,7 @@ class _Reader(io.RawIOBase):
         return self._source.read_into(buffer)
 
 
-def _number(text: str, base: int) -> int:
+def _parse_unsigned(text: str, base: int) -> int:
     try:
         number = int(text.strip(), base)
     except ValueError:

@@ -36,6 +36,7 @@ _COMMITS = "etcd_disk_backend_commit_duration_seconds_bucket"
 _ROUND_TRIPS = "etcd_network_peer_round_trip_time_seconds_bucket"
 _LEADERS = "etcd_server_leader_changes_seen_total"
 _BUCKET_BOUND = re.compile(r"\+Inf|[0-9]+(\.[0-9]+)?(e[+-]?[0-9]+)?")
+_INT64_LIMIT = 1 << 63
 # etcd reports these until the leader has set the cluster version (etcdhttp/version.go).
 _UNDECIDED = ("not_decided", "unknown")
 
@@ -47,14 +48,14 @@ def fetch_health(url: str, connection: Connection, timeout: float) -> EndpointHe
         if not versions:
             raise failure(errors.NOT_ETCD, HTTP_ENDPOINTS, url, "/version is not served")
         failed_checks = tuple(_FAILED_CHECK.findall(session.text(_READY)))
-        known = [sample for sample in samples(session.read("/metrics"), (_KNOWN_PEERS,)) if sample.value]
+        known_peers = [sample for sample in samples(session.read("/metrics"), (_KNOWN_PEERS,)) if sample.value]
         return EndpointHealth(
             url,
-            version=_version(versions, "etcdserver"),
-            cluster_version=_version(versions, "etcdcluster"),
-            storage_version=_version(versions, "storage"),
+            version=_version_field(versions, "etcdserver"),
+            cluster_version=_version_field(versions, "etcdcluster"),
+            storage_version=_version_field(versions, "storage"),
             failed_checks=failed_checks,
-            known_members=len(known),
+            known_members=len(known_peers),
             unhealthy_reason=_unhealthy_reason(session),
         )
 
@@ -65,75 +66,83 @@ def fetch_metrics(url: str, connection: Connection, timeout: float, with_version
         content = session.read("/metrics")
         cluster_version = _cluster_version(session) if with_version else ""
     names = (_FEATURE, _QUOTA, _FSYNCS, _COMMITS, _ROUND_TRIPS, _LEADERS, _STARTED, _SERVER_ID)
-    found = [one for one in samples(content, names) if 0 <= one.value < 1 << 63]
-    features = [one for one in found if one.name == _FEATURE]
-    numbers = {one.name: int(one.value) for one in found}
-    round_trips = _histograms(found, _ROUND_TRIPS)
+    metrics = [sample for sample in samples(content, names) if 0 <= sample.value < _INT64_LIMIT]
+    features = [sample for sample in metrics if sample.name == _FEATURE]
+    values = {sample.name: int(sample.value) for sample in metrics}
+    round_trips = _histograms(metrics, _ROUND_TRIPS)
+    feature_gates = None
+    if features:
+        feature_gates = tuple(sorted(sample.label("name") for sample in features if sample.value))
     return EndpointMetrics(
         cluster_version=cluster_version,
-        quota=numbers.get(_QUOTA, 0),
-        feature_gates=tuple(sorted(one.label("name") for one in features if one.value)) if features else None,
-        fsyncs=_histograms(found, _FSYNCS).get("", ()),
-        commits=_histograms(found, _COMMITS).get("", ()),
+        quota=values.get(_QUOTA, 0),
+        feature_gates=feature_gates,
+        fsyncs=_histograms(metrics, _FSYNCS).get("", ()),
+        commits=_histograms(metrics, _COMMITS).get("", ()),
         round_trips=tuple(round_trips.items()),
-        leaders_seen=numbers.get(_LEADERS, 0),
-        started_at=numbers.get(_STARTED, 0),
-        member_id=_member_id(found),
+        leaders_seen=values.get(_LEADERS, 0),
+        started_at=values.get(_STARTED, 0),
+        member_id=_member_id(metrics),
     )
 
 
 def _cluster_version(session: HttpSession) -> str:
-    """Empty after a timeout. From 3.6, /version reads the database, and so waits for a slow disk."""
+    """Reads the cluster version from /version; empty after a timeout."""
     try:
-        return _version(session.json("/version"), "etcdcluster")
+        return _version_field(session.json("/version"), "etcdcluster")
     except errors.EtcdError as error:
         if error.code != errors.TIMEOUT:
             raise
+        # From etcd 3.6, /version reads the database, and so waits for a slow disk.
         return ""
 
 
-def _member_id(found: t.Iterable[Sample]) -> int:
-    """Returns 0 if it is unknown."""
-    text = next((sample.label("server_id") for sample in found if sample.name == _SERVER_ID), "")
-    return int(text, 16) if re.fullmatch(r"[0-9a-f]{1,16}", text) else 0
+def _member_id(metrics: t.Iterable[Sample]) -> int:
+    """Returns the member ID from the `etcd_server_id` metric, or 0 if it is missing or invalid."""
+    server_id = next((sample.label("server_id") for sample in metrics if sample.name == _SERVER_ID), "")
+    return int(server_id, 16) if re.fullmatch(r"[0-9a-f]{1,16}", server_id) else 0
 
 
-def _histograms(found: t.Sequence[Sample], name: str) -> dict[str, Histogram]:
-    """By peer ID, which is empty for a metric of the member itself."""
+def _histograms(metrics: t.Sequence[Sample], name: str) -> dict[str, Histogram]:
+    """Returns the buckets of a Prometheus histogram by peer ID. The key is empty for a metric of the member itself."""
     buckets: dict[str, list[tuple[float, int]]] = {}
-    for one in found:
-        if one.name == name and _BUCKET_BOUND.fullmatch(one.label("le")):
-            buckets.setdefault(one.label("To"), []).append((float(one.label("le")), int(one.value)))
-    return {peer: tuple(some) for peer, some in buckets.items()}
+    for sample in metrics:
+        if sample.name == name and _BUCKET_BOUND.fullmatch(sample.label("le")):
+            buckets.setdefault(sample.label("To"), []).append((float(sample.label("le")), int(sample.value)))
+    return {peer: tuple(peer_buckets) for peer, peer_buckets in buckets.items()}
 
 
 def fetch_process_metrics(url: str, connection: Connection, timeout: float) -> Reading:
-    """The member ID, start time and allocation count of the process. Raises EtcdError; the ID is 0 if unknown."""
+    """Reads the member ID (0 if unknown), start time and allocation count of an etcd process. Raises EtcdError."""
     with HttpSession(url, connection, timeout) as session:
-        found = {one.name: one for one in samples(session.read("/metrics"), (_SERVER_ID, _STARTED, _ALLOCATIONS))}
-    return Reading(
-        _member_id(found.values()),
-        found[_STARTED].value if _STARTED in found else None,
-        (found[_ALLOCATIONS].value,) if _ALLOCATIONS in found else (),
-    )
+        content = session.read("/metrics")
+        metrics = {sample.name: sample for sample in samples(content, (_SERVER_ID, _STARTED, _ALLOCATIONS))}
+    started_at = metrics[_STARTED].value if _STARTED in metrics else None
+    counters = (metrics[_ALLOCATIONS].value,) if _ALLOCATIONS in metrics else ()
+    return Reading(_member_id(metrics.values()), state=started_at, counters=counters)
 
 
 def lists_v2_keys(url: str, connection: Connection, timeout: float) -> bool:
-    """Whether the member serves the v2 API, and shows keys to a guest. Raises EtcdError."""
+    """Returns whether the member serves the v2 API, and shows keys to a guest. Raises EtcdError."""
     with HttpSession(url, connection, timeout) as session:
         # Not parsed, because a long list is truncated.
         return b'"nodes":[{' in session.read("/v2/keys/")
 
 
-def _version(versions: dict[str, t.Any], name: str) -> str:
+def _version_field(versions: dict[str, t.Any], name: str) -> str:
+    """Returns one field of a /version response; empty if it is missing or etcd has not decided it yet."""
     version = str(versions.get(name, ""))[:MAX_MESSAGE_LENGTH]
     return "" if version in _UNDECIDED else version
 
 
 def _unhealthy_reason(session: HttpSession) -> str:
-    """The reason that etcd reports for an unhealthy member; empty if it is healthy."""
+    """Returns the reason that etcd reports for an unhealthy member; empty if it is healthy."""
     try:
         health = session.json("/health")
     except errors.EtcdError as error:
-        return "the health check timed out" if error.code == errors.TIMEOUT else error.message
-    return "" if health.get("health") == "true" else str(health.get("reason") or "not healthy")[:MAX_MESSAGE_LENGTH]
+        if error.code == errors.TIMEOUT:
+            return "the health check timed out"
+        return error.message
+    if health.get("health") == "true":
+        return ""
+    return str(health.get("reason") or "not healthy")[:MAX_MESSAGE_LENGTH]

@@ -43,19 +43,20 @@ class HttpSession:
             self._http.close()
 
     def json(self, path: str) -> dict[str, t.Any]:
+        """Fetches the JSON object at a path; empty if the path is not served. Raises EtcdError."""
         try:
-            found = json.loads(self.read(path) or b"{}")
+            document = json.loads(self.read(path) or b"{}")
         except (ValueError, RecursionError):
-            found = None
-        if not isinstance(found, dict):
+            document = None
+        if not isinstance(document, dict):
             raise failure(errors.NOT_ETCD, HTTP_ENDPOINTS, self._url, f"the response to {path} is not from etcd")
-        return found
+        return document
 
     def text(self, path: str) -> str:
         return self.read(path)[:MAX_MESSAGE_LENGTH].decode("utf-8", "replace")
 
     def read(self, path: str) -> bytes:
-        """The response body; empty if this release does not serve the path."""
+        """Sends a GET request and returns the response body; empty if this etcd release does not serve the path."""
         try:
             response = self._open().exchange("GET", path, {"Accept": "*/*"})
             content = response.read(_MAX_BODY_BYTES)
@@ -68,6 +69,7 @@ class HttpSession:
         return content if response.status in (200, 503) else b""
 
     def _open(self) -> HttpConnection:
+        """Returns the open HTTP connection, connecting first if there is none."""
         if self._http is None or not self._http.is_open:
             sock = open_connection(HTTP_ENDPOINTS, self._address, self._connection, self._deadline)
             self._http = HttpConnection(sock, self._address.host_and_port, self._deadline)

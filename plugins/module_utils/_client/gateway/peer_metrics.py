@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads a member's metrics about its peers. Most tasks do, so this skips the general parser."""
+"""Reads a member's metrics about its peers. Most tasks need them, so this avoids the general Prometheus parser."""
 
 from __future__ import annotations
 

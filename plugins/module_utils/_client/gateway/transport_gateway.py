@@ -37,10 +37,9 @@ class GatewayTransport(Transport):
         self._prefix: str | None = None
 
     def unary(self, rpc: Rpc, request: Fields, deadline: float, token: str | None) -> Fields:
-        response = self._post(
-            rpc, request, self._headers(rpc, token, (deadline - time.monotonic()) * SERVER_TIMEOUT_FRACTION), deadline
-        )
-        return self._fields(rpc, response, self._read(rpc, response))
+        server_timeout = (deadline - time.monotonic()) * SERVER_TIMEOUT_FRACTION
+        response = self._post(rpc, request, self._headers(rpc, token, server_timeout), deadline)
+        return self._parse_response(rpc, response, self._read_body(rpc, response))
 
     def _post(self, rpc: Rpc, request: Fields, headers: dict[str, str], deadline: float) -> Response:
         """Sends a call with the path prefix that this server supports, and reads the response headers."""
@@ -51,10 +50,11 @@ class GatewayTransport(Transport):
             if response.status != 404:
                 self._prefix = prefix
                 return response
-            content = self._read(rpc, response)
+            content = self._read_body(rpc, response)
             if _is_json(response) or content.strip() == NOT_FOUND.encode():
                 self._prefix = prefix
-                self._fields(rpc, response, content)
+                # This 404 is from the gateway itself, so parsing it raises the call's error.
+                self._parse_response(rpc, response, content)
         raise self._no_gateway_error(rpc, deadline)
 
     def close(self) -> None:
@@ -95,6 +95,7 @@ class GatewayTransport(Transport):
     def _try_exchange(
         self, rpc: Rpc, method: str, path: str, body: bytes | None, headers: dict[str, str], deadline: float
     ) -> Response:
+        """Sends a request once, connecting first if necessary, and reads the response headers."""
         if self._http is None:
             sock = open_connection(rpc, self._address, self._connection, deadline)
             self._http = HttpConnection(sock, self._address.host_and_port, deadline)
@@ -102,7 +103,7 @@ class GatewayTransport(Transport):
         http.deadline = deadline
         return self._run_io(rpc, lambda: http.exchange(method, path, headers, body))
 
-    def _read(self, rpc: Rpc, response: Response) -> bytes:
+    def _read_body(self, rpc: Rpc, response: Response) -> bytes:
         content = self._run_io(rpc, lambda: response.read(MAX_RESPONSE_BYTES))
         if self._http is not None and not self._http.is_open:
             self.close()
@@ -119,19 +120,21 @@ class GatewayTransport(Transport):
                 raise transport_error(rpc, self.url, error) from error
             raise closed_without_response(rpc, self._address, self._connection, error) from error
 
-    def _fields(self, rpc: Rpc, response: Response, content: bytes) -> Fields:
-        fields = _decode(content) if _is_json(response) else None
-        if fields is not None and response.status == 200:
-            return fields
+    def _parse_response(self, rpc: Rpc, response: Response, content: bytes) -> Fields:
+        """Returns the JSON fields of a successful response. Raises EtcdError for any other response."""
+        fields = _decode_json_object(content) if _is_json(response) else None
         if fields is None:
             raise not_json(rpc, self.url, response, content)
-        raise refused(rpc, self._address, fields)
+        if response.status != 200:
+            raise refused(rpc, self._address, fields)
+        return fields
 
     def _no_gateway_error(self, rpc: Rpc, deadline: float) -> errors.EtcdError:
-        """The error if neither prefix is served. With its gateway disabled, etcd still serves /version."""
+        """Returns the error for a server without /v3 and /v3beta: its gateway is disabled, or it is not etcd."""
+        # With its gateway disabled, etcd still serves /version.
         response = self._exchange(rpc, "GET", "/version", None, {"Accept": "application/json"}, deadline)
-        content = self._read(rpc, response)
-        if response.status == 200 and "etcdserver" in (_decode(content) or ()):
+        content = self._read_body(rpc, response)
+        if response.status == 200 and "etcdserver" in (_decode_json_object(content) or ()):
             return gateway_disabled(rpc, self.url)
         return not_json(rpc, self.url, response, content)
 
@@ -144,7 +147,7 @@ def _as_base64(value: bytes) -> str:
     return base64.b64encode(value).decode()
 
 
-def _decode(content: bytes) -> Fields | None:
+def _decode_json_object(content: bytes) -> Fields | None:
     try:
         fields = json.loads(content)
     except (ValueError, RecursionError):

@@ -38,7 +38,10 @@ class ConnectionClosed(NotGrpc):
 
 
 class GrpcCall:
-    """`http.deadline` limits the whole call, unless the caller extends it between messages."""
+    """One gRPC call on a connected socket.
+
+    `http.deadline` limits the whole call, unless the caller extends it between messages.
+    """
 
     def __init__(
         self, rpc: Rpc, address: Address, connection: Connection, sock: socket.socket, deadline: float
@@ -94,6 +97,7 @@ class GrpcCall:
             raise self._failure(errors.NOT_ETCD, f"the response is not from etcd: {error}") from error
 
     def _transport_error(self, error: Exception) -> Exception:
+        """Returns the exception for a failed exchange: an EtcdError, or NotGrpc if the server may not speak gRPC."""
         if self.http.has_responded:
             return self._failure(errors.CONNECTION_REFUSED, f"the connection was lost: {error_text(error)}")
         if not isinstance(error, OSError):
@@ -103,7 +107,9 @@ class GrpcCall:
         return ConnectionClosed(error_text(error))
 
     def _check_status(self, has_message: bool) -> None:
-        status, message = self.http.headers.get("grpc-status", ""), unquote(self.http.headers.get("grpc-message", ""))
+        """Checks the gRPC status that ends the response, and raises EtcdError or NotGrpc unless it is OK."""
+        status = self.http.headers.get("grpc-status", "")
+        message = unquote(self.http.headers.get("grpc-message", ""))
         if not status.isdecimal() or len(status) > 2:
             if has_message:
                 raise self._failure(errors.CONNECTION_REFUSED, "the response ended without a gRPC status")

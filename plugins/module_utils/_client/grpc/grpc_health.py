@@ -22,16 +22,19 @@ _HAS_LEADER = (errors.AUTH_REQUIRED, errors.AUTH_FAILED, errors.PERMISSION_DENIE
 
 
 def grpc_health(url: str, connection: Connection, timeout: float) -> EndpointHealth:
-    """A member that has a leader counts as healthy. Raises EtcdError if etcd does not respond."""
+    """Reads a member's health over gRPC, without a login. A member that has a leader counts as healthy.
+
+    Raises EtcdError if etcd does not respond.
+    """
     transport = Http2Transport(parse_endpoint(url), connection)
     try:
         fields = transport.unary(_STATUS_WITH_LEADER, {}, time.monotonic() + timeout, None)
     except errors.EtcdError as error:
         if error.grpc_code is None:
             raise
-        return EndpointHealth(
-            url, unhealthy_reason="" if error.code in _HAS_LEADER else error.server_message or error.code
-        )
+        if error.code in _HAS_LEADER:
+            return EndpointHealth(url)
+        return EndpointHealth(url, unhealthy_reason=error.server_message or error.code)
     status = responses.parse(rpcs.STATUS, url, fields, responses.status)
     return EndpointHealth(
         url, status.version, storage_version=status.storage_version, unhealthy_reason="; ".join(status.errors)

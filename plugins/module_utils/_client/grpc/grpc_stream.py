@@ -24,7 +24,7 @@ if t.TYPE_CHECKING:
 def blobs(
     rpc: Rpc, address: Address, connection: Connection, idle_timeout: float, token: str | None
 ) -> t.Iterator[Blob]:
-    """Raises EtcdError, or NotGrpc before the first blob."""
+    """Yields the chunks of a snapshot over gRPC. Raises EtcdError, or NotGrpc before the first chunk."""
     with open_connection(rpc, address, connection, time.monotonic() + idle_timeout, protocol="h2") as sock:
         call = GrpcCall(rpc, address, connection, sock, time.monotonic() + idle_timeout)
         try:

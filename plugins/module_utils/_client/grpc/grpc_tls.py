@@ -29,19 +29,20 @@ Options = t.Tuple[t.Tuple[str, str], ...]
 def credentials(
     grpc: t.Any, rpc: Rpc, address: Address, connection: Connection, deadline: float
 ) -> tuple[t.Any, Options]:
-    """The channel's credentials, and its options. Raises EtcdError `tls_error`."""
+    """Returns the TLS credentials and the additional options for a gRPC channel. Raises EtcdError `tls_error`."""
     try:
         tls.client_context(connection)
-        key, certificate = _identity(connection)
+        key, certificate = _client_identity(connection)
         if not connection.validate_certs:
             pinned, name = _presented_certificate(rpc, address, connection, deadline)
             return grpc.ssl_channel_credentials(pinned, key, certificate), (("grpc.ssl_target_name_override", name),)
-        return grpc.ssl_channel_credentials(_roots(connection), key, certificate), ()
+        return grpc.ssl_channel_credentials(_trusted_roots(connection), key, certificate), ()
     except tls.TlsSettingsError as error:
         raise failure(errors.TLS_ERROR, rpc, address.url, str(error), sent=False, next_step=error.next_step) from error
 
 
-def _identity(connection: Connection) -> tuple[bytes | None, bytes | None]:
+def _client_identity(connection: Connection) -> tuple[bytes | None, bytes | None]:
+    """Returns the client's (key, certificate) in PEM, or (None, None) without a client certificate."""
     if connection.client_cert is None:
         return None, None
     certificate = tls.read_pem(connection.client_cert, "client_cert", CERTIFICATE)
@@ -49,7 +50,8 @@ def _identity(connection: Connection) -> tuple[bytes | None, bytes | None]:
     return encode(key).encode(), encode(certificate).encode()
 
 
-def _roots(connection: Connection) -> bytes:
+def _trusted_roots(connection: Connection) -> bytes:
+    """Returns the trusted CA certificates in PEM: those in `ca_cert`, or else the system's trust store."""
     if connection.ca_cert is not None:
         return encode(tls.read_pem(connection.ca_cert, "ca_cert", BUNDLE)).encode()
     roots = _system_roots()
@@ -62,7 +64,7 @@ def _roots(connection: Connection) -> bytes:
 
 
 def _system_roots() -> bytes:
-    """The certificates that Python's ssl trusts by default: a file, or a directory of files named by hash."""
+    """Returns the certificates that Python's ssl trusts by default: a file, or a directory of files named by hash."""
     paths = ssl.get_default_verify_paths()
     if paths.cafile:
         return tls.read_file(paths.cafile, "ca_cert")
@@ -73,7 +75,7 @@ def _system_roots() -> bytes:
 
 
 def _presented_certificate(rpc: Rpc, address: Address, connection: Connection, deadline: float) -> tuple[bytes, str]:
-    """The server's current certificate and one of its names, for `validate_certs: false`.
+    """Returns the server's current certificate and one of its names, for `validate_certs: false`.
 
     gRPC cannot skip verification, so this certificate is pinned for the connection.
     """
@@ -84,16 +86,17 @@ def _presented_certificate(rpc: Rpc, address: Address, connection: Connection, d
 
 
 def _certificate_name(rpc: Rpc, pem: str, address: Address, connection: Connection, deadline: float) -> str:
-    """Python exposes the names of verified certificates only, so the certificate is verified against itself."""
+    """Returns a name for the server's certificate: its first SAN, its common name, or else the endpoint's host."""
+    # Python exposes the names of verified certificates only, so the certificate is verified against itself.
     context = tls.client_context(connection)
     context.verify_mode = ssl.CERT_REQUIRED
-    context.verify_flags |= 0x80000  # X509_V_FLAG_PARTIAL_CHAIN, which Python defines since 3.10
+    context.verify_flags |= tls.PARTIAL_CHAIN
     context.load_verify_locations(cadata=pem)
     try:
         with open_tcp(address.host, address.port, deadline) as sock:
             sock.settimeout(remaining(deadline))
             with tls.handshake(sock, address, context) as tls_sock:
-                names = tls_sock.getpeercert() or {}
+                certificate = tls_sock.getpeercert() or {}
     except TIMED_OUT as error:
         raise failure(
             errors.TIMEOUT, rpc, address.url, "connected, but the TLS handshake timed out", sent=False
@@ -108,6 +111,13 @@ def _certificate_name(rpc: Rpc, pem: str, address: Address, connection: Connecti
             sent=False,
             next_step="Use transport auto, or renew the certificate.",
         ) from error
-    alternatives = [str(pair[1]) for pair in names.get("subjectAltName", ())]
-    common = [str(pair[1]) for part in names.get("subject", ()) for pair in part if pair[0] == "commonName"]
-    return (alternatives + common + [address.host])[0]
+    names = _subject_names(certificate)
+    return names[0] if names else address.host
+
+
+def _subject_names(certificate: t.Mapping[str, t.Any]) -> list[str]:
+    """Returns the alternative names, followed by the common names, from the result of `SSLSocket.getpeercert`."""
+    names = [str(value) for _kind, value in certificate.get("subjectAltName", ())]
+    for attributes in certificate.get("subject", ()):
+        names.extend(str(value) for attribute, value in attributes if attribute == "commonName")
+    return names

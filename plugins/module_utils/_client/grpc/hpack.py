@@ -34,6 +34,12 @@ _SYMBOLS = {
 }
 _MAX_CODE_BITS = max(_SYMBOLS)
 
+# The leading bits that identify the representation of a header field (section 6).
+_INDEXED = 0x80
+_LITERAL_WITH_INDEXING = 0x40
+_TABLE_SIZE_UPDATE = 0x20
+_TABLE_SIZE_UPDATE_MASK = 0xE0
+
 
 class BadHeaders(ValueError):
     """The header block is malformed."""
@@ -45,20 +51,24 @@ def encode(headers: t.Iterable[tuple[str, str]]) -> bytes:
 
 
 def decode(block: bytes) -> dict[str, str]:
-    """Decodes a header block. An omitted table entry gets its index as its name. Raises BadHeaders."""
+    """Decodes an HPACK header block. Raises BadHeaders.
+
+    A header that refers to a table entry that this client does not know gets the entry's index as its name.
+    """
     headers = {}
     position = 0
     try:
         while position < len(block):
-            first = block[position]
-            if first & 0x80:
-                index, position = _decode_integer(block, position, 7)
+            first_byte = block[position]
+            if first_byte & _INDEXED:
+                index, position = _decode_integer(block, position, bits=7)
                 name, value = _STATIC_TABLE.get(index, (str(index), ""))
-            elif first & 0xE0 == 0x20:
-                _size, position = _decode_integer(block, position, 5)
+            elif first_byte & _TABLE_SIZE_UPDATE_MASK == _TABLE_SIZE_UPDATE:
+                _size, position = _decode_integer(block, position, bits=5)
                 continue
             else:
-                index, position = _decode_integer(block, position, 6 if first & 0x40 else 4)
+                index_bits = 6 if first_byte & _LITERAL_WITH_INDEXING else 4
+                index, position = _decode_integer(block, position, index_bits)
                 if index:
                     name = _STATIC_TABLE.get(index, (str(index), ""))[0]
                 else:
@@ -76,9 +86,11 @@ def _encode_string(text: str) -> bytes:
 
 
 def _encode_length(value: int) -> bytes:
+    """Encodes a string's length as an HPACK integer with a 7-bit prefix (RFC 7541, section 5.1)."""
     if value < 0x7F:
         return bytes((value,))
-    encoded, value = bytearray((0x7F,)), value - 0x7F
+    encoded = bytearray((0x7F,))
+    value -= 0x7F
     while value > 0x7F:
         encoded.append(value & 0x7F | 0x80)
         value >>= 7
@@ -87,7 +99,7 @@ def _encode_length(value: int) -> bytes:
 
 
 def _decode_integer(block: bytes, position: int, bits: int) -> tuple[int, int]:
-    """Decodes an integer with a prefix of `bits` bits. Returns it and the next position."""
+    """Decodes an HPACK integer with a prefix of `bits` bits. Returns the value and the position after it."""
     mask = (1 << bits) - 1
     value = block[position] & mask
     position += 1
@@ -103,26 +115,42 @@ def _decode_integer(block: bytes, position: int, bits: int) -> tuple[int, int]:
 
 
 def _decode_string(block: bytes, position: int) -> tuple[str, int]:
+    """Decodes an HPACK string literal. Returns the text and the position after it."""
     is_huffman = block[position] & 0x80
     size, start = _decode_integer(block, position, 7)
     content = block[start : start + size]
     if len(content) < size:
         raise BadHeaders("the header block is truncated")
-    return _decode_huffman(content) if is_huffman else content.decode("latin-1"), start + size
+    text = _decode_huffman(content) if is_huffman else content.decode("latin-1")
+    return text, start + size
 
 
 def _decode_huffman(content: bytes) -> str:
     """Decodes a Huffman string, and truncates it at the first code that is not in the table."""
     text = []
-    code = length = first = 0
-    for bit in (byte >> shift & 1 for byte in content for shift in range(7, -1, -1)):
-        code, length, first = code << 1 | bit, length + 1, first << 1
+    code = 0
+    length = 0
+    # The lowest code that has `length` bits. The other codes of that length follow consecutively.
+    first_code = 0
+    for bit in _bits(content):
+        code = code << 1 | bit
+        length += 1
+        first_code <<= 1
         symbols = _SYMBOLS.get(length, "")
-        if code - first < len(symbols):
-            text.append(symbols[code - first])
-            code = length = first = 0
+        if code - first_code < len(symbols):
+            text.append(symbols[code - first_code])
+            code = 0
+            length = 0
+            first_code = 0
         elif length < _MAX_CODE_BITS:
-            first += len(symbols)
+            first_code += len(symbols)
         else:
             break
     return "".join(text)
+
+
+def _bits(content: bytes) -> t.Iterator[int]:
+    """Yields the bits of each byte, the most significant first."""
+    for byte in content:
+        for shift in range(7, -1, -1):
+            yield byte >> shift & 1

@@ -21,9 +21,28 @@ _PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
 _FRAME_HEADER = struct.Struct(">HBBBI")
 _SETTING = struct.Struct(">HI")
 _UINT32 = struct.Struct(">I")
-_DATA, _HEADERS, _RESET, _SETTINGS, _PING, _WINDOW_UPDATE = 0x0, 0x1, 0x3, 0x4, 0x6, 0x8
-_END_STREAM, _ACK, _END_HEADERS, _PADDED, _PRIORITY = 0x1, 0x1, 0x4, 0x8, 0x20
-_HEADER_TABLE_SIZE, _ENABLE_PUSH, _INITIAL_WINDOW = 0x1, 0x2, 0x4
+
+# Frame types.
+_DATA = 0x0
+_HEADERS = 0x1
+_RESET = 0x3
+_SETTINGS = 0x4
+_PING = 0x6
+_WINDOW_UPDATE = 0x8
+
+# Frame flags.
+_END_STREAM = 0x1
+_ACK = 0x1
+_END_HEADERS = 0x4
+_PADDED = 0x8
+_PRIORITY = 0x20
+
+# Settings.
+_HEADER_TABLE_SIZE = 0x1
+_ENABLE_PUSH = 0x2
+_INITIAL_WINDOW = 0x4
+
+_PRIORITY_BYTES = 5
 _MAX_FRAME_BYTES = 16384
 _DEFAULT_WINDOW = 65535
 _MAX_HEADERS = 100
@@ -73,7 +92,10 @@ class Http2Call(io.RawIOBase):
         return self._sock.recv_into(buffer)
 
     def request(self, headers: t.Iterable[tuple[str, str]], content: bytes) -> None:
-        """Sends as much as flow control allows. `content()` sends the rest. Raises OSError."""
+        """Sends the connection preface, the request headers and as much of the body as flow control allows.
+
+        `content()` sends the rest of the body. Raises OSError.
+        """
         settings = ((_HEADER_TABLE_SIZE, 0), (_ENABLE_PUSH, 0), (_INITIAL_WINDOW, _WINDOW))
         self._unsent = memoryview(content)
         body = self._data_frames() or [_frame(_DATA, _END_STREAM, _STREAM, b"")]
@@ -90,7 +112,7 @@ class Http2Call(io.RawIOBase):
         while True:
             kind, flags, stream, content = self._next_frame()
             if kind == _DATA:
-                self._update_window(len(content))
+                self._update_receive_window(len(content))
                 yield _without_padding(flags, content)
             elif kind == _HEADERS:
                 self._parse_headers(flags, content)
@@ -105,7 +127,7 @@ class Http2Call(io.RawIOBase):
                 self._reply(*self._data_frames())
 
     def _data_frames(self) -> list[bytes]:
-        """Takes the next frames of the request, as far as both windows allow."""
+        """Moves as much of the unsent request body into DATA frames as flow control allows, and returns the frames."""
         frames: list[bytes] = []
         while True:
             size = min(len(self._unsent), _MAX_FRAME_BYTES, *self._send_windows.values())
@@ -118,6 +140,7 @@ class Http2Call(io.RawIOBase):
                 self._send_windows[stream] -= size
 
     def _update_send_windows(self, kind: int, stream: int, content: bytes) -> None:
+        """Applies a received WINDOW_UPDATE or SETTINGS frame to the number of bytes that may be sent."""
         if kind == _WINDOW_UPDATE and stream in self._send_windows:
             self._send_windows[stream] += int.from_bytes(content[:4], "big")
         elif kind == _SETTINGS:
@@ -128,8 +151,9 @@ class Http2Call(io.RawIOBase):
             self._initial_window = initial
 
     def _next_frame(self) -> tuple[int, int, int, bytes]:
-        high, low, kind, flags, stream = _FRAME_HEADER.unpack(self._read_exactly(_FRAME_HEADER.size))
-        size = high << 8 | low
+        """Reads one HTTP/2 frame, and returns its type, flags, stream ID and payload."""
+        size_high, size_low, kind, flags, stream = _FRAME_HEADER.unpack(self._read_exactly(_FRAME_HEADER.size))
+        size = size_high << 8 | size_low
         if size > _MAX_FRAME_BYTES:
             raise NotHttp2(f"oversized frame of {size} bytes")
         self.has_responded = True
@@ -145,13 +169,17 @@ class Http2Call(io.RawIOBase):
         if not flags & _END_HEADERS:
             raise NotHttp2("headers span more than one frame")
         try:
-            self.headers.update(hpack.decode(_without_padding(flags, content)[5 if flags & _PRIORITY else 0 :]))
+            block = _without_padding(flags, content)
+            if flags & _PRIORITY:
+                block = block[_PRIORITY_BYTES:]
+            self.headers.update(hpack.decode(block))
         except hpack.BadHeaders as error:
             raise NotHttp2(f"headers cannot be read: {error}") from error
         if len(self.headers) > _MAX_HEADERS:
             raise NotHttp2(f"more than {_MAX_HEADERS} headers")
 
-    def _update_window(self, size: int) -> None:
+    def _update_receive_window(self, size: int) -> None:
+        """Counts received bytes, and lets the server send more once half of the flow-control window is used."""
         self._consumed += size
         if self._consumed >= _WINDOW // 2:
             increment = _UINT32.pack(self._consumed)
@@ -169,6 +197,7 @@ class Http2Call(io.RawIOBase):
 
 
 def _frame(kind: int, flags: int, stream: int, content: bytes) -> bytes:
+    """Encodes an HTTP/2 frame."""
     return _FRAME_HEADER.pack(len(content) >> 8, len(content) & 0xFF, kind, flags, stream) + content
 
 
@@ -177,7 +206,7 @@ CLIENT_PREFACE = _PREFACE + _frame(_SETTINGS, 0, 0, b"")
 
 
 def is_server_preface(start: bytes) -> bool:
-    """Whether the first bytes from a server start a SETTINGS frame, which is its connection preface."""
+    """Returns whether the first bytes from a server start a SETTINGS frame, which is its connection preface."""
     return start[3:5] == bytes((_SETTINGS, 0))
 
 

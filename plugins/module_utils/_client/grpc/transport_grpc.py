@@ -42,7 +42,7 @@ class GrpcTransport(Transport):
     """Sends calls over one gRPC channel, which is opened on first use and reopened after a lost connection."""
 
     def __init__(self, address: Address, connection: Connection) -> None:
-        """Raises EtcdError `transport_unavailable` if etcd3 cannot be imported."""
+        """Imports etcd3 without connecting yet. Raises EtcdError `transport_unavailable` if the import fails."""
         self.url = address.url
         self._address = address
         self._connection = connection
@@ -59,7 +59,7 @@ class GrpcTransport(Transport):
                 _encode(rpc, request), timeout=max(0.0, deadline - time.monotonic()), metadata=_metadata(rpc, token)
             )
         except self._grpc.RpcError as error:
-            raise self._explain(rpc, error, deadline) from error
+            raise self._convert_error(rpc, error, deadline) from error
         self._has_responded = True
         return self._decode(rpc, content)
 
@@ -71,19 +71,19 @@ class GrpcTransport(Transport):
     def _channel(self, rpc: Rpc, deadline: float) -> t.Any:
         if self._client is None:
             with _environment:
-                self._client = self._open(rpc, deadline)
+                self._client = self._create_client(rpc, deadline)
         return self._client.channel
 
-    def _open(self, rpc: Rpc, deadline: float) -> t.Any:
+    def _create_client(self, rpc: Rpc, deadline: float) -> t.Any:
+        """Creates an etcd3 client for the endpoint, with TLS for https. Raises EtcdError."""
         host = f"[{self._address.host}]" if ":" in self._address.host else self._address.host
         if not self._address.is_tls:
             return self._etcd3.Etcd3Client(host, self._address.port, grpc_options=_OPTIONS)
         from . import grpc_tls  # pylint: disable=import-outside-toplevel
 
         credentials, options = grpc_tls.credentials(self._grpc, rpc, self._address, self._connection, deadline)
-        client = _secure_client(self._etcd3, credentials)(
-            host, self._address.port, ca_cert="", grpc_options=_OPTIONS + options
-        )
+        client_class = _secure_client_class(self._etcd3, credentials)
+        client = client_class(host, self._address.port, ca_cert="", grpc_options=_OPTIONS + options)
         if not client.uses_secure_channel:
             client.close()
             reason = "this version of etcd3 would use a plaintext channel for an https endpoint"
@@ -93,20 +93,24 @@ class GrpcTransport(Transport):
         return client
 
     def _decode(self, rpc: Rpc, content: bytes | None) -> Fields:
-        """`content` is None if the call succeeded without a response message, which etcd always sends."""
+        """Decodes a protobuf response. Raises EtcdError `not_etcd` if it is missing or malformed."""
         if content is None:
+            # The call succeeded without a response message, but etcd always sends one.
             raise failure(errors.NOT_ETCD, rpc, self.url, "the response is not from etcd: it is missing")
         try:
             return wire_format.decode(rpc.message + "Response", content)
         except wire_format.Malformed as error:
             raise failure(errors.NOT_ETCD, rpc, self.url, f"the response is not from etcd: {error}") from error
 
-    def _explain(self, rpc: Rpc, error: t.Any, deadline: float) -> errors.EtcdError:
-        code, message = error.code().value[0], error.details() or ""
+    def _convert_error(self, rpc: Rpc, error: t.Any, deadline: float) -> errors.EtcdError:
+        """Converts a grpc.RpcError to an EtcdError. Closes the channel unless the error came from the server."""
+        code = error.code().value[0]
+        message = error.details() or ""
         if _is_etcd_message(message) or not _is_client_status(code, message):
             self._has_responded = True
             return server_errors.from_status(rpc.attempt, self.url, code, message)
-        had_responded, self._has_responded = self._has_responded, False
+        had_responded = self._has_responded
+        self._has_responded = False
         self.close()
         if code == server_errors.DEADLINE_EXCEEDED:
             return self._timeout_error(rpc, had_responded, message)
@@ -115,7 +119,8 @@ class GrpcTransport(Transport):
         return self._transport_error(rpc, message, deadline)
 
     def _timeout_error(self, rpc: Rpc, had_responded: bool, message: str) -> errors.EtcdError:
-        """gRPC does not report whether it connected, so a server that never responded is probed over TCP."""
+        """Returns the error for a call that has timed out, either while connecting or while awaiting the response."""
+        # gRPC does not report whether it connected, so a server that never responded is probed over TCP.
         if not had_responded:
             try:
                 open_tcp(self._address.host, self._address.port, time.monotonic() + _PROBE_TIMEOUT).close()
@@ -150,7 +155,7 @@ class GrpcTransport(Transport):
 
 
 class _Environment:
-    """Sets the environment variables that grpc and protobuf read on first use.
+    """A context manager that sets the environment variables that grpc and protobuf read on first use.
 
     The last thread to exit the context restores them.
     """
@@ -184,6 +189,7 @@ _environment = _Environment()
 
 
 def _import(url: str) -> tuple[t.Any, t.Any]:
+    """Imports and returns the packages (grpc, etcd3). Raises EtcdError `transport_unavailable` if that fails."""
     try:
         with warnings.catch_warnings():
             warnings.simplefilter("ignore", DeprecationWarning)  # protobuf emits hundreds for etcd3's messages
@@ -191,7 +197,8 @@ def _import(url: str) -> tuple[t.Any, t.Any]:
             import grpc  # pylint: disable=import-outside-toplevel
     # protobuf raises TypeError if it is incompatible with etcd3.
     except Exception as error:  # pylint: disable=broad-exception-caught
-        message = (str(error).strip().splitlines() or [type(error).__name__])[0]
+        lines = str(error).strip().splitlines()
+        message = lines[0] if lines else type(error).__name__
         raise errors.EtcdError(
             errors.TRANSPORT_UNAVAILABLE,
             f"querying {url} over gRPC: the Python package etcd3 cannot be imported by {sys.executable}: {message}",
@@ -211,8 +218,8 @@ def _import_advice(error: Exception) -> str:
     return f"Use transport auto, or install it where the module runs: {sys.executable} -m pip install etcd3"
 
 
-def _secure_client(etcd3: t.Any, credentials: t.Any) -> t.Any:
-    """An etcd3 client class that uses these credentials. Without a CA file, the original would use plaintext."""
+def _secure_client_class(etcd3: t.Any, credentials: t.Any) -> t.Any:
+    """Returns an etcd3 client class that uses these TLS credentials. etcd3's own uses plaintext without a CA file."""
 
     class SecureClient(etcd3.Etcd3Client):  # type: ignore[misc]
         def _get_secure_creds(self, *_files: object) -> t.Any:
@@ -226,7 +233,13 @@ def _encode(rpc: Rpc, request: Fields) -> bytes:
 
 
 def _metadata(rpc: Rpc, token: str | None) -> tuple[tuple[str, str], ...]:
-    return ((("hasleader", "true"),) if rpc.needs_leader else ()) + ((("token", token),) if token else ())
+    """Returns the gRPC metadata of a call, as (name, value) pairs."""
+    metadata = []
+    if rpc.needs_leader:
+        metadata.append(("hasleader", "true"))
+    if token:
+        metadata.append(("token", token))
+    return tuple(metadata)
 
 
 def _is_etcd_message(message: str) -> bool:
@@ -234,7 +247,7 @@ def _is_etcd_message(message: str) -> bool:
 
 
 def _is_client_status(code: int, message: str) -> bool:
-    """Whether the status comes from the gRPC library, not the server: a connection, timeout or protocol error."""
-    return code in (server_errors.DEADLINE_EXCEEDED, server_errors.UNAVAILABLE) or any(
-        marker in message for marker in _NOT_HTTP2
-    )
+    """Returns whether a status is a connection, timeout or protocol error of the gRPC library, not of the server."""
+    if code in (server_errors.DEADLINE_EXCEEDED, server_errors.UNAVAILABLE):
+        return True
+    return any(marker in message for marker in _NOT_HTTP2)

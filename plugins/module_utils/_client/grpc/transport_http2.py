@@ -22,8 +22,9 @@ if t.TYPE_CHECKING:
 
 
 class Http2Transport(Transport):
-    """Opens a connection for each call, so a call never fails on a connection that the server has closed meanwhile.
+    """A gRPC transport on the built-in HTTP/2 client.
 
+    It opens a connection for each call, so a call never fails on a connection that the server has closed meanwhile.
     `has_responded` is whether the server responded to the last call with HTTP/2.
     """
 
@@ -53,4 +54,4 @@ class Http2Transport(Transport):
         return messages[0]
 
     def close(self) -> None:
-        """No connection is kept open."""
+        """Does nothing, because this transport keeps no connection open between calls."""

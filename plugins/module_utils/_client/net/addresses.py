@@ -32,7 +32,9 @@ class Address(t.NamedTuple):
 
     @property
     def host_and_port(self) -> str:
-        return ("[%s]:%d" if ":" in self.host else "%s:%d") % (self.host, self.port)
+        if ":" in self.host:
+            return f"[{self.host}]:{self.port}"
+        return f"{self.host}:{self.port}"
 
     @property
     def url(self) -> str:
@@ -41,30 +43,31 @@ class Address(t.NamedTuple):
 
 def parse_endpoint(text: str, default_scheme: str = "http") -> Address:
     """Parses an endpoint, using `default_scheme` if it has no scheme. Raises InvalidEndpoint."""
-    bare = text.strip()
-    match = _URL.fullmatch(bare)
-    if not bare or match is None:
+    endpoint = text.strip()
+    match = _URL.fullmatch(endpoint)
+    if not endpoint or match is None:
         raise InvalidEndpoint(f"an endpoint is empty: use {_FORMS}")
     if "@" in match.group("authority"):
         raise InvalidEndpoint("an endpoint contains a user name: use the username and password options instead")
-    if "," in bare:
-        raise InvalidEndpoint(f"endpoint {bare!r} contains several endpoints: list each one separately")
+    if "," in endpoint:
+        raise InvalidEndpoint(f"endpoint {endpoint!r} contains several endpoints: list each one separately")
     scheme = (match.group("scheme") or default_scheme).lower()
     if scheme not in ("http", "https"):
-        raise InvalidEndpoint(f"endpoint {bare!r} has the scheme {scheme!r}: use {_FORMS}")
+        raise InvalidEndpoint(f"endpoint {endpoint!r} has the scheme {scheme!r}: use {_FORMS}")
     if match.group("rest") not in ("", "/"):
-        raise InvalidEndpoint("endpoint {!r} has {!r} after its port: use {}".format(bare, match.group("rest"), _FORMS))
-    parts = _AUTHORITY.fullmatch(match.group("authority"))
-    if parts is None:
-        raise InvalidEndpoint(f"endpoint {bare!r} has no valid host: use {_FORMS}")
-    return Address(
-        scheme, (parts.group("ipv6") or parts.group("host")).replace("%25", "%"), _port(bare, parts.group("port"))
-    )
+        raise InvalidEndpoint(
+            "endpoint {!r} has {!r} after its port: use {}".format(endpoint, match.group("rest"), _FORMS)
+        )
+    authority = _AUTHORITY.fullmatch(match.group("authority"))
+    if authority is None:
+        raise InvalidEndpoint(f"endpoint {endpoint!r} has no valid host: use {_FORMS}")
+    host = authority.group("ipv6") or authority.group("host")
+    return Address(scheme, host.replace("%25", "%"), _parse_port(endpoint, authority.group("port")))
 
 
-def _port(text: str, port: str | None) -> int:
+def _parse_port(endpoint: str, port: str | None) -> int:
     if port is None:
-        raise InvalidEndpoint(f"endpoint {text!r} has no port: add one (etcd's default is 2379)")
+        raise InvalidEndpoint(f"endpoint {endpoint!r} has no port: add one (etcd's default is 2379)")
     if not re.fullmatch("[0-9]{1,5}", port) or not 1 <= int(port) <= 65535:
-        raise InvalidEndpoint(f"endpoint {text!r} has the port {port!r}: it must be a number from 1 to 65535")
+        raise InvalidEndpoint(f"endpoint {endpoint!r} has the port {port!r}: it must be a number from 1 to 65535")
     return int(port)

@@ -38,11 +38,13 @@ def open_connection(
         sock = open_tcp(address.host, address.port, deadline)
     except OSError as error:
         raise not_connected(rpc, address, error) from error
-    return _wrap_tls(rpc, sock, address, connection, deadline, protocol) if address.is_tls else sock
+    if not address.is_tls:
+        return sock
+    return _wrap_tls(rpc, sock, address, connection, deadline, protocol)
 
 
 def not_connected(rpc: Rpc, address: Address, error: OSError) -> errors.EtcdError:
-    """The error for a failed connection attempt."""
+    """Returns the error for a failed connection attempt."""
     code = errors.TIMEOUT if isinstance(error, TIMED_OUT) else errors.CONNECTION_REFUSED
     next_step = _OPEN_PORTS if is_firewalled(error) else ""
     reason = describe_connect_error(error, address.port)
@@ -52,6 +54,7 @@ def not_connected(rpc: Rpc, address: Address, error: OSError) -> errors.EtcdErro
 def _wrap_tls(
     rpc: Rpc, sock: socket.socket, address: Address, connection: Connection, deadline: float, protocol: str
 ) -> socket.socket:
+    """Performs the TLS handshake. On failure, closes the socket and raises an EtcdError with the likely cause."""
     from . import tls  # pylint: disable=import-outside-toplevel
 
     try:
@@ -73,13 +76,13 @@ def _wrap_tls(
         sock.close()
         is_plaintext = tls.is_connection_closed(error) and _speaks_http(address, deadline)
         if tls.is_connection_closed(error) and not is_plaintext and _is_server_down(address):
-            raise _connection_closed(rpc, address, error, sent=False) from error
+            raise _connection_closed_error(rpc, address, error, sent=False) from error
         reason, next_step = tls.explain_plaintext(error) if is_plaintext else tls.explain(error, connection)
         raise failure(errors.TLS_ERROR, rpc, address.url, reason, sent=False, next_step=next_step) from error
 
 
 def _speaks_http(address: Address, deadline: float) -> bool:
-    """Whether the port serves plaintext HTTP.
+    """Returns whether the port serves plaintext HTTP.
 
     Used to diagnose a failed TLS handshake, because etcd's plaintext port just closes the connection.
     """
@@ -110,22 +113,22 @@ def _is_server_down(address: Address) -> bool:
         return isinstance(error, ConnectionError)
 
 
-def _connection_closed(rpc: Rpc, address: Address, error: Exception, sent: bool) -> errors.EtcdError:
+def _connection_closed_error(rpc: Rpc, address: Address, error: Exception, sent: bool) -> errors.EtcdError:
     reason = f"the server closed the connection without a response ({error_text(error)})"
     return failure(errors.CONNECTION_REFUSED, rpc, address.url, reason, sent=sent)
 
 
 def closed_without_response(rpc: Rpc, address: Address, connection: Connection, error: Exception) -> errors.EtcdError:
-    """The error for an established connection that the server closed without sending any data."""
+    """Returns the error for an established connection that the server closed without sending any data."""
     from . import tls  # pylint: disable=import-outside-toplevel
 
     if address.is_tls:
         if tls.is_connection_closed(error) and _is_server_down(address):
-            return _connection_closed(rpc, address, error, sent=True)
+            return _connection_closed_error(rpc, address, error, sent=True)
         reason, next_step = tls.explain(error, connection)
         if connection.transport == "gateway" and tls.is_connection_closed(error):
             next_step += " If the port serves only gRPC, use transport auto."
         return failure(errors.TLS_ERROR, rpc, address.url, reason, next_step=next_step)
     if tls.is_tls_port(address):
         return failure(errors.TLS_ERROR, rpc, address.url, "this port uses TLS", sent=False, next_step=terms.USE_HTTPS)
-    return _connection_closed(rpc, address, error, sent=True)
+    return _connection_closed_error(rpc, address, error, sent=True)

@@ -38,7 +38,7 @@ _MAX_LIST_BYTES = 1024 * 1024
 
 
 class _Unreachable(Exception):
-    """Why other members could not use the address, and what listens there."""
+    """The error for a peer URL that other members could not use. `listener` says what responds there instead."""
 
     def __init__(self, reason: str, listener: str = "", cluster_id: str = "") -> None:
         super().__init__(reason)
@@ -47,7 +47,7 @@ class _Unreachable(Exception):
 
 
 class _Unverified(Exception):
-    """The address accepts connections, but could not be verified further."""
+    """The error for a peer URL that accepts connections, but could not be verified further."""
 
 
 def probe_peer_url(
@@ -66,26 +66,26 @@ def probe_peer_url(
     try:
         address = parse_endpoint(url)
         with _connect(address, deadline) as plain, _wrap_tls(plain, address, connection, deadline) as sock:
-            _check_cluster(sock, address, expected_cluster_id, deadline)
+            _request_members(sock, address, expected_cluster_id, deadline)
     except InvalidEndpoint as error:
-        return Probe(url, False, str(error))
+        return Probe(url, reachable=False, reason=str(error))
     except _Unreachable as error:
-        return Probe(url, False, str(error), error.listener, error.cluster_id)
+        return Probe(url, reachable=False, reason=str(error), listener=error.listener, cluster_id=error.cluster_id)
     except _Unverified as note:
-        return Probe(url, True, str(note), UNIDENTIFIED)
-    return Probe(url, True, listener=PEER_PORT)
+        return Probe(url, reachable=True, reason=str(note), listener=UNIDENTIFIED)
+    return Probe(url, reachable=True, listener=PEER_PORT)
 
 
 def members_at_peer_url(url: str, connection: Connection, cluster_id: int, timeout: float) -> tuple[Member, ...] | None:
-    """The member list of the process at a peer URL. None unless it responds, and does so with this cluster ID."""
+    """Returns the member list that is served at a peer URL, or None unless a member of this cluster responds there."""
     deadline = time.monotonic() + timeout
     try:
         address = parse_endpoint(url)
         with _connect(address, deadline) as plain, _wrap_tls(plain, address, connection, deadline) as sock:
-            records = json.loads(_check_cluster(sock, address, cluster_id, deadline).read(_MAX_LIST_BYTES))
+            entries = json.loads(_request_members(sock, address, cluster_id, deadline).read(_MAX_LIST_BYTES))
         return tuple(
-            Member(one["id"], one.get("name", ""), tuple(one["peerURLs"]), tuple(one.get("clientURLs", ())))
-            for one in records
+            Member(entry["id"], entry.get("name", ""), tuple(entry["peerURLs"]), tuple(entry.get("clientURLs", ())))
+            for entry in entries
         )
     except (
         _Unreachable,
@@ -109,6 +109,7 @@ def _connect(address: Address, deadline: float) -> socket.socket:
 
 
 def _wrap_tls(sock: socket.socket, address: Address, connection: Connection, deadline: float) -> socket.socket:
+    """Returns the socket, after a TLS handshake if the peer URL is https. Raises _Unreachable or _Unverified."""
     if not address.is_tls:
         return sock
     from . import tls  # pylint: disable=import-outside-toplevel
@@ -131,13 +132,19 @@ def _wrap_tls(sock: socket.socket, address: Address, connection: Connection, dea
         if tls.is_connection_closed(error):
             reason = f"it closed the connection during the TLS handshake ({error_text(error)})"
             raise _Unreachable(reason, UNIDENTIFIED) from error
-        listener = BAD_CERTIFICATE if tls.is_bad_certificate(error) else UNIDENTIFIED
-        raise _Unreachable(
-            tls.explain(error, connection)[0], OTHER_SCHEME if tls.is_plaintext(error) else listener
-        ) from error
+        reason, _next_step = tls.explain(error, connection)
+        if tls.is_plaintext(error):
+            raise _Unreachable(reason, OTHER_SCHEME) from error
+        if tls.is_bad_certificate(error):
+            raise _Unreachable(reason, BAD_CERTIFICATE) from error
+        raise _Unreachable(reason, UNIDENTIFIED) from error
 
 
-def _check_cluster(sock: socket.socket, address: Address, expected: int | None, deadline: float) -> Response:
+def _request_members(sock: socket.socket, address: Address, expected_id: int | None, deadline: float) -> Response:
+    """Requests /members from a peer port, and returns the response with its body unread.
+
+    Raises _Unreachable or _Unverified unless an etcd peer responds with the expected cluster ID. None accepts any ID.
+    """
     http = HttpConnection(sock, address.host_and_port, deadline)
     try:
         response = http.exchange("GET", "/members", {"Accept": "application/json"})
@@ -145,19 +152,20 @@ def _check_cluster(sock: socket.socket, address: Address, expected: int | None, 
         raise _Unreachable(f"it does not respond as an etcd peer: {error}", OTHER_SERVER) from error
     except OSError as error:
         raise _no_response_error(address, error) from error
-    found = response.headers.get(_CLUSTER_ID)
-    if found is None:
+    actual_id = response.headers.get(_CLUSTER_ID)
+    if actual_id is None:
         reason = f"it responds with HTTP {response.status} {response.reason:.100}, not as an etcd peer"
         if _serves_etcd_version(http, response):
             raise _Unreachable(f"{reason}: it is a client port", CLIENT_PORT)
         raise _Unreachable(reason, OTHER_SERVER)
-    if expected is not None and found.lower() != hex_id(expected):
-        reason = f"it belongs to a member of another cluster: cluster ID {found:.16}, not {hex_id(expected)}"
-        raise _Unreachable(reason, OTHER_CLUSTER, found[:16])
+    if expected_id is not None and actual_id.lower() != hex_id(expected_id):
+        reason = f"it belongs to a member of another cluster: cluster ID {actual_id:.16}, not {hex_id(expected_id)}"
+        raise _Unreachable(reason, OTHER_CLUSTER, actual_id[:16])
     return response
 
 
 def _serves_etcd_version(http: HttpConnection, previous: Response) -> bool:
+    """Returns whether the server answers /version like etcd. First drains `previous`, to reuse the connection."""
     try:
         previous.read(_MAX_LIST_BYTES)
         return http.is_open and b'"etcdserver"' in http.exchange("GET", "/version", {}).read(_MAX_LIST_BYTES)
@@ -166,6 +174,7 @@ def _serves_etcd_version(http: HttpConnection, previous: Response) -> bool:
 
 
 def _no_response_error(address: Address, error: OSError) -> Exception:
+    """Returns the exception for a peer URL that accepted the connection, but sent no HTTP response."""
     from . import tls  # pylint: disable=import-outside-toplevel
 
     if not address.is_tls and tls.is_tls_port(address):

@@ -36,17 +36,19 @@ def describe_connect_error(error: OSError, port: int) -> str:
 
 
 def is_firewalled(error: OSError) -> bool:
-    """Whether a firewall is the most likely cause of a failed connection attempt."""
+    """Returns whether a firewall is the most likely cause of a failed connection attempt."""
     return isinstance(error, ConnectTimeout) or error.errno == errno.EHOSTUNREACH
 
 
 def error_text(error: Exception) -> str:
-    """The message of an exception, without its errno."""
-    return (isinstance(error, OSError) and error.strerror) or str(error) or type(error).__name__
+    """Returns the message of an exception, without its errno."""
+    if isinstance(error, OSError) and error.strerror:
+        return error.strerror
+    return str(error) or type(error).__name__
 
 
 def remaining(deadline: float) -> float:
-    """Seconds until the time.monotonic() deadline. Raises socket.timeout if it has passed."""
+    """Returns the seconds until the time.monotonic() deadline. Raises socket.timeout if it has passed."""
     left = deadline - time.monotonic()
     if left <= 0:
         raise socket.timeout("timed out")
@@ -62,21 +64,24 @@ def open_tcp(
     Otherwise the kernel chooses the source address.
     """
     addresses = resolve(host, port, deadline)
-    failure: OSError = OSError(f"{host} has no address")
-    for number, (family, kind, protocol, _name, address) in enumerate(addresses):
+    last_error: OSError = OSError(f"{host} has no address")
+    for index, (family, kind, protocol, _name, address) in enumerate(addresses):
         sock = socket.socket(family, kind, protocol)
         try:
-            sock.settimeout(remaining(deadline) / (len(addresses) - number))
+            # Each address that is left gets an equal share of the time.
+            sock.settimeout(remaining(deadline) / (len(addresses) - index))
             listener = own_listener(address[0]) if own_listener else ""
             if listener:
                 sock.bind((address[0], 0, *address[2:]))
-            _connect(sock, (listener, *address[1:]) if listener else address)
+                _connect(sock, (listener, *address[1:]))
+            else:
+                _connect(sock, address)
             sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             return sock
         except OSError as error:
             sock.close()
-            failure = error
-    raise failure
+            last_error = error
+    raise last_error
 
 
 def _connect(sock: socket.socket, address: t.Any) -> None:
@@ -87,7 +92,7 @@ def _connect(sock: socket.socket, address: t.Any) -> None:
 
 
 def resolve(host: str, port: int, deadline: float) -> list[t.Any]:
-    """Raises OSError."""
+    """Returns the `getaddrinfo` results for an IP address or a host name, by the deadline. Raises OSError."""
     try:
         return _addresses(host, port, socket.AI_NUMERICHOST)
     except OSError:
@@ -102,7 +107,7 @@ def _addresses(host: str, port: int, flags: int = 0) -> list[t.Any]:
 
 
 def _resolve_name(host: str, port: int, deadline: float) -> list[t.Any]:
-    """The system resolver has no timeout parameter, so it runs in a thread that is abandoned at the deadline."""
+    """Looks up a host name. Raises OSError, which is socket.timeout if the deadline passes."""
     outcome: list[t.Any] = []
 
     def look_up() -> None:
@@ -111,6 +116,7 @@ def _resolve_name(host: str, port: int, deadline: float) -> list[t.Any]:
         except OSError as error:
             outcome.append(error)
 
+    # The system resolver has no timeout parameter, so it runs in a thread that is abandoned at the deadline.
     thread = threading.Thread(target=look_up, daemon=True)
     thread.start()
     thread.join(remaining(deadline))

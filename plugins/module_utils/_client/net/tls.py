@@ -40,7 +40,7 @@ class TlsSettingsError(Exception):
 
 
 def read_file(path: str, option: str) -> bytes:
-    """The bytes of a PEM file. Raises TlsSettingsError that names the option."""
+    """Returns the bytes of a PEM file. Raises TlsSettingsError that names the option."""
     if pem.is_text(path):
         next_step = advise("Save it to a file, and set {} to the file's path.", terms.option(option))
         raise TlsSettingsError(f"{_FILES[option]} is PEM text, not a path", next_step)
@@ -49,17 +49,19 @@ def read_file(path: str, option: str) -> bytes:
             return file.read()
     except OSError as error:
         raise TlsSettingsError(
-            f"cannot read {_FILES[option]} {path}: {error.strerror}", _replace(option, "a readable file")
+            f"cannot read {_FILES[option]} {path}: {error.strerror}", _option_advice(option, "a readable file")
         ) from error
 
 
 def read_pem(path: str, option: str, kind: str) -> list[pem.Block]:
-    """The certificates or the key in a file. Raises TlsSettingsError that names the option."""
+    """Returns the certificates or the key in a file. Raises TlsSettingsError that names the option."""
     data = read_file(path, option)
     try:
-        return pem.certificates(data) if kind == BUNDLE else contents(data, kind)
+        if kind == BUNDLE:
+            return pem.certificates(data)
+        return contents(data, kind)
     except pem.PemError as error:
-        next_step = _replace(option, _PEM_KEY if kind == KEY else _PEM_CERTIFICATES)
+        next_step = _option_advice(option, _PEM_KEY if kind == KEY else _PEM_CERTIFICATES)
         raise TlsSettingsError(f"{_FILES[option]} {path} {error}", next_step) from error
 
 
@@ -69,14 +71,15 @@ _OR_DEPLOY = " If the role installs the certificates, leave it unset and run quo
 _PEM_KEY = "a PEM key without a passphrase"
 
 
-def _replace(option: str, wanted: str) -> Advice:
-    """On the role's own hosts, `deploy` writes these files unless a variable names others."""
+def _option_advice(option: str, wanted: str) -> Advice:
+    """Returns the advice to set a TLS file option to the kind of file that `wanted` describes."""
     step = advise("Set {} to {}.", terms.option(option), wanted)
+    # On the role's own hosts, `deploy` writes these files unless a variable names others.
     return Advice(step, wording(step, FOREIGN) + _OR_DEPLOY, step)
 
 
 def client_context(connection: Connection) -> ssl.SSLContext:
-    """The SSL context for https endpoints. Raises TlsSettingsError if a file is missing, unreadable or not PEM."""
+    """Builds the SSL context for https. Raises TlsSettingsError if a file is missing, unreadable or not PEM."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.minimum_version = ssl.TLSVersion.TLSv1_2
     if not connection.validate_certs:
@@ -97,17 +100,18 @@ def _load_trusted_cas(context: ssl.SSLContext, connection: Connection) -> None:
     except ssl.SSLError as error:
         raise TlsSettingsError(
             f"the CA bundle {connection.ca_cert} contains no readable certificate: {error}",
-            _replace("ca_cert", _PEM_CERTIFICATES),
+            _option_advice("ca_cert", _PEM_CERTIFICATES),
         ) from error
     context.verify_flags |= PARTIAL_CHAIN
 
 
 def _load_client_cert(context: ssl.SSLContext, connection: Connection) -> None:
-    certificate, key = connection.client_cert, connection.client_key
+    certificate = connection.client_cert
+    key = connection.client_key
     if certificate is None and key is None:
         return
     if certificate is None:
-        raise TlsSettingsError("the client key has no certificate", _replace("client_cert", "its certificate"))
+        raise TlsSettingsError("the client key has no certificate", _option_advice("client_cert", "its certificate"))
     blocks = read_pem(certificate, "client_cert", CERTIFICATE) + read_pem(key or certificate, "client_key", KEY)
     try:
         load_identity(context, blocks)
@@ -116,14 +120,15 @@ def _load_client_cert(context: ssl.SSLContext, connection: Connection) -> None:
 
 
 def _explain_client_cert(certificate: str, key: str, error: Exception) -> tuple[str, Text]:
+    """Returns the cause and the next step for a client certificate and key that OpenSSL cannot load."""
     if "KEY_VALUES_MISMATCH" in str(error):
         return (
             f"the key {key} does not belong to the client certificate {certificate}",
-            _replace("client_key", "the key that matches the certificate"),
+            _option_advice("client_key", "the key that matches the certificate"),
         )
     return (
         f"{certificate} and {key} are not a client certificate and its key in PEM: {error}",
-        _replace("client_cert", "a PEM certificate that OpenSSL accepts"),
+        _option_advice("client_cert", "a PEM certificate that OpenSSL accepts"),
     )
 
 
@@ -137,7 +142,7 @@ _NO_TLS = ("WRONG_VERSION_NUMBER", "HTTP_REQUEST", "RECORD_LAYER_FAILURE", "PACK
 
 
 def explain_plaintext(error: Exception) -> tuple[str, Text]:
-    """The cause and the next step for a port that does not use TLS."""
+    """Returns the cause and the next step for a port that does not use TLS."""
     return (
         f"this port does not use TLS ({error})",
         Advice(
@@ -149,7 +154,7 @@ def explain_plaintext(error: Exception) -> tuple[str, Text]:
 
 
 def explain(error: Exception, connection: Connection) -> tuple[str, Text]:
-    """The cause of a TLS failure, including the library's message, and the next step."""
+    """Returns the cause of a TLS failure, including the library's message, and the next step."""
     message = str(error)
     if isinstance(error, ssl.SSLCertVerificationError):
         return _explain_certificate(error, connection)
@@ -160,21 +165,28 @@ def explain(error: Exception, connection: Connection) -> tuple[str, Text]:
             f"the server closed the TLS connection ({message})",
             "It probably requires a client certificate. " + Advice(_SET_IDENTITY, terms.USE_HTTPS, _SET_IDENTITY),
         )
+    # The server's alert does not say why it could not parse a certificate.
+    detail = _client_cert_defect(connection) or message
     return (
-        f"the server did not accept the client certificate {connection.client_cert} ({_defect(connection) or message})",
-        _replace("client_cert", "a valid certificate for client authentication from a CA that the server trusts"),
+        f"the server did not accept the client certificate {connection.client_cert} ({detail})",
+        _option_advice("client_cert", "a valid certificate for client authentication from a CA that the server trusts"),
     )
 
 
-def _defect(connection: Connection) -> str:
-    """The server's alert does not say why it could not parse a certificate."""
-    chain = _certificates(connection.client_cert, "client_cert")
-    return next((f"it has {one.defect}" for one in chain if one.defect), "")
+def _client_cert_defect(connection: Connection) -> str:
+    """Describes a defect that keeps etcd from parsing the client's certificate chain; empty if none is found."""
+    for certificate in _readable_certificates(connection.client_cert, "client_cert"):
+        if certificate.defect:
+            return f"it has {certificate.defect}"
+    return ""
 
 
-def _certificates(path: str | None, option: str) -> list[Certificate]:
+def _readable_certificates(path: str | None, option: str) -> list[Certificate]:
+    """Returns the certificates in a PEM file; empty if there is no path, or the file is unreadable or invalid."""
+    if not path:
+        return []
     try:
-        return read_certificates(read_file(path, option)) if path else []
+        return read_certificates(read_file(path, option))
     except (TlsSettingsError, InvalidCertificate):
         return []
 
@@ -193,7 +205,7 @@ _IP_ADDRESS_MISMATCH = 64
 
 
 def is_plaintext(error: Exception) -> bool:
-    """Whether the server responded without TLS."""
+    """Returns whether the server responded without TLS."""
     return any(marker in str(error) for marker in _NO_TLS)
 
 
@@ -202,12 +214,12 @@ def is_bad_certificate(error: Exception) -> bool:
 
 
 def is_unknown_ca(error: Exception) -> bool:
-    """Whether verification failed because of an untrusted CA or a self-signed certificate."""
+    """Returns whether verification failed because of an untrusted CA or a self-signed certificate."""
     return isinstance(error, ssl.SSLCertVerificationError) and error.verify_code in _UNKNOWN_CA
 
 
 def is_connection_closed(error: Exception) -> bool:
-    """Whether the server closed the connection without an error alert.
+    """Returns whether the server closed the connection without an error alert.
 
     During a handshake, Debian 12's Python (3.11.2) reports this as a clean TLS shutdown.
     """
@@ -215,16 +227,17 @@ def is_connection_closed(error: Exception) -> bool:
 
 
 def is_alert(error: Exception) -> bool:
-    """Whether the server aborted the handshake with a TLS alert."""
+    """Returns whether the server aborted the handshake with a TLS alert."""
     return isinstance(error, ssl.SSLError) and "ALERT" in str(error).upper()
 
 
 def is_name_mismatch(error: ssl.SSLCertVerificationError) -> bool:
-    """Whether the certificate is trusted but issued for another host."""
+    """Returns whether the certificate is trusted but issued for another host."""
     return error.verify_code in (_HOSTNAME_MISMATCH, _IP_ADDRESS_MISMATCH)
 
 
 def _explain_certificate(error: ssl.SSLCertVerificationError, connection: Connection) -> tuple[str, Text]:
+    """Returns the cause and the next step for a server certificate that has failed verification."""
     if is_name_mismatch(error):
         return (
             f"the server's certificate is for another host: {error.verify_message}",
@@ -254,7 +267,7 @@ def _explain_certificate(error: ssl.SSLCertVerificationError, connection: Connec
         )
     return (
         f"the server's certificate is not trusted by {source}: {error.verify_message}",
-        _replace("ca_cert", "the CA that signed it"),
+        _option_advice("ca_cert", "the CA that signed it"),
     )
 
 
@@ -267,18 +280,18 @@ _TRUST_SELF_SIGNED = advise(
 
 
 def _explain_expiry(ca_cert: str | None) -> tuple[str, Text]:
-    """OpenSSL reports an expired CA and an expired server certificate with the same code."""
-    bundle = _certificates(ca_cert, "ca_cert")
-    expired = [one.common_name or "without a name" for one in bundle if one.is_ca and one.not_after <= time.time()]
-    if not expired:
-        return "the server's certificate has expired", advise(
-            "Check this host's clock, and renew the certificate ({}).", _RENEW
-        )
-    cause = f"the CA {', '.join(dict.fromkeys(expired))} in {ca_cert} has expired"
-    return (
-        cause if len(expired) == len(bundle) else f"the server's certificate chain has expired, and {cause}",
-        advise("Check this host's clock, and renew the CA ({}).", _RENEW),
-    )
+    """Returns the cause and the next step for an expired certificate in the server's chain."""
+    # OpenSSL reports an expired CA and an expired server certificate with the same code.
+    bundle = _readable_certificates(ca_cert, "ca_cert")
+    expired_cas = [certificate for certificate in bundle if certificate.is_ca and certificate.not_after <= time.time()]
+    if not expired_cas:
+        next_step = advise("Check this host's clock, and renew the certificate ({}).", _RENEW)
+        return "the server's certificate has expired", next_step
+    names = dict.fromkeys(ca.common_name or "without a name" for ca in expired_cas)
+    cause = f"the CA {', '.join(names)} in {ca_cert} has expired"
+    if len(expired_cas) < len(bundle):
+        cause = f"the server's certificate chain has expired, and {cause}"
+    return cause, advise("Check this host's clock, and renew the CA ({}).", _RENEW)
 
 
 _RENEW = Advice(
@@ -299,7 +312,7 @@ def client_hello(address: Address) -> bytes:
 
 
 def is_tls_port(address: Address, timeout: float = 1.0) -> bool:
-    """Whether the port completes a TLS handshake or sends an alert. Used to diagnose a failed plaintext request."""
+    """Returns whether the port completes a TLS handshake or sends an alert, to diagnose a failed plaintext request."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname = False
     context.verify_mode = ssl.CERT_NONE

@@ -18,6 +18,8 @@ from .addresses import Address, parse_endpoint
 from .tcp import TIMED_OUT, describe_connect_error, error_text, open_tcp, remaining
 
 NO_RESPONSE = "it did not respond in time"
+# Enough to recognize an HTTP/1 status line or an HTTP/2 SETTINGS frame.
+_RESPONSE_START_BYTES = 5
 _REQUEST = b"GET /version HTTP/1.0\r\n\r\n"
 
 
@@ -60,15 +62,17 @@ def probe_tls(
         validate_certs=bool(ca_cert),
     )
     deadline = time.monotonic() + timeout
-    served = _attempt(url, address, connection, deadline, own_listener, http2=False)
-    if served.certificate is None or not served.problem:
-        return served
+    http1_result = _try_handshake(url, address, connection, deadline, own_listener, http2=False)
+    if http1_result.certificate is None or not http1_result.problem:
+        return http1_result
     # A gRPC-only port closes connections that do not negotiate HTTP/2. Up to 3.5, the peer port closes those that do.
-    second = _attempt(url, address, connection, deadline, own_listener, http2=True)
-    return served if second.problem or second.untrusted else second
+    http2_result = _try_handshake(url, address, connection, deadline, own_listener, http2=True)
+    if http2_result.problem or http2_result.untrusted:
+        return http1_result
+    return http2_result
 
 
-def _attempt(
+def _try_handshake(
     url: str,
     address: Address,
     connection: Connection,
@@ -76,6 +80,7 @@ def _attempt(
     own_listener: t.Callable[[str], str] | None,
     http2: bool,
 ) -> HandshakeResult:
+    """Performs one TLS handshake and one HTTP/1 or HTTP/2 exchange, and reports any failure in the result."""
     certificate = None
     try:
         context = tls.client_context(connection)
@@ -88,15 +93,12 @@ def _attempt(
         with plain:
             plain.settimeout(remaining(deadline))
             with tls.handshake(plain, address, context) as tls_sock:
-                certificate = _served(tls_sock)
+                certificate = _server_certificate(tls_sock)
                 # With TLS 1.3, a client learns that its certificate was rejected only on the first read.
                 tls_sock.settimeout(remaining(deadline))
-                tls_sock.sendall(CLIENT_PREFACE if http2 else _REQUEST)
-                start = tls_sock.recv(5)
-                has_responded = is_server_preface(start) if http2 else start == b"HTTP/"
-                return HandshakeResult(
-                    url, certificate, "" if has_responded else "it closed the connection without a response"
-                )
+                if _server_responds(tls_sock, http2):
+                    return HandshakeResult(url, certificate)
+                return HandshakeResult(url, certificate, "it closed the connection without a response")
     except tls.TlsSettingsError as error:
         return HandshakeResult(url, certificate, str(error))
     except ssl.SSLCertVerificationError as error:
@@ -109,5 +111,14 @@ def _attempt(
         return HandshakeResult(url, certificate, error_text(error))
 
 
-def _served(tls_sock: ssl.SSLSocket) -> Certificate:
+def _server_responds(tls_sock: ssl.SSLSocket, http2: bool) -> bool:
+    """Sends an HTTP/2 preface or an HTTP/1 request, and returns whether the server responds in the same protocol."""
+    if http2:
+        tls_sock.sendall(CLIENT_PREFACE)
+        return is_server_preface(tls_sock.recv(_RESPONSE_START_BYTES))
+    tls_sock.sendall(_REQUEST)
+    return tls_sock.recv(_RESPONSE_START_BYTES) == b"HTTP/"
+
+
+def _server_certificate(tls_sock: ssl.SSLSocket) -> Certificate:
     return read_der(tls_sock.getpeercert(binary_form=True) or b"")

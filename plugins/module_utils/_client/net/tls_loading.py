@@ -23,22 +23,26 @@ def load_identity(context: ssl.SSLContext, blocks: t.Iterable[Block]) -> None:
 
 
 def load_cas(context: ssl.SSLContext, blocks: t.Iterable[Block]) -> None:
-    """Unlike `cadata`, a file keeps the restrictions of a TRUSTED CERTIFICATE. Raises ssl.SSLError, OSError."""
+    """Makes the SSL context trust these CA certificates. Raises ssl.SSLError, OSError."""
+    # Unlike `cadata`, a file keeps the restrictions of a TRUSTED CERTIFICATE.
     with as_file(encode(blocks)) as path:
         context.load_verify_locations(path)
 
 
 @contextlib.contextmanager
 def as_file(pem: str) -> t.Iterator[str]:
-    """A path with this text. On Linux, not even a killed process leaves the file behind."""
+    """Yields the path of a temporary file with this PEM text. On Linux, not even a killed process leaves it behind."""
     with _private_file() as file:
         file.write(pem.encode("ascii"))
         file.flush()
-        yield file.name if isinstance(file.name, str) else f"/proc/self/fd/{file.fileno()}"
+        if isinstance(file.name, str):
+            yield file.name
+        else:
+            yield f"/proc/self/fd/{file.fileno()}"
 
 
 def _private_file() -> t.IO[bytes]:
-    """In memory if this Python supports that; otherwise a temporary file that only this user can read."""
+    """Opens a temporary file: in memory if this Python supports that, and otherwise readable only by this user."""
     if not os.path.isdir("/proc/self/fd"):
         return tempfile.NamedTemporaryFile()
     if hasattr(os, "memfd_create"):
