@@ -20,7 +20,10 @@ if t.TYPE_CHECKING:
 def observe_changeable(
     pool: EndpointPool, waiter: Waiter, on_seen: t.Callable[[Cluster], None] | None = None
 ) -> Cluster:
-    """Returns a single cluster with quorum. `on_seen` gets each observation. Raises Refused and EtcdError."""
+    """Waits until the endpoints show a single cluster with quorum, and returns its state.
+
+    `on_seen` is called with each observation. Raises Refused and EtcdError.
+    """
     cluster = UNKNOWN_CLUSTER
     while True:
         try:

@@ -18,16 +18,16 @@ from .endpoint_pool import SHORT_TIMEOUT_SECONDS, EndpointPool
 from .exceptions import Refused
 
 _POLL_SECONDS = 0.25
-_MAX_ENTRIES = 8
+_MAX_CAUSED_SYNCS = 8
 
 
 def with_slow_disks(pool: EndpointPool, cluster: Cluster) -> Cluster:
-    """Adds the disks that are slow now, within about MAX_WATCH_SECONDS.
+    """Returns the cluster with `slow_disks` set to the disks that are slow now. Takes up to about MAX_WATCH_SECONDS.
 
     Sends no request if the cluster has the metrics of all members, and they show no slow syncs.
     """
     if cluster.is_split:
-        # A raft entry can crash a member that has a copy.
+        # A raft entry can crash a member that runs as several processes.
         return cluster
     urls = pool.url_of
     readings = {urls[member_id]: metrics for member_id, metrics in cluster.metrics}
@@ -35,53 +35,57 @@ def with_slow_disks(pool: EndpointPool, cluster: Cluster) -> Cluster:
     if cluster.status_errors:
         # A member whose status waits for its disk still serves its metrics.
         candidates += pool.timed_out
-    readings.update(_read(pool, [url for url in candidates if url not in readings]))
-    of_members = {url: reading for url, reading in readings.items() if cluster.member(reading.member_id)}
-    slow = _watch(pool, of_members, pool.voter_of(cluster), disks.has_symptom(cluster))
-    by_member = {disk.member_id: disk for disk in slow.values()}
+    readings.update(_read_metrics(pool, [url for url in candidates if url not in readings]))
+    member_readings = {url: reading for url, reading in readings.items() if cluster.member(reading.member_id)}
+    slow_disks = _find_slow_disks(pool, member_readings, pool.voter_of(cluster), disks.has_symptom(cluster))
+    by_member = {disk.member_id: disk for disk in slow_disks.values()}
     return replace(cluster, slow_disks=tuple(by_member.values()))
 
 
 def explained_login(pool: EndpointPool, refused: Refused) -> Refused:
-    """Returns the refusal, with a slow disk as its cause if that is why no member has issued a token."""
-    readings = _read(pool, [health.url for health in refused.healths])
+    """Returns the refusal of a login, with a slow disk as its cause if that is why no member has issued a token."""
+    readings = _read_metrics(pool, [health.url for health in refused.healths])
     running = {url: reading for url, reading in readings.items() if reading.member_id}
     quorum = refused.refusal.before
     if quorum is None or len(running) < quorum.size:
         return refused
-    slow = _watch(pool, running, pool.at(min(running)), has_symptom=True)
-    refusal = disks.blaming(refused.refusal, slow) or refused.refusal
-    stalling = tuple(disk for disk in slow.values() if disk.is_stalling)
+    slow_disks = _find_slow_disks(pool, running, pool.at(min(running)), has_symptom=True)
+    refusal = disks.blaming(refused.refusal, slow_disks) or refused.refusal
+    stalling = tuple(disk for disk in slow_disks.values() if disk.is_stalling)
     return Refused(refusal, refused.healths, stalling_disks=stalling)
 
 
-def _watch(
+def _find_slow_disks(
     pool: EndpointPool, readings: t.Mapping[str, EndpointMetrics], voter: Endpoint | None, has_symptom: bool
 ) -> dict[str, SlowDisk]:
-    """Returns the slow disks by URL, given the first readings."""
+    """Polls the members whose metrics in `readings` show slow syncs, and returns the disks that are still slow by URL.
+
+    Requests to `voter` cause syncs to measure. `has_symptom` means that the cluster has a fault that a disk can cause.
+    """
     watches = {url: disks.DiskWatch(first, first) for url, first in readings.items() if disks.has_been_slow(first)}
     began = pool.clock.monotonic()
     pending = list(watches)
-    entries = 0
+    caused_syncs = 0
     while pending:
         pool.clock.sleep(_POLL_SECONDS)
-        for url, reading in _read(pool, pending).items():
+        for url, reading in _read_metrics(pool, pending).items():
             watches[url] = watches[url].updated(reading)
         seconds = pool.clock.monotonic() - began
         pending = [url for url in pending if watches[url].needs_reading(seconds, has_symptom)]
-        if pending and voter is not None and entries < _MAX_ENTRIES:
+        if pending and voter is not None and caused_syncs < _MAX_CAUSED_SYNCS:
             _cause_sync(voter)
-            entries += 1
-    found = {url: watches[url].slow_disk() for url in sorted(watches)}
-    return {url: disk for url, disk in found.items() if disk}
+            caused_syncs += 1
+    verdicts = {url: watches[url].slow_disk() for url in sorted(watches)}
+    return {url: disk for url, disk in verdicts.items() if disk}
 
 
-def _read(pool: EndpointPool, urls: t.Sequence[str]) -> dict[str, EndpointMetrics]:
+def _read_metrics(pool: EndpointPool, urls: t.Sequence[str]) -> dict[str, EndpointMetrics]:
     limit = min(pool.connection.request_timeout, SHORT_TIMEOUT_SECONDS)
     return in_parallel(urls, lambda url: pool.metrics(url, limit, with_version=False), limit)
 
 
 def _cause_sync(voter: Endpoint) -> None:
-    """Lists the alarms, which creates a raft entry and changes nothing. Only the entry matters, not the response."""
+    """Makes the members sync their WAL, without changing any data."""
+    # Listing the alarms creates a Raft entry. Only the entry matters, not the response.
     with contextlib.suppress(EtcdError):
         voter.alarms(timeout=_POLL_SECONDS)

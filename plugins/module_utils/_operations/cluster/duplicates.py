@@ -1,7 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Compares the URLs that respond with the same member ID. It only reads: a write can crash a member that has a copy."""
+"""Finds out whether URLs that respond with the same member ID lead to separate processes.
+
+It only reads, because a write can crash a member that runs as several processes.
+"""
 
 from __future__ import annotations
 
@@ -21,29 +24,34 @@ _Reader = t.Callable[[EndpointPool, str, float], Reading]
 
 
 def find_duplicates(pool: EndpointPool, urls_by_member: t.Mapping[int, t.Sequence[str]]) -> tuple[Duplicate, ...]:
-    """Takes at most one request timeout for each pair of URLs and kind of reading."""
-    found = []
+    """Returns the members whose URLs lead to more than one process.
+
+    Takes at most one request timeout for each pair of URLs and kind of reading.
+    """
+    duplicates = []
     for member_id, urls in sorted(urls_by_member.items()):
-        pairs = [
-            pair
-            for pair in itertools.combinations(sorted(urls), 2)
-            if any(_differ(pool, member_id, pair, read) for read in _READERS)
-        ]
-        if pairs:
-            found.append(Duplicate(member_id, tuple(sorted({url for pair in pairs for url in pair}))))
-    return tuple(found)
+        conflicting_urls: set[str] = set()
+        for pair in itertools.combinations(sorted(urls), 2):
+            if any(_shows_two_processes(pool, member_id, pair, read) for read in _READERS):
+                conflicting_urls.update(pair)
+        if conflicting_urls:
+            duplicates.append(Duplicate(member_id, tuple(sorted(conflicting_urls))))
+    return tuple(duplicates)
 
 
-def _differ(pool: EndpointPool, member_id: int, pair: tuple[str, str], read: _Reader) -> bool:
+def _shows_two_processes(pool: EndpointPool, member_id: int, pair: tuple[str, str], read: _Reader) -> bool:
+    """Returns whether the values that `read` fetches from a pair of URLs repeatedly come from separate processes."""
     deadline = time.monotonic() + pool.connection.request_timeout
-    order = (*pair, *reversed(pair))
+    urls = (*pair, *reversed(pair))
     try:
-        return all(
-            are_two_processes(member_id, [read(pool, url, max(deadline - time.monotonic(), 0.001)) for url in order])
-            for _attempt in range(_CONFIRMATIONS)
-        )
+        for _attempt in range(_CONFIRMATIONS):
+            readings = [read(pool, url, max(deadline - time.monotonic(), 0.001)) for url in urls]
+            if not are_two_processes(member_id, readings):
+                return False
     except EtcdError:
-        return False  # a learner has no member list, and a gRPC port no metrics; the other readings decide
+        # A learner has no member list, and a gRPC port no metrics. The other kinds of reading decide.
+        return False
+    return True
 
 
 def _read_raft(pool: EndpointPool, url: str, timeout: float) -> Reading:
@@ -55,7 +63,10 @@ def _read_membership(pool: EndpointPool, url: str, timeout: float) -> Reading:
 
 
 def _read_process(pool: EndpointPool, url: str, timeout: float) -> Reading:
-    """Members that were started with the same defaults and never used differ in nothing else."""
+    """Reads the start time and the allocation count of the etcd process at a URL.
+
+    Members that were started with the same defaults and never used differ in nothing else.
+    """
     # Imported lazily: most clusters respond at one URL for each member.
     from ..._client.gateway.http_endpoints import fetch_process_metrics  # pylint: disable=import-outside-toplevel
 

@@ -64,7 +64,8 @@ class EndpointPool:
 
     @property
     def known(self) -> tuple[str, ...]:
-        """The configured and the discovered URLs. This run may have removed every configured endpoint."""
+        """The URLs to query: the configured and the discovered endpoints, except those of removed members."""
+        # The discovered URLs matter because this run may have removed every configured endpoint.
         return tuple(url for url in dict.fromkeys((*self.given, *self.found)) if url not in self._removed)
 
     def forget(self, member_id: int) -> None:
@@ -73,23 +74,27 @@ class EndpointPool:
         A status request makes it panic while it shuts down ("failed to find local ID in cluster members", 3.4 and 3.5
         server/etcdserver/api/membership/cluster.go, IsLocalMemberLearner). systemd would then restart it.
         """
-        self._removed.update(url for url, found in self.found.items() if found == member_id)
-        self.found = {url: found for url, found in self.found.items() if found != member_id}
+        self._removed.update(url for url, responder_id in self.found.items() if responder_id == member_id)
+        self.found = {url: responder_id for url, responder_id in self.found.items() if responder_id != member_id}
 
     def at(self, url: str) -> Endpoint:
+        """Returns the endpoint for a URL, and opens it on first use."""
         if url not in self._open:
             self._open[url] = self._opener(url, self.connection, self._login)
         return self._open[url]
 
     def member(self, member_id: int) -> Endpoint | None:
-        """The member's endpoint, if it responded in the last observation."""
+        """Returns the member's endpoint, or None if it did not respond in the last observation."""
         url = self.url_of.get(member_id)
         return self.at(url) if url else None
 
     def voter_of(self, cluster: Cluster) -> Endpoint | None:
-        """The endpoint of the leader, or else of another voting member that responded in the last observation."""
-        ranked = sorted(cluster.voters, key=lambda voter: voter.member_id != cluster.leader_id)
-        return next((self.member(voter.member_id) for voter in ranked if voter.member_id in self.url_of), None)
+        """Returns the endpoint of a voting member that has responded, preferably the leader; None if there is none."""
+        leader_first = sorted(cluster.voters, key=lambda voter: voter.member_id != cluster.leader_id)
+        for voter in leader_first:
+            if voter.member_id in self.url_of:
+                return self.member(voter.member_id)
+        return None
 
     def members_at_peer_url(self, url: str, cluster_id: int, timeout: float) -> tuple[Member, ...] | None:
         # Imported lazily: only needed to add or update a member.
@@ -104,14 +109,18 @@ class EndpointPool:
         return probe_peer_url(url, self.connection, cluster_id, timeout)
 
     def read_raft_metrics(self, member_ids: t.Sequence[int]) -> dict[int, RaftMetrics]:
-        """The metrics of those members that have responded, within one request timeout. Late ones are missing."""
-        urls, limit = self.url_of, self.connection.request_timeout
+        """Reads these members' peer metrics in parallel, within one request timeout, and returns them by member ID.
+
+        Omits the members that time out, or that did not respond in the last observation.
+        """
+        urls = self.url_of
+        limit = self.connection.request_timeout
         responding = [member_id for member_id in member_ids if member_id in urls]
-        found = in_parallel(responding, lambda member_id: self.raft_metrics(urls[member_id], member_id), limit)
-        return {member_id: metrics for member_id, metrics in found.items() if metrics is not None}
+        results = in_parallel(responding, lambda member_id: self.raft_metrics(urls[member_id], member_id), limit)
+        return {member_id: metrics for member_id, metrics in results.items() if metrics is not None}
 
     def raft_metrics(self, url: str, member_id: int) -> RaftMetrics | None:
-        """The member's metrics. Empty if it serves none, and None after a timeout."""
+        """Reads a member's metrics about its peers. The result is empty if it serves none, and None after a timeout."""
         # Imported lazily: a single member does not need it.
         from ..._client.gateway.peer_metrics import fetch_raft_metrics  # pylint: disable=import-outside-toplevel
 
@@ -121,7 +130,7 @@ class EndpointPool:
             return None if error.code == TIMEOUT else RaftMetrics()
 
     def metrics(self, url: str, timeout: float, with_version: bool = True) -> EndpointMetrics:
-        """The endpoint's metrics. Empty if it does not serve them in time."""
+        """Reads an endpoint's metrics. The result is empty if the endpoint does not serve them in time."""
         # Imported lazily: only needed for a report, or to explain a refusal.
         from ..._client.gateway.http_endpoints import fetch_metrics  # pylint: disable=import-outside-toplevel
 
@@ -131,7 +140,10 @@ class EndpointPool:
             return EndpointMetrics()
 
     def separate_cluster_id(self, url: str, timeout: float) -> int:
-        """The cluster ID that the endpoint gives after a login of its own, or 0. It is asked once."""
+        """Returns the endpoint's cluster ID, using a new login instead of the shared token; 0 on failure.
+
+        The result is cached, so each URL is asked once.
+        """
         if url not in self._separate_ids:
             self._separate_ids[url] = 0
             with suppress(EtcdError), closing(self._opener(url, self.connection, None)) as endpoint:
@@ -151,7 +163,10 @@ class EndpointPool:
         return min(limit, SHORT_TIMEOUT_SECONDS) if url in self._timed_out else limit
 
     def record_result(self, url: str, error: EtcdError | None) -> None:
-        """After a timeout, drops the connection and shortens the endpoint's timeout until a request succeeds."""
+        """Records the outcome of a request; `error` is None if it succeeded.
+
+        A timeout drops the connection, and shortens the endpoint's timeout until a request succeeds.
+        """
         if error is None:
             self._timed_out.discard(url)
             return
@@ -160,7 +175,7 @@ class EndpointPool:
             self._open.pop(url, None)
 
     def use_password(self, password: str) -> None:
-        """Closes all endpoints. Later requests log in with this password."""
+        """Switches to another password, and closes all endpoints so that later requests log in with it."""
         self.__exit__()
         self.connection = replace(self.connection, password=password)
         self._login = _shared_login(self.connection)
@@ -175,7 +190,7 @@ class EndpointPool:
 
 
 def _shared_login(connection: Connection) -> Login | None:
-    """The login that all endpoints share; None without a username."""
+    """Returns the login that all endpoints share; None without a username."""
     if not connection.username:
         return None
     return Login()
@@ -210,22 +225,20 @@ class StatusQuery:
         return url in self._pending or url in self.statuses or url in self.errors
 
     def next_response(self, wait: bool = True) -> str | None:
-        """The URL of the next endpoint that responded or failed; None if no further response is available.
+        """Records the next response in `statuses` or `errors`, and returns its URL; None if no more are available.
 
         Exceptions other than EtcdError are re-raised, so that they are not mistaken for an unresponsive member.
         """
         while self._pending:
             deadline = max(self._pending.values())
             try:
-                url, response = (
-                    self._responses.get(timeout=max(deadline - time.monotonic(), 0.001))
-                    if wait
-                    else self._responses.get(block=False)
-                )
+                if wait:
+                    url, response = self._responses.get(timeout=max(deadline - time.monotonic(), 0.001))
+                else:
+                    url, response = self._responses.get(block=False)
             except queue.Empty:
-                if not wait:
-                    return None
-                self._expire_pending()
+                if wait:
+                    self._expire_pending()
                 return None
             if self._pending.pop(url, None) is None:
                 continue  # the request has already timed out
@@ -234,6 +247,7 @@ class StatusQuery:
         return None
 
     def _fetch_status(self, url: str, endpoint: Endpoint, timeout: float) -> None:
+        """Requests the status in a worker thread, and queues the response or the exception."""
         try:
             response: Status | BaseException = endpoint.status(timeout=timeout)
         except BaseException as error:  # noqa: BLE001  # pylint: disable=broad-exception-caught  # `_record` re-raises all but EtcdError

@@ -15,7 +15,7 @@ if t.TYPE_CHECKING:
 
 
 class Wait(t.NamedTuple):
-    """One wait: the refusal code that caused it, the latest message and the duration."""
+    """A period spent waiting for a refusal to clear: the refusal's code, its latest message and the duration."""
 
     code: str
     message: str
@@ -36,7 +36,7 @@ class Refused(Exception):
     """The operation was refused, after waiting if the cause could be transient.
 
     `healths` holds the unauthenticated health results if nothing else was available. `text` shows the user the evidence
-    for the refusal. `stalling_disks` are those that have caused it.
+    for the refusal. `stalling_disks` are the slow disks that have caused the refusal.
     """
 
     def __init__(
@@ -54,7 +54,7 @@ class Refused(Exception):
 
 
 class ApplyFailed(Exception):
-    """The goal was not reached. Completed steps are not rolled back."""
+    """A change to the cluster failed or was refused before it was complete. The steps in `done` are not rolled back."""
 
     def __init__(
         self,

@@ -34,7 +34,7 @@ _REJECTED = (
 
 @dataclass(frozen=True)
 class KeyspaceComparison:
-    """The members' hashes at `revision`. `failures` holds, by member ID, the errors of those that returned none."""
+    """The members' keyspace hashes at `revision`. `failures` has the errors of failed requests, by member ID."""
 
     revision: int
     hashes: tuple[KeyspaceHash, ...]
@@ -47,47 +47,59 @@ class KeyspaceComparison:
         Members compact independently, and only hashes over the same revision range are comparable (etcd
         server/storage/mvcc/hash.go).
         """
-        ranges: dict[tuple[int, int], list[int]] = {}
-        for one in self.hashes:
-            ranges.setdefault((one.compact_revision, one.revision), []).append(one.hash)
-        comparable = [hashes for hashes in ranges.values() if len(hashes) > 1]
-        return all(len(set(hashes)) == 1 for hashes in comparable) if comparable else None
+        hashes_by_range: dict[tuple[int, int], list[int]] = {}
+        for response in self.hashes:
+            hashes_by_range.setdefault((response.compact_revision, response.revision), []).append(response.hash)
+        comparable = [hashes for hashes in hashes_by_range.values() if len(hashes) > 1]
+        if not comparable:
+            return None
+        return all(len(set(hashes)) == 1 for hashes in comparable)
 
     @property
     def is_complete(self) -> bool:
-        return not self.failures and len({(one.compact_revision, one.revision) for one in self.hashes}) <= 1
+        """Whether every queried member returned a hash, and all hashes cover the same range of revisions."""
+        ranges = {(response.compact_revision, response.revision) for response in self.hashes}
+        return not self.failures and len(ranges) <= 1
 
     @property
     def broken(self) -> dict[int, str]:
-        """The errors that may mean a crash."""
-        return {number: error.message for number, error in self.failures.items() if error.code not in _REJECTED}
+        """The error messages of the members that may have crashed while hashing their keyspace, by member ID."""
+        return {member_id: error.message for member_id, error in self.failures.items() if error.code not in _REJECTED}
 
 
 def compare_keyspaces(pool: EndpointPool, cluster: Cluster) -> KeyspaceComparison:
-    """Hashes each responding voting member. Repeats a round that a compaction disturbs, and confirms a difference."""
+    """Returns the keyspace hashes of the responding voting members.
+
+    Hashes them again if a compaction has disturbed the comparison, or to confirm a difference.
+    """
     statuses = [status for status in cluster.statuses if not status.is_learner and pool.member(status.member_id)]
     # The first member sets the revision, which the others must have reached.
     statuses.sort(key=lambda status: (status.revision, status.member_id == cluster.leader_id))
-    found, suspected = KeyspaceComparison(0, (), {}), None
+    comparison = KeyspaceComparison(0, (), {})
+    first_difference = None
     for _round in range(_ROUNDS):
-        found = _hash_each(pool, statuses)
-        if any(error.code not in _TRANSIENT for error in found.failures.values()):
-            return found
-        if found.is_complete and (suspected or found.is_consistent is not False):
-            return found
-        suspected = found if found.is_complete else suspected
+        comparison = _hash_each(pool, statuses)
+        if any(error.code not in _TRANSIENT for error in comparison.failures.values()):
+            return comparison
+        if comparison.is_complete:
+            if first_difference or comparison.is_consistent is not False:
+                return comparison
+            first_difference = comparison
         time.sleep(_PAUSE_SECONDS)
-    return suspected or found
+    return first_difference or comparison
 
 
 def _hash_each(pool: EndpointPool, statuses: t.Sequence[Status]) -> KeyspaceComparison:
+    """Hashes the members' keyspaces in turn, at the first member's revision. Stops if a member may have crashed."""
     hashes: list[KeyspaceHash] = []
     failures: dict[int, EtcdError] = {}
     for status in statuses:
         # For the compacted revision itself, etcd returns an error or a cached hash. 0 means the current one.
-        revision = hashes[0].revision if hashes and hashes[0].revision > hashes[0].compact_revision else 0
+        revision = 0
+        if hashes and hashes[0].revision > hashes[0].compact_revision:
+            revision = hashes[0].revision
         try:
-            hashes.append(_hash(pool, status, revision))
+            hashes.append(_hash_keyspace(pool, status, revision))
         except EtcdError as error:
             failures[status.member_id] = error
             if error.code not in _REJECTED:
@@ -95,25 +107,29 @@ def _hash_each(pool: EndpointPool, statuses: t.Sequence[Status]) -> KeyspaceComp
     return KeyspaceComparison(hashes[0].revision if hashes else 0, tuple(hashes), failures)
 
 
-def _hash(pool: EndpointPool, status: Status, revision: int) -> KeyspaceHash:
-    """Waits for one request timeout until the member has the revision. Raises EtcdError."""
-    endpoint, seconds = pool.at(pool.url_of[status.member_id]), pool.connection.request_timeout
-    deadline = time.monotonic() + seconds
+def _hash_keyspace(pool: EndpointPool, status: Status, revision: int) -> KeyspaceHash:
+    """Returns the hash of a member's keyspace at `revision`. Raises EtcdError.
+
+    Waits up to one request timeout for the member to reach that revision.
+    """
+    endpoint = pool.at(pool.url_of[status.member_id])
+    timeout = pool.connection.request_timeout
+    deadline = time.monotonic() + timeout
     while True:
         try:
-            found = endpoint.hash_kv(revision, seconds + status.db_size / SLOWEST_BYTES_PER_SECOND)
+            response = endpoint.hash_kv(revision, timeout + status.db_size / SLOWEST_BYTES_PER_SECOND)
             break
         except EtcdError as error:
             if error.code != errors.FUTURE_REVISION or time.monotonic() > deadline:
                 raise
             time.sleep(_PAUSE_SECONDS)
-    if found.member_id != status.member_id:
+    if response.member_id != status.member_id:
         raise _wrong_member_error(pool, status.member_id)
-    return found
+    return response
 
 
 def _wrong_member_error(pool: EndpointPool, member_id: int) -> EtcdError:
-    """This can happen behind a load balancer."""
+    """Returns the error for a response from another member than expected, as can happen behind a load balancer."""
     url = pool.url_of[member_id]
     message = f"a different member now responds at {url}"
     return EtcdError(

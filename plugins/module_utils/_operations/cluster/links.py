@@ -19,25 +19,29 @@ TIMEOUT_SECONDS = link_evidence.PROBE_SECONDS + link_evidence.STREAM_SECONDS
 
 
 def is_undecided(cluster: Cluster, all_links: bool) -> bool:
+    """Returns whether more metrics readings are needed to tell if two followers are disconnected.
+
+    With `all_links`, a link that may be broken in only one direction needs more readings too.
+    """
     is_suspect = all_links and any(link.state == SUSPECT for link in cluster.links)
     return is_suspect or link_evidence.may_hide_disconnected_pair(cluster)
 
 
 def with_links(pool: EndpointPool, cluster: Cluster, member_ids: tuple[int, ...]) -> Cluster:
-    """Adds the links between these members, the transfers to them and their lost votes.
+    """Reads these members' metrics, and returns the cluster with their peer links, snapshot transfers and lost votes.
 
     Takes at most one request timeout. It can take several readings to decide a link, so the pool keeps them.
     """
-    asked = [one for one in member_ids if one in cluster.connected_ids]
+    queried_ids = [member_id for member_id in member_ids if member_id in cluster.connected_ids]
     began = pool.clock.monotonic()
-    found = pool.read_raft_metrics(asked)
+    metrics_by_member = pool.read_raft_metrics(queried_ids)
     reading = link_evidence.Reading(
-        began,
-        pool.clock.monotonic(),
-        {member_id: metrics.peers for member_id, metrics in found.items() if metrics.peers},
-        frozenset(cluster.connected_ids),
-        frozenset(url for member in cluster.members for url in member.peer_urls),
-        late=frozenset(asked).difference(found),
+        began=began,
+        ended=pool.clock.monotonic(),
+        counters={member_id: metrics.peers for member_id, metrics in metrics_by_member.items() if metrics.peers},
+        running=frozenset(cluster.connected_ids),
+        peer_urls=frozenset(url for member in cluster.members for url in member.peer_urls),
+        late=frozenset(queried_ids).difference(metrics_by_member),
     )
     pool.readings = link_evidence.extended(pool.readings, reading)
     links = link_evidence.links_between(cluster, pool.readings, member_ids)
@@ -46,5 +50,5 @@ def with_links(pool: EndpointPool, cluster: Cluster, member_ids: tuple[int, ...]
         cluster,
         disconnected_pairs=link_evidence.disconnected_pairs(cluster, links),
         transfers=transfers_of(cluster, pool.readings),
-        lost_vote_ids=lost_votes(cluster, found, pool.connection.lost_vote_ids),
+        lost_vote_ids=lost_votes(cluster, metrics_by_member, pool.connection.lost_vote_ids),
     )

@@ -27,68 +27,81 @@ _POLL_SECONDS = 0.02
 def with_probes(
     pool: EndpointPool, cluster: Cluster, peer_urls: tuple[str, ...], member_id: int, to_compare: str = ""
 ) -> Cluster:
-    """Adds probes of the member's new peer URLs and of `to_compare`, another member's peer URL.
+    """Tests connections to a member's new peer URLs, and returns the cluster with the results in `probes`.
 
-    The probes run in parallel within one request timeout.
+    `to_compare` is another member's peer URL to test too. The probes run in parallel within one request timeout.
     """
     if not peer_urls:
         return cluster
     limit = pool.connection.request_timeout
 
-    def probe(url: str) -> Probe:
-        found = pool.probe_peer_url(url, cluster.cluster_id, limit)
-        owner = _other_member_at(url, cluster, member_id) if found.reachable and url != to_compare else None
+    def probe_url(url: str) -> Probe:
+        probe = pool.probe_peer_url(url, cluster.cluster_id, limit)
+        if not probe.reachable or url == to_compare:
+            return probe
+        # A probe reveals only the cluster ID, not the member ID.
+        owner = _other_member_at(url, cluster, member_id)
         if owner is None:
-            return found
-        return Probe(url, False, f"{owner.label} uses this address under another host name", OTHER_MEMBER)
+            return probe
+        reason = f"{owner.label} uses this address under another host name"
+        return Probe(url, reachable=False, reason=reason, listener=OTHER_MEMBER)
 
     urls = (*peer_urls, to_compare) if to_compare else peer_urls
-    probes = in_parallel(urls, probe, limit)
-    return replace(
-        cluster,
-        probes=tuple(probes.get(url, Probe(url, False, f"did not respond within {limit:g} s")) for url in urls),
-    )
+    results = in_parallel(urls, probe_url, limit)
+    timeout_reason = f"did not respond within {limit:g} s"
+    probes = tuple(results.get(url, Probe(url, reachable=False, reason=timeout_reason)) for url in urls)
+    return replace(cluster, probes=probes)
 
 
 def with_broken_links_probed(pool: EndpointPool, cluster: Cluster) -> Cluster:
-    """Adds probes of the peer URLs to which a member cannot connect. Takes at most one request timeout."""
+    """Returns the cluster with probes of the peer URLs that some member cannot reach, within one request timeout."""
     ids = {link.target_id for link in cluster.links if link.state == BROKEN}
     return with_members_probed(pool, cluster, [member for member in cluster.members if member.member_id in ids])
 
 
 def with_members_probed(pool: EndpointPool, cluster: Cluster, members: t.Sequence[Member]) -> Cluster:
-    """Adds probes of these members' peer URLs. Takes at most one request timeout."""
+    """Returns the cluster with probes of these members' peer URLs. Takes at most one request timeout."""
+
+    def probe_member(member: Member) -> tuple[Probe, ...]:
+        return with_probes(pool, cluster, member.peer_urls, member.member_id).probes
+
     limit = pool.connection.request_timeout + SHORT_TIMEOUT_SECONDS
-    found = in_parallel(members, lambda one: with_probes(pool, cluster, one.peer_urls, one.member_id).probes, limit)
-    return replace(cluster, probes=tuple(probe for probes in found.values() for probe in probes))
+    probes: list[Probe] = []
+    for member_probes in in_parallel(members, probe_member, limit).values():
+        probes.extend(member_probes)
+    return replace(cluster, probes=tuple(probes))
 
 
 def with_peer_views(pool: EndpointPool, cluster: Cluster, peer_urls: tuple[str, ...]) -> Cluster:
-    """Adds the member lists served at these peer URLs. The timeout is short, because most have no process yet."""
+    """Returns the cluster with `peer_views` set to the member lists that are served at these peer URLs."""
+    # The timeout is short, because most of the URLs have no process yet.
     limit = min(pool.connection.request_timeout, SHORT_TIMEOUT_SECONDS)
-    lists = in_parallel(peer_urls, lambda url: pool.members_at_peer_url(url, cluster.cluster_id, limit), limit)
-    return replace(cluster, peer_views=tuple(PeerView(url, found) for url, found in sorted(lists.items()) if found))
+    members_by_url = in_parallel(peer_urls, lambda url: pool.members_at_peer_url(url, cluster.cluster_id, limit), limit)
+    views = tuple(PeerView(url, members) for url, members in sorted(members_by_url.items()) if members)
+    return replace(cluster, peer_views=views)
 
 
 def _other_member_at(url: str, cluster: Cluster, member_id: int) -> Member | None:
-    """Finds another member with the same resolved address. A probe reveals only the cluster ID, not the member ID."""
-    wanted = _resolve(url)
-    others = (member for member in cluster.members if member.member_id != member_id)
-    return next((member for member in others if any(wanted & _resolve(one) for one in member.peer_urls)), None)
+    """Returns a member other than `member_id` whose peer URL resolves to the same address as `url`, or None."""
+    addresses = _resolve(url)
+    for member in cluster.members:
+        if member.member_id != member_id and any(addresses & _resolve(peer_url) for peer_url in member.peer_urls):
+            return member
+    return None
 
 
 def _resolve(url: str) -> frozenset[tuple[str, int]]:
-    """The URL's addresses and port. Empty if it cannot be resolved or is invalid, as a stored URL may be."""
+    """Returns the (IP address, port) pairs of a URL; empty if it is unresolvable or invalid, as a stored URL may be."""
     try:
         address = parse_endpoint(url)
-        found = socket.getaddrinfo(address.host, address.port, type=socket.SOCK_STREAM)
+        address_infos = socket.getaddrinfo(address.host, address.port, type=socket.SOCK_STREAM)
     except (InvalidEndpoint, OSError, UnicodeError):
         return frozenset()
-    return frozenset((str(one[4][0]), address.port) for one in found)
+    return frozenset((str(socket_address[0]), address.port) for *_fields, socket_address in address_infos)
 
 
 def advance_log(voter: Endpoint | None) -> None:
-    """Creates a raft entry that changes no key, also under an alarm. The caller's wait reports any failure.
+    """Creates a Raft entry that changes no key, even during an alarm. Ignores errors, which a later wait reports.
 
     A snapshot does not set a member's applied index (etcd 3.6.16 server/etcdserver/server.go setAppliedIndex). Until
     the next entry, a starting member rejects its own announcement with "too many requests", and serves no clients.
@@ -110,9 +123,9 @@ def with_live_learner(pool: EndpointPool, cluster: Cluster, learner: Member, che
         return cluster
     try:
         alarms = cluster.alarms if check_mode else leader.alarms()
-        newest = leader.status()
+        leader_status = leader.status()
         status = endpoint.status()
-        wanted_index = newest.raft_index
+        wanted_index = leader_status.raft_index
         if wanted_index - status.raft_index > READY_LAG:
             # A learner that is far behind cannot reach the new entry in time, so any progress counts.
             wanted_index = status.raft_index + 1
@@ -124,15 +137,16 @@ def with_live_learner(pool: EndpointPool, cluster: Cluster, learner: Member, che
         return cluster
     # Behind a load balancer, another member may have responded.
     is_same_member = (status.cluster_id, status.member_id) == (cluster.cluster_id, learner.member_id)
-    replicated = is_same_member and status.raft_index >= wanted_index
-    live = (*cluster.live_learner_ids, learner.member_id) if replicated else cluster.live_learner_ids
+    live_ids = cluster.live_learner_ids
+    if is_same_member and status.raft_index >= wanted_index:
+        live_ids = (*live_ids, learner.member_id)
     return replace(
         cluster,
         alarms=alarms,
-        live_learner_ids=live,
-        statuses=_with_status(_with_status(cluster.statuses, newest), status),
+        live_learner_ids=live_ids,
+        statuses=_replace_status(_replace_status(cluster.statuses, leader_status), status),
     )
 
 
-def _with_status(statuses: tuple[Status, ...], newer: Status) -> tuple[Status, ...]:
+def _replace_status(statuses: tuple[Status, ...], newer: Status) -> tuple[Status, ...]:
     return tuple(newer if status.member_id == newer.member_id else status for status in statuses)

@@ -23,34 +23,39 @@ LEASE_ID = int.from_bytes(b"qrm.etcd", "big")
 # The TTL in request timeouts: two observations or changes, plus one spare. A killed run delays the next one by this
 # long.
 LEASE_REQUESTS = 3
+_MIN_TTL_SECONDS = 5
 # Fail after this many consecutive grants with a lost response.
 MAX_UNCERTAIN_GRANTS = 3
 
 
 class MembershipLock:
-    """`clock` is monotonic, in seconds. `extra_seconds` extends the TTL for changes that outlast a request timeout."""
+    """A cluster-wide lock for membership changes, held as an etcd lease with a fixed ID.
+
+    `clock` is monotonic, in seconds. `extra_seconds` extends the TTL for changes that outlast a request timeout.
+    `is_unavailable` means that an alarm blocks lease grants, so changes proceed without the lock.
+    """
 
     def __init__(self, clock: t.Callable[[], float], request_timeout: float, extra_seconds: float = 0.0) -> None:
         self._clock = clock
-        self._ttl = max(int(LEASE_REQUESTS * request_timeout + extra_seconds), 5)
+        self._ttl = max(int(LEASE_REQUESTS * request_timeout + extra_seconds), _MIN_TTL_SECONDS)
         self._request_timeout = request_timeout
         self._granted_at: float | None = None
-        self._uncertain = 0
+        self._uncertain_grants = 0
         self.is_unavailable = False
         self.acquisitions = 0
 
     @property
     def is_held(self) -> bool:
-        """Whether enough of the lease is left for one more change."""
+        """Whether the lock's lease has enough time left for one more change. Also true if an alarm prevents locking."""
         return self.is_unavailable or self._seconds_left() > self._request_timeout
 
     @property
     def may_be_our_own(self) -> bool:
-        """Whether a grant with a lost response may have succeeded. Such a lease stays until it expires."""
-        return self._uncertain > 0
+        """Whether this run may own the lock's lease through a grant with a lost response. It stays until it expires."""
+        return self._uncertain_grants > 0
 
     def acquire(self, endpoint: Endpoint) -> bool:
-        """Returns False if another run holds the lock or the outcome is unknown. Raises EtcdError."""
+        """Tries to take the lock. Returns False if another run holds it or the outcome is unknown. Raises EtcdError."""
         self.release(endpoint)
         if not self._grant(endpoint):
             return False
@@ -71,25 +76,29 @@ class MembershipLock:
         return 0.0 if self._granted_at is None else self._granted_at + self._ttl - self._clock()
 
     def _grant(self, endpoint: Endpoint) -> bool:
+        """Requests the lock's lease, and returns whether the membership may now be changed."""
         requested_at = self._clock()
         try:
             endpoint.lease_grant(LEASE_ID, self._ttl)
         except EtcdError as error:
             return self._handle_grant_error(error)
         self._granted_at = requested_at
-        self._uncertain = 0
+        self._uncertain_grants = 0
         return True
 
     def _handle_grant_error(self, error: EtcdError) -> bool:
-        """Whether the membership may change although the grant failed. Raises EtcdError if a retry cannot help."""
+        """Returns whether the membership may change although the lock's lease was not granted.
+
+        Raises the error if a retry cannot help.
+        """
         if error.code in (errors.NO_SPACE, errors.CORRUPT_CLUSTER):
             # These alarms block lease grants, but the membership may still have to change. Raft itself accepts only one
             # change at a time.
             self.is_unavailable = True
             return True
         if error.code in errors.UNCERTAIN:
-            self._uncertain += 1
-            if self._uncertain < MAX_UNCERTAIN_GRANTS:
+            self._uncertain_grants += 1
+            if self._uncertain_grants < MAX_UNCERTAIN_GRANTS:
                 return False
         elif error.code == errors.LEASE_EXISTS:
             return False

@@ -37,12 +37,12 @@ def observe(pool: EndpointPool, all_links: bool = False, on_wait: t.Callable[[Cl
     the same applies to a link in one direction. `on_wait` is called before each repetition.
     """
     cluster = _observe_members(pool)
-    member_ids = _linked_ids(cluster, all_links)
+    member_ids = _ids_for_link_check(cluster, all_links)
     if not member_ids:
         return replace(cluster, lost_vote_ids=lost_votes(cluster, {}, pool.connection.lost_vote_ids))
     if cluster.leader_id not in member_ids and not pool.readings:
         metrics = pool.read_raft_metrics(member_ids)
-        if _are_active(metrics, member_ids):
+        if _are_all_connected(metrics, member_ids):
             return replace(cluster, lost_vote_ids=lost_votes(cluster, metrics, pool.connection.lost_vote_ids))
     # Imported lazily: most observations find all followers connected.
     from . import links  # pylint: disable=import-outside-toplevel
@@ -54,12 +54,12 @@ def observe(pool: EndpointPool, all_links: bool = False, on_wait: t.Callable[[Cl
         if on_wait is not None:
             on_wait(cluster)
         cluster = _observe_members(pool)
-        cluster = links.with_links(pool, cluster, _linked_ids(cluster, all_links))
+        cluster = links.with_links(pool, cluster, _ids_for_link_check(cluster, all_links))
     return cluster
 
 
-def _linked_ids(cluster: Cluster, all_links: bool) -> tuple[int, ...]:
-    """The members whose metrics matter.
+def _ids_for_link_check(cluster: Cluster, all_links: bool) -> tuple[int, ...]:
+    """Returns the IDs of the members whose peer metrics must be read; empty if none are needed.
 
     The links of the leader do not affect the quorum, because the others follow it. Its metrics show only whether a
     learner can be reached, and whether an unhealthy member is receiving a snapshot.
@@ -69,21 +69,23 @@ def _linked_ids(cluster: Cluster, all_links: bool) -> tuple[int, ...]:
     if all_links or cluster.learners or not all(is_healthy(cluster, member) for member in cluster.members):
         return tuple(member.member_id for member in cluster.members)
     followers = tuple(member_id for member_id in cluster.connected_ids if member_id != cluster.leader_id)
-    return followers if len(followers) > 1 or metric_shows_votes(cluster) else ()
+    if len(followers) > 1 or metric_shows_votes(cluster):
+        return followers
+    return ()
 
 
-def _are_active(metrics: t.Mapping[int, RaftMetrics], member_ids: tuple[int, ...]) -> bool:
-    """Whether each of the members has all others as active peers, which rules out a disconnected pair."""
-    active = {
-        (member_id, peer_id)
-        for member_id, found in metrics.items()
-        for peer_id, counters in found.peers.items()
-        if counters.is_active
-    }
-    return active.issuperset(itertools.permutations(member_ids, 2))
+def _are_all_connected(metrics: t.Mapping[int, RaftMetrics], member_ids: tuple[int, ...]) -> bool:
+    """Returns whether each of the members reports all others as active peers, which rules out a disconnected pair."""
+    active_links = set()
+    for member_id, member_metrics in metrics.items():
+        for peer_id, counters in member_metrics.peers.items():
+            if counters.is_active:
+                active_links.add((member_id, peer_id))
+    return active_links.issuperset(itertools.permutations(member_ids, 2))
 
 
 def _observe_members(pool: EndpointPool) -> Cluster:
+    """Returns the member list and the statuses, and reads them again if the membership changed meanwhile."""
     for _attempt in range(MAX_OBSERVATIONS - 1):
         cluster = _observe_once(pool)
         if not _is_stale(pool, cluster):
@@ -92,45 +94,49 @@ def _observe_members(pool: EndpointPool) -> Cluster:
 
 
 def _is_stale(pool: EndpointPool, cluster: Cluster) -> bool:
-    """Whether the observation shows a fault and the membership has changed since the list was read.
+    """Returns whether the observation shows a fault and the membership has changed since the list was read.
 
     An observation is not atomic. A member that is removed during it looks unhealthy, and the member lists from before
     and after a change look like a split brain.
     """
     healthy = [member for member in cluster.members if is_healthy(cluster, member)]
-    is_whole = len(healthy) == len(cluster.members) and not cluster.rival_leader_ids
-    if is_whole or cluster.duplicates or not cluster.has_quorum:
+    has_no_fault = len(healthy) == len(cluster.members) and not cluster.rival_leader_ids
+    if has_no_fault or cluster.duplicates or not cluster.has_quorum:
         return False
     for url in (pool.url_of[member.member_id] for member in healthy if member.is_voter):
         try:
-            listed = pool.at(url).member_list(linearizable=True, timeout=SHORT_TIMEOUT_SECONDS)
+            current_list = pool.at(url).member_list(linearizable=True, timeout=SHORT_TIMEOUT_SECONDS)
         except EtcdError:
             continue
-        return set(listed.members) != set(cluster.members)
+        return set(current_list.members) != set(cluster.members)
     return False
 
 
 def _observe_once(pool: EndpointPool) -> Cluster:
+    """Queries the cluster once. If no token can be fetched, raises Refused with the health that needs no login."""
     query = StatusQuery(pool)
     try:
-        return _observe(pool, query)
+        return _query_cluster(pool, query)
     except EtcdError as error:
         if not error.lacks_token:
             raise
-        failures = dict(sorted({**dict.fromkeys(query.statuses, error), **query.errors}.items()))
+        errors_by_url = dict.fromkeys(query.statuses, error)
+        errors_by_url.update(query.errors)
+        failures = dict(sorted(errors_by_url.items()))
         # Imported lazily: rarely needed.
         from ..._core.refusals.server import login_unavailable  # pylint: disable=import-outside-toplevel
         from .unauthenticated import query_health  # pylint: disable=import-outside-toplevel
 
-        found = query_health(pool, failures)
-        raise Refused(login_unavailable(found), found) from error
+        healths = query_health(pool, failures)
+        raise Refused(login_unavailable(healths), healths) from error
 
 
-def _observe(pool: EndpointPool, query: StatusQuery) -> Cluster:
+def _query_cluster(pool: EndpointPool, query: StatusQuery) -> Cluster:
+    """Reads the status of the known endpoints, the member list, and the status of the other listed members."""
     for url in pool.known:
         query.send(url)
     reader = _MemberListReader(pool, query)
-    for _url in iter(query.next_response, None):
+    while query.next_response() is not None:
         if reader.confirmed is None:
             reader.confirm()
             _query_listed_members(query, reader.confirmed)
@@ -144,7 +150,13 @@ def _observe(pool: EndpointPool, query: StatusQuery) -> Cluster:
 
 
 class _MemberListReader:
-    """Reads the member list: linearizably if possible, otherwise from the most up-to-date voting member."""
+    """A reader of the member list, which falls back to one member's local list if there is no quorum.
+
+    confirmed: the result of a linearizable read.
+    local: the possibly stale list of the most up-to-date voting member.
+    source: the status of the member that returned the list.
+    error: the error of the last failed read.
+    """
 
     def __init__(self, pool: EndpointPool, query: StatusQuery) -> None:
         self._pool = pool
@@ -156,12 +168,15 @@ class _MemberListReader:
         self._tried: set[str] = set()
 
     def confirm(self) -> None:
-        """Tries a linearizable read once on each responding member, including late ones, until one succeeds."""
+        """Tries to read the member list linearizably, once from each responding member, until a read succeeds.
+
+        Members that respond meanwhile are tried too.
+        """
         while self.confirmed is None and self._try_next():
-            _drain(self._query)
+            _collect_arrived_responses(self._query)
 
     def _try_next(self) -> bool:
-        """Returns False if all members have been tried."""
+        """Tries to read the member list from the next responding member. Returns False if all have been tried."""
         url = next((url for url in self._query.statuses if url not in self._tried), None)
         if url is None:
             return False
@@ -170,6 +185,10 @@ class _MemberListReader:
         return True
 
     def _try_at(self, url: str) -> None:
+        """Reads the member list linearizably at `url`, and records the list or the error.
+
+        Skips a learner, and a member that has no leader.
+        """
         status = self._query.statuses[url]
         if status.is_learner or not status.leader_id:
             return
@@ -181,16 +200,22 @@ class _MemberListReader:
             self._pool.record_result(url, error)
 
     def _timeout(self) -> float:
-        """Only one full timeout is spent in total, because a member that has quorum responds immediately."""
+        """Returns the timeout for the next read of the member list, in seconds."""
         limit = self._pool.connection.request_timeout
-        has_waited = self.error is not None and self.error.code == errors.TIMEOUT
-        return min(limit, SHORT_TIMEOUT_SECONDS) if has_waited else limit
+        if self.error is not None and self.error.code == errors.TIMEOUT:
+            # Only one full timeout is spent in total, because a member that has quorum responds immediately.
+            return min(limit, SHORT_TIMEOUT_SECONDS)
+        return limit
 
     def read_unconfirmed(self) -> MemberList:
-        """The possibly stale list of the most up-to-date voting member. Raises EtcdError if none returns a list."""
-        for url, status in sorted(
-            self._query.statuses.items(), key=lambda pair: (-pair[1].raft_term, -pair[1].raft_index)
-        ):
+        """Returns the possibly stale member list of the most up-to-date voting member.
+
+        Raises EtcdError if no member returns a list.
+        """
+        statuses = self._query.statuses
+        newest_first = sorted(statuses, key=lambda url: (-statuses[url].raft_term, -statuses[url].raft_index))
+        for url in newest_first:
+            status = statuses[url]
             if status.is_learner:
                 continue
             try:
@@ -202,31 +227,32 @@ class _MemberListReader:
         raise self.error or only_learners_error(self._query.statuses)
 
 
-def _drain(query: StatusQuery) -> None:
+def _collect_arrived_responses(query: StatusQuery) -> None:
     while query.next_response(wait=False):
         pass
 
 
 def _query_unconfirmed_members(query: StatusQuery, reader: _MemberListReader) -> None:
-    """Also queries the members in a possibly stale list, because they may have quorum."""
+    """Queries the members in a possibly stale member list, which may have quorum and be able to confirm the list."""
     _query_listed_members(query, reader.read_unconfirmed())
-    for _url in iter(query.next_response, None):
+    while query.next_response() is not None:
         reader.confirm()
         _query_listed_members(query, reader.confirmed)
 
 
-def _query_listed_members(query: StatusQuery, listed: MemberList | None) -> None:
+def _query_listed_members(query: StatusQuery, member_list: MemberList | None) -> None:
     """Queries the advertised client URLs of members that have not responded yet."""
-    if listed is None:
+    if member_list is None:
         return
-    known = {status.member_id for status in query.statuses.values()}
-    for member in listed.members:
-        if member.member_id not in known:
+    responding_ids = {status.member_id for status in query.statuses.values()}
+    for member in member_list.members:
+        if member.member_id not in responding_ids:
             for url in _client_urls(member):
                 query.send(url)
 
 
 def _client_urls(member: Member) -> t.Iterator[str]:
+    """Yields the member's valid client URLs in normalized form."""
     for url in member.client_urls:
         try:
             yield parse_endpoint(url).url
@@ -235,33 +261,36 @@ def _client_urls(member: Member) -> t.Iterator[str]:
 
 
 def _build_cluster(pool: EndpointPool, query: StatusQuery, reader: _MemberListReader) -> Cluster:
-    listed = reader.confirmed or reader.local
-    if listed is None or reader.source is None:
+    """Combines the member list and the statuses, and checks for a split brain and for one-way partitions.
+
+    Records in `pool.found` which member responded at each URL.
+    """
+    member_list = reader.confirmed or reader.local
+    if member_list is None or reader.source is None:
         raise combined_error(query.errors)
-    members = listed.members
-    pool.found = {
-        url: status.member_id for url, status in query.statuses.items() if status.cluster_id == listed.cluster_id
-    }
-    own = {status.member_id: status for status in query.statuses.values() if status.cluster_id == listed.cluster_id}
-    ids = {member.member_id for member in members}
-    advertised = {url for member in members for url in _client_urls(member)}
+    cluster_id = member_list.cluster_id
+    members = member_list.members
+    pool.found = {url: status.member_id for url, status in query.statuses.items() if status.cluster_id == cluster_id}
+    status_by_id = {status.member_id: status for status in query.statuses.values() if status.cluster_id == cluster_id}
+    unresponsive = [member for member in members if member.member_id not in status_by_id]
+    advertised_urls: set[str] = set()
+    for member in members:
+        advertised_urls.update(_client_urls(member))
     cluster = Cluster(
-        cluster_id=listed.cluster_id,
+        cluster_id=cluster_id,
         members=members,
-        statuses=tuple(own[member.member_id] for member in members if member.member_id in own),
-        status_errors=tuple(
-            _unresponsive_reason(query, member, listed.cluster_id) for member in members if member.member_id not in own
-        ),
-        leader_id=_leader(reader, own),
+        statuses=tuple(status_by_id[member.member_id] for member in members if member.member_id in status_by_id),
+        status_errors=tuple(_unresponsive_reason(query, member, cluster_id) for member in unresponsive),
+        leader_id=_leader_id(reader, status_by_id),
         has_quorum=reader.confirmed is not None,
-        foreign_cluster_ids=tuple(sorted(_given_cluster_ids(pool, query) - {listed.cluster_id})),
-        removed_ids=tuple(sorted(set(own) - ids)),
+        foreign_cluster_ids=tuple(sorted(_endpoint_cluster_ids(pool, query) - {cluster_id})),
+        removed_ids=tuple(sorted(set(status_by_id) - _member_ids(members))),
         authenticated=pool.connection.username is not None,
-        duplicates=_duplicates(pool, query, listed),
-        unclaimed_endpoints=tuple(url for url in pool.given if url in query.errors and url not in advertised),
+        duplicates=_duplicate_members(pool, query, member_list),
+        unclaimed_endpoints=tuple(url for url in pool.given if url in query.errors and url not in advertised_urls),
     )
     if cluster.duplicates:
-        # The remaining checks may write a raft entry, which can crash a member that has a copy.
+        # The remaining checks may write a Raft entry, which can crash a member that runs as several processes.
         return cluster
     return replace(
         cluster,
@@ -270,68 +299,82 @@ def _build_cluster(pool: EndpointPool, query: StatusQuery, reader: _MemberListRe
     )
 
 
-def _given_cluster_ids(pool: EndpointPool, query: StatusQuery) -> set[int]:
-    """The endpoints share a token, which a member of another cluster rejects or waits for."""
-    failed = [url for url in pool.given if url in query.errors and query.errors[url].code in _TOKEN_ERRORS]
+def _endpoint_cluster_ids(pool: EndpointPool, query: StatusQuery) -> set[int]:
+    """Returns the IDs of the clusters to which the configured endpoints belong."""
+    cluster_ids = {query.statuses[url].cluster_id for url in pool.given if url in query.statuses}
+    if not pool.connection.username:
+        return cluster_ids
+    # The endpoints share a token, which a member of another cluster rejects or waits for. It needs a separate login.
+    failed_urls = [url for url in pool.given if url in query.errors and query.errors[url].code in _TOKEN_ERRORS]
     limit = min(pool.connection.request_timeout, 2 * SHORT_TIMEOUT_SECONDS)
-    again = failed if pool.connection.username else []
-    separate = in_parallel(again, lambda url: pool.separate_cluster_id(url, limit), limit + SHORT_TIMEOUT_SECONDS)
-    shared = (query.statuses[url].cluster_id for url in pool.given if url in query.statuses)
-    return {*shared, *filter(None, separate.values())}
+    retried = in_parallel(failed_urls, lambda url: pool.separate_cluster_id(url, limit), limit + SHORT_TIMEOUT_SECONDS)
+    cluster_ids.update(cluster_id for cluster_id in retried.values() if cluster_id)
+    return cluster_ids
 
 
-def _duplicates(pool: EndpointPool, query: StatusQuery, listed: MemberList) -> tuple[Duplicate, ...]:
-    urls: dict[int, list[str]] = {}
-    for url, status in {**query.statuses, **_advertised_statuses(pool, query, listed)}.items():
-        if status.cluster_id == listed.cluster_id:
-            urls.setdefault(status.member_id, []).append(url)
-    if all(len(some) == 1 for some in urls.values()):
+def _duplicate_members(pool: EndpointPool, query: StatusQuery, member_list: MemberList) -> tuple[Duplicate, ...]:
+    """Returns the members that run as several processes, by comparing the URLs that respond with the same member ID."""
+    urls_by_member: dict[int, list[str]] = {}
+    for url, status in {**query.statuses, **_advertised_statuses(pool, query, member_list)}.items():
+        if status.cluster_id == member_list.cluster_id:
+            urls_by_member.setdefault(status.member_id, []).append(url)
+    if all(len(urls) == 1 for urls in urls_by_member.values()):
         return ()
     # Imported lazily: most clusters respond at one URL for each member.
     from .duplicates import find_duplicates  # pylint: disable=import-outside-toplevel
 
-    return find_duplicates(pool, urls)
+    return find_duplicates(pool, urls_by_member)
 
 
-def _advertised_statuses(pool: EndpointPool, query: StatusQuery, listed: MemberList) -> dict[str, Status]:
-    """Queries members that have responded only at URLs that they do not advertise, because a copy advertises its own.
+def _advertised_statuses(pool: EndpointPool, query: StatusQuery, member_list: MemberList) -> dict[str, Status]:
+    """Returns the status at the advertised client URLs of the members that have responded only at other URLs.
 
-    A copy of a single member cannot change the original's list, and its default URL, localhost, may be any etcd.
+    A second process that runs as the same member advertises its own URLs, so this can reveal it.
     """
-    extra = StatusQuery(pool)
-    if len(listed.members) > 1:
-        for member in listed.members:
-            urls = list(_client_urls(member))
-            if not any(query.was_queried(url) or pool.has_timed_out(url) for url in urls):
-                for url in urls:
-                    extra.send(url, SHORT_TIMEOUT_SECONDS)
-    while extra.next_response():
+    if len(member_list.members) <= 1:
+        # A copy of a single member cannot change the original's list, and its default URL, localhost, may be any etcd.
+        return {}
+    extra_query = StatusQuery(pool)
+    for member in member_list.members:
+        urls = list(_client_urls(member))
+        if any(query.was_queried(url) or pool.has_timed_out(url) for url in urls):
+            continue
+        for url in urls:
+            extra_query.send(url, SHORT_TIMEOUT_SECONDS)
+    while extra_query.next_response():
         pass
-    return extra.statuses
+    return extra_query.statuses
 
 
-def _leader(reader: _MemberListReader, own: dict[int, Status]) -> int:
-    """The leader according to the member that confirmed quorum, unless another reports a leader in a later term."""
+def _leader_id(reader: _MemberListReader, status_by_id: dict[int, Status]) -> int:
+    """Returns the leader's ID, or 0 without quorum.
+
+    The member that confirmed the member list decides, unless another member reports a leader in a later term.
+    """
     if reader.confirmed is None or reader.source is None:
         return 0
     newest = max(
-        (status for status in own.values() if status.leader_id),
+        (status for status in status_by_id.values() if status.leader_id),
         key=lambda status: status.raft_term,
         default=reader.source,
     )
-    return newest.leader_id if newest.raft_term > reader.source.raft_term else reader.source.leader_id
+    if newest.raft_term > reader.source.raft_term:
+        return newest.leader_id
+    return reader.source.leader_id
 
 
 def _unresponsive_reason(query: StatusQuery, member: Member, cluster_id: int) -> StatusError:
+    """Returns why no status was received from a listed member."""
     if not member.is_started:
         return StatusError(member.member_id, errors.CONNECTION_REFUSED, "has never started")
     urls = list(_client_urls(member))
     for url in urls:
         status = query.statuses.get(url)
         if status is not None:
-            responder = (
-                f"cluster {status.cluster_id:x}" if status.cluster_id != cluster_id else f"member {status.member_id:x}"
-            )
+            if status.cluster_id == cluster_id:
+                responder = f"member {status.member_id:x}"
+            else:
+                responder = f"cluster {status.cluster_id:x}"
             return StatusError(
                 member.member_id,
                 errors.SERVER_ERROR,
@@ -346,15 +389,16 @@ def _unresponsive_reason(query: StatusQuery, member: Member, cluster_id: int) ->
 
 
 def _one_way_partitioned(pool: EndpointPool, cluster: Cluster, confirmed: Status) -> tuple[int, ...]:
-    """The voting members that follow the leader but cannot send it requests, or therefore votes.
+    """Returns the IDs of the voting members that follow the leader, but cannot send it requests or votes.
 
     In a one-way partition, such a member knows the leader and has every entry, so its status is normal. A linearizable
-    read detects the partition, because the member must contact the leader.
+    read detects the partition, because the member must contact the leader. `confirmed` is the status of a member that
+    has already served such a read.
     """
     followers = {
         pool.url_of[voter.member_id]: voter.member_id
         for voter in cluster.voters
-        if voter.member_id != confirmed.member_id and _follows(cluster, voter)
+        if voter.member_id != confirmed.member_id and _follows_leader(cluster, voter)
     }
     limit = pool.connection.request_timeout + SHORT_TIMEOUT_SECONDS
     reached = in_parallel(tuple(followers), lambda url: _reaches_leader(pool, url), limit)
@@ -362,7 +406,7 @@ def _one_way_partitioned(pool: EndpointPool, cluster: Cluster, confirmed: Status
 
 
 def _reaches_leader(pool: EndpointPool, url: str) -> bool:
-    """Whether this member's requests reach the leader.
+    """Returns whether the requests of the member at `url` reach the leader.
 
     A newly elected leader drops read index requests, and up to 3.4 the member then hangs for seconds (etcd
     server/etcdserver/v3_server.go linearizableReadLoop). A raft proposal still gets through, so it is the fallback.
@@ -379,13 +423,13 @@ def _reaches_leader(pool: EndpointPool, url: str) -> bool:
         return False
 
 
-def _follows(cluster: Cluster, voter: Member) -> bool:
+def _follows_leader(cluster: Cluster, voter: Member) -> bool:
     status = cluster.status_of(voter.member_id)
     return status is not None and status.leader_id == cluster.leader_id
 
 
 def _rival_leaders(pool: EndpointPool, query: StatusQuery, cluster: Cluster) -> tuple[int, ...]:
-    """The leaders in a split brain, each verified by a linearizable member list; empty otherwise.
+    """Returns the leaders in a split brain, each verified by a linearizable member list; empty otherwise.
 
     Two halves that were both started with --force-new-cluster keep the same cluster ID. A deposed leader, or a status
     from just before an election, cannot confirm a different list and does not count. Clusters that grew from etcd's
@@ -393,17 +437,21 @@ def _rival_leaders(pool: EndpointPool, query: StatusQuery, cluster: Cluster) -> 
     """
     rivals: set[int] = set()
     for url, status in query.statuses.items():
-        agrees = status.leader_id == cluster.leader_id and cluster.member(status.member_id) is not None
-        if status.cluster_id != cluster.cluster_id or status.is_learner or agrees or status.leader_id in (0, *rivals):
+        if status.cluster_id != cluster.cluster_id or status.is_learner or not status.leader_id:
+            continue
+        is_in_known_half = status.leader_id == cluster.leader_id and cluster.member(status.member_id) is not None
+        if is_in_known_half or status.leader_id in rivals:
             continue
         try:
-            other = pool.at(url).member_list(linearizable=True)
+            member_list = pool.at(url).member_list(linearizable=True)
         except EtcdError:
             continue
-        if _ids(other.members) != _ids(cluster.members):
+        if _member_ids(member_list.members) != _member_ids(cluster.members):
             rivals.add(status.leader_id)
-    return (cluster.leader_id, *sorted(rivals)) if rivals else ()
+    if not rivals:
+        return ()
+    return (cluster.leader_id, *sorted(rivals))
 
 
-def _ids(members: tuple[Member, ...]) -> set[int]:
+def _member_ids(members: tuple[Member, ...]) -> set[int]:
     return {member.member_id for member in members}

@@ -20,21 +20,26 @@ if t.TYPE_CHECKING:
 
 
 def query_health(pool: EndpointPool, failures: t.Mapping[str, EtcdError]) -> tuple[EndpointHealth, ...]:
-    """The health or error of each endpoint whose status request failed. Takes at most one request timeout."""
-    connection, limit = pool.connection, pool.connection.request_timeout
+    """Returns the health of each endpoint whose status request failed, within one request timeout.
+
+    An endpoint that only lacked a token is asked again without a login. The others keep their error.
+    """
+    connection = pool.connection
+    limit = connection.request_timeout
 
     def query(url: str) -> EndpointHealth:
         try:
-            return _health(url, connection, limit)
+            return _read_health(url, connection, limit)
         except EtcdError as error:
             return EndpointHealth(url, query_error=error.message)
 
-    lacking = [url for url, error in failures.items() if error.lacks_token]
-    found = in_parallel(lacking, query, limit)
-    return tuple(found.get(url) or EndpointHealth(url, query_error=error.message) for url, error in failures.items())
+    urls_without_token = [url for url, error in failures.items() if error.lacks_token]
+    healths = in_parallel(urls_without_token, query, limit)
+    return tuple(healths.get(url) or EndpointHealth(url, query_error=error.message) for url, error in failures.items())
 
 
-def _health(url: str, connection: Connection, timeout: float) -> EndpointHealth:
+def _read_health(url: str, connection: Connection, timeout: float) -> EndpointHealth:
+    """Reads a member's health without a login: over HTTP, or else over gRPC. Raises EtcdError."""
     deadline = time.monotonic() + timeout
     try:
         return fetch_health(url, connection, timeout)
@@ -48,17 +53,18 @@ def _health(url: str, connection: Connection, timeout: float) -> EndpointHealth:
 
 
 def with_metrics(pool: EndpointPool, cluster: Cluster) -> Cluster:
-    """Adds the cluster version and each responding member's quota, feature gates and metrics, where available.
+    """Returns the cluster with its version and each member's quota, feature gates and metrics, where available.
 
     Takes at most one request timeout.
     """
     limit = pool.connection.request_timeout
     by_url = in_parallel(list(pool.found), lambda url: pool.metrics(url, limit), limit)
     by_member = {pool.found[url]: metrics for url, metrics in by_url.items()}
-    ranked = sorted(by_member, key=lambda member_id: member_id != cluster.leader_id)
+    leader_first = sorted(by_member, key=lambda member_id: member_id != cluster.leader_id)
+    versions = [by_member[member_id].cluster_version for member_id in leader_first]
     return replace(
         cluster,
-        cluster_version=next((by_member[one].cluster_version for one in ranked if by_member[one].cluster_version), ""),
+        cluster_version=next((version for version in versions if version), ""),
         statuses=tuple(_with_quota(status, by_member.get(status.member_id)) for status in cluster.statuses),
         metrics=tuple(by_member.items()),
         feature_gates=tuple(
@@ -70,5 +76,7 @@ def with_metrics(pool: EndpointPool, cluster: Cluster) -> Cluster:
 
 
 def _with_quota(status: Status, metrics: EndpointMetrics | None) -> Status:
-    """Before 3.6, the status does not include the quota."""
-    return status if metrics is None or status.db_size_quota else replace(status, db_size_quota=metrics.quota)
+    """Returns the status with the database quota from the metrics if it has none, as before etcd 3.6."""
+    if metrics is None or status.db_size_quota:
+        return status
+    return replace(status, db_size_quota=metrics.quota)

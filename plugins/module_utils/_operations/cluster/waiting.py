@@ -25,6 +25,7 @@ SETTLE_TIMEOUT_SECONDS = 15.0
 UNKNOWN_CLUSTER = Cluster(0, ())
 _FIRST_PAUSE = 0.05
 _LONGEST_PAUSE = 0.5
+_BACKOFF_FACTOR = 1.5
 
 _LEARNER_CODES = (codes.LEARNER_NOT_STARTED, codes.LEARNER_NOT_LIVE, codes.LEARNER_NOT_READY)
 
@@ -38,7 +39,7 @@ class Clock(t.Protocol):
 
 
 class Waiter:
-    """Tracks the waits of one run.
+    """The retry timer of one operation, which pauses after each temporary refusal and decides when to give up.
 
     `wait_timeout` limits the run, excluding long steps. `stall_timeout` limits how long a learner may make no progress.
     Both are in seconds.
@@ -48,7 +49,8 @@ class Waiter:
         self._clock = clock
         self._wait_timeout = wait_timeout
         self._stall_timeout = stall_timeout
-        self._started = self._counted_until = clock.monotonic()
+        self._started = clock.monotonic()
+        self._counted_until = self._started
         self._code = ""
         self._code_since = self._started
         self._pause = _FIRST_PAUSE
@@ -71,10 +73,10 @@ class Waiter:
         if (self._has_stalled(refusal.stall, now) or is_over) and elapsed >= refusal.min_wait:
             raise Refused(self._with_duration(refusal, elapsed))
         self._clock.sleep(self._pause)
-        self._pause = min(self._pause * 1.5, _LONGEST_PAUSE)
+        self._pause = min(self._pause * _BACKOFF_FACTOR, _LONGEST_PAUSE)
 
     def record_progress(self, since: float | None = None) -> None:
-        """Ends the current wait.
+        """Records that the operation has advanced, so that the next refusal begins a new wait.
 
         `since` is the start time of a long step, which is excluded from `wait_timeout`. Overlapping periods count once.
         """
@@ -85,30 +87,40 @@ class Waiter:
         self._code = ""
 
     def _limit_of(self, refusal: Refusal, cluster: Cluster, limit: float | None) -> float:
+        """Returns how many seconds to wait for this refusal to clear. `limit` overrides its retry policy."""
         if limit is not None:
             return limit
         if refusal.retry_policy == codes.FINAL:
-            return 0.0 if refusal.final or is_settled(cluster) else ELECTION_WAIT_SECONDS
+            if refusal.final or is_settled(cluster):
+                return 0.0
+            # During an election, members briefly appear unhealthy.
+            return ELECTION_WAIT_SECONDS
         if refusal.code == codes.PEER_URL_UNREACHABLE:
             return self._stall_timeout
-        return ELECTION_WAIT_SECONDS if refusal.retry_policy == codes.ELECTION else self._wait_timeout
+        if refusal.retry_policy == codes.ELECTION:
+            return ELECTION_WAIT_SECONDS
+        return self._wait_timeout
 
     def _has_stalled(self, stall: Stall | None, now: float) -> bool:
+        """Returns whether the awaited state has been unchanged for `stall.seconds`. A change restarts the timer."""
         if stall != self._stall:
             self._stall = stall
             self._stall_since = now
         return stall is not None and now - self._stall_since >= stall.seconds
 
     def _record_wait(self, refusal: Refusal, now: float) -> None:
+        """Updates the last entry of `waits`. A new refusal code begins a new entry, and resets the backoff."""
         if refusal.code != self._code:
             if self._code not in _LEARNER_CODES:
                 self._watch = None
-            self._code, self._code_since, self._pause = refusal.code, now, _FIRST_PAUSE
+            self._code = refusal.code
+            self._code_since = now
+            self._pause = _FIRST_PAUSE
             self.waits.append(Wait(refusal.code, refusal.message, 0.0))
         self.waits[-1] = Wait(refusal.code, refusal.message, round(now - self._code_since, 2))
 
     def _watch_progress(self, refusal: Refusal, cluster: Cluster, learner_id: int, now: float) -> None:
-        """Raises Refused if the learner has stalled. One that has never started may still be started."""
+        """Records how far the learner has caught up, and raises Refused if it has stalled."""
         # Imported lazily: only a promotion needs it.
         from ..._core.member import learner_progress  # pylint: disable=import-outside-toplevel
 
@@ -116,14 +128,13 @@ class Waiter:
         self._watch = watch
         if not learner_progress.is_stalled(watch, cluster, learner_id, now, self._stall_timeout):
             return
+        # A learner that has never started may still be started.
         if refusal.code != codes.LEARNER_NOT_STARTED:
             stalled = learner_progress.stalled_refusal(refusal, watch, cluster, learner_id, now)
             raise Refused(self._with_duration(stalled, now - self._code_since))
 
     @staticmethod
     def _with_duration(refusal: Refusal, seconds: float) -> Refusal:
-        return (
-            refusal._replace(message=f"{refusal.message}; waited {seconds:.0f} s for that to change")
-            if seconds >= 1
-            else refusal
-        )
+        if seconds < 1:
+            return refusal
+        return refusal._replace(message=f"{refusal.message}; waited {seconds:.0f} s for that to change")
