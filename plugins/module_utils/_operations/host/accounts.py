@@ -19,7 +19,10 @@ _ACCOUNT_FILES = ("/etc/passwd", "/etc/group")
 
 
 def ensure_account(run: Runner, user: str, group: str, home: str, check: bool) -> list[Difference]:
-    """An existing user or group is left unchanged, because it may be in use. Raises HostFileProblem."""
+    """Creates the group and the user if they are missing, unless `check` is set, and returns the differences.
+
+    An existing user or group is left unchanged, because it may be in use. Raises HostFileProblem.
+    """
     commands = {}
     if not has_group(group):
         commands[f"group {group}"] = ["groupadd", "--system", "--", group]

@@ -24,27 +24,29 @@ def replacing(path: str, mode: int, suffix: str = ".new", keep_access: bool = Fa
     The umask applies to `mode`. With `keep_access`, an existing file keeps its owner, permissions and extended
     attributes instead. Raises OSError.
     """
-    temporary, inherits = path + suffix, keep_access and os.path.exists(path)
-    _unlink(temporary)
+    temporary = path + suffix
+    inherits_access = keep_access and os.path.exists(path)
+    _unlink_if_exists(temporary)
     try:
-        with open(
-            temporary, "xb", opener=lambda name, flags: os.open(name, flags, 0o600 if inherits else mode)
-        ) as file:
-            if inherits:
+        initial_mode = 0o600 if inherits_access else mode
+        with open(temporary, "xb", opener=lambda name, flags: os.open(name, flags, initial_mode)) as file:
+            if inherits_access:
                 _copy_access(path, temporary)
             yield file
         rename(temporary, path)
     finally:
-        _unlink(temporary)
+        _unlink_if_exists(temporary)
 
 
 def replace_file(path: str, text: str, mode: int, suffix: str = ".new", keep_access: bool = False) -> None:
+    """Replaces a file atomically with `text`. The other arguments are those of `replacing`. Raises OSError."""
     with replacing(path, mode, suffix, keep_access) as file:
         file.write(text.encode())
 
 
 def rename(source: str, path: str) -> None:
-    """Flushes the source first, so that the new name never has only a part of the content. Raises OSError."""
+    """Renames `source` to `path`, and flushes the change to disk. Raises OSError."""
+    # Flush the source first, so that the new name never has only a part of the content.
     _fsync(source)
     os.rename(source, path)
     flush(path, source)
@@ -53,7 +55,7 @@ def rename(source: str, path: str) -> None:
 def remove(*paths: str) -> None:
     """Deletes files and links, if they exist. Raises OSError."""
     for path in paths:
-        _unlink(path)
+        _unlink_if_exists(path)
     flush(*paths)
 
 
@@ -69,9 +71,12 @@ def flush(*paths: str) -> None:
 
     That includes the target of a link, and the directories above, which this or a killed run may have created.
     """
-    resolved = [os.path.realpath(place) for path in paths for place in (path, os.path.dirname(path))]
-    for place in dict.fromkeys(above for path in resolved for above in _up_to_mount_point(path)):
-        _fsync(place)
+    to_flush: list[str] = []
+    for path in paths:
+        to_flush.extend(_up_to_mount_point(os.path.realpath(path)))
+        to_flush.extend(_up_to_mount_point(os.path.realpath(os.path.dirname(path))))
+    for path in dict.fromkeys(to_flush):
+        _fsync(path)
 
 
 def flush_tree(directory: str) -> None:
@@ -83,6 +88,7 @@ def flush_tree(directory: str) -> None:
 
 
 def _up_to_mount_point(path: str) -> t.Iterator[str]:
+    """Yields the path and each directory above it, ending with the mount point of its file system."""
     yield path
     while not os.path.ismount(path) and os.path.dirname(path) != path:
         path = os.path.dirname(path)
@@ -90,7 +96,10 @@ def _up_to_mount_point(path: str) -> t.Iterator[str]:
 
 
 def _fsync(path: str) -> None:
-    """Skips what cannot be flushed: a link or a special file, and a path that is gone or that this user cannot open."""
+    """Flushes one file or directory to disk.
+
+    Skips what cannot be flushed: a link or a special file, and a path that is gone or that this user cannot open.
+    """
     try:
         mode = os.lstat(path).st_mode
         if not (stat.S_ISREG(mode) or stat.S_ISDIR(mode)):
@@ -109,15 +118,16 @@ def _fsync(path: str) -> None:
 
 
 def _copy_access(source: str, target: str) -> None:
-    found = os.stat(source)
+    """Copies the permissions, times and extended attributes of a file, and its owner and group if that is allowed."""
+    source_stat = os.stat(source)
     # Only root can give a file away, but any member of its group can keep the group.
-    for owner, group in ((-1, found.st_gid), (found.st_uid, -1)):
+    for owner, group in ((-1, source_stat.st_gid), (source_stat.st_uid, -1)):
         with contextlib.suppress(PermissionError):
             os.chown(target, owner, group)
     shutil.copystat(source, target)
 
 
-def _unlink(path: str) -> None:
+def _unlink_if_exists(path: str) -> None:
     with contextlib.suppress(FileNotFoundError, NotADirectoryError):
         # On a read-only file system, unlink fails even for a missing path.
         os.lstat(path)

@@ -19,35 +19,42 @@ Names = t.Sequence[str]
 def clean_up(
     run: Runner, *, units: Names, paths: Names, if_empty: Names, kept: Names, check: bool
 ) -> tuple[list[str], list[str]]:
-    """Deletes `paths` in order, and then the directories in `if_empty` that contain nothing else.
+    """Stops `units`, deletes `paths` in order, and then the directories in `if_empty` that contain nothing else.
 
-    Returns what it has deleted, and what remains of `kept` and in those directories. Raises EtcdError, OSError.
+    Returns the deleted paths, and the paths that remain of `kept` and in those directories. With `check`, it changes
+    nothing. Raises EtcdError, OSError.
     """
-    deleted, remaining = list(dict.fromkeys(filter(os.path.lexists, paths))), list(filter(os.path.lexists, kept))
+    deleted = list(dict.fromkeys(filter(os.path.lexists, paths)))
+    remaining = list(filter(os.path.lexists, kept))
     emptied: list[str] = []
     for directory in filter(os.path.isdir, if_empty):
-        gone = set(map(os.path.normpath, (*deleted, *emptied)))
-        others = sorted({os.path.normpath(f"{directory}/{name}") for name in os.listdir(directory)} - gone)
-        remaining += [path for path in others if path not in if_empty]
-        if not (others or os.path.islink(directory.rstrip("/")) or os.path.ismount(directory)):
+        other_entries = _entries_except(directory, [*deleted, *emptied])
+        remaining += [path for path in other_entries if path not in if_empty]
+        if not (other_entries or os.path.islink(directory.rstrip("/")) or os.path.ismount(directory)):
             emptied.append(directory)
     if not check:
         for unit in units:
-            _stop(run, unit)
+            _disable_and_stop(run, unit)
         if units:
             flush_tree(UNIT_DIRECTORY)
-        # Also those that are gone, which a killed run may not have flushed.
+        # This includes paths that are already gone, because a killed run may not have flushed their deletion.
         for path in paths:
             remove_tree(path)
-        emptied = list(filter(_remove_directory, emptied))
+        emptied = [directory for directory in emptied if _remove_directory(directory)]
         flush(*if_empty)
         if units:
             systemctl(run, "daemon-reload")
     return [*deleted, *emptied], sorted(set(remaining))
 
 
-def _stop(run: Runner, unit: str) -> None:
-    """Also a unit whose file systemd has rejected, or that an earlier run has deleted."""
+def _entries_except(directory: str, excluded_paths: Names) -> list[str]:
+    """Returns the sorted paths of a directory's entries, other than `excluded_paths`."""
+    entries = {os.path.normpath(f"{directory}/{name}") for name in os.listdir(directory)}
+    return sorted(entries - set(map(os.path.normpath, excluded_paths)))
+
+
+def _disable_and_stop(run: Runner, unit: str) -> None:
+    """Disables and stops a unit, even if systemd has rejected its file or an earlier run has deleted the file."""
     run(["systemctl", "disable", "--quiet", unit])
     if find_service(run, unit).state not in ("inactive", "failed"):
         systemctl(run, "stop", unit)
@@ -55,9 +62,10 @@ def _stop(run: Runner, unit: str) -> None:
 
 
 def _remove_directory(path: str) -> bool:
-    """It may be a bind mount, or have got a new file."""
+    """Removes an empty directory, and returns whether that succeeded."""
     try:
         os.rmdir(path)
     except OSError:
+        # The directory may be a bind mount, or may have received a new file.
         return False
     return True

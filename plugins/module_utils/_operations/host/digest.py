@@ -11,7 +11,7 @@ _CHUNK_BYTES = 1 << 20
 
 
 def file_digest(path: str, algorithm: str = "sha256") -> str:
-    """The hexadecimal digest of a file. Raises OSError."""
+    """Returns the hexadecimal digest of a file. Raises OSError."""
     digest = hashlib.new(algorithm)
     with open(path, "rb") as file:
         for chunk in iter(lambda: file.read(_CHUNK_BYTES), b""):

@@ -24,16 +24,21 @@ _EXT_INTERNAL_BLOCKS = 4096
 
 
 def find_disks(data_dir: str, wal_dir: str = "") -> list[Disk]:
-    """The file system of the database, then that of the WAL if it is another one."""
-    snap, wal = os.path.join(data_dir, "member", "snap"), wal_directory(data_dir, wal_dir)
-    database = _files(snap, "db")
-    is_root = any(one.st_uid == 0 for one in database.values())
-    disks = [_disk(snap, data_dir, is_root)]
-    if os.stat(_existing(snap)).st_dev != os.stat(_existing(wal)).st_dev:
-        disks.append(_disk(wal, wal, is_root))
-    disks[0]["database_size"] = _allocated(database.values())
-    disks[0]["leftovers"] = {path: _allocated([one]) for path, one in _files(snap, "db.tmp*").items()}
-    disks[-1]["wal_spare"] = _allocated(_files(wal, "*.tmp").values())
+    """Returns the usage of the database's file system, followed by that of the WAL's if they are different."""
+    snap_path = os.path.join(data_dir, "member", "snap")
+    wal_path = wal_directory(data_dir, wal_dir)
+    database = _stat_matching(snap_path, "db")
+    is_root = any(file.st_uid == 0 for file in database.values())
+    disks = [_measure_disk(snap_path, data_dir, is_root)]
+    if os.stat(_nearest_existing(snap_path)).st_dev != os.stat(_nearest_existing(wal_path)).st_dev:
+        disks.append(_measure_disk(wal_path, wal_path, is_root))
+    database_disk = disks[0]
+    database_disk["database_size"] = _allocated_bytes(database.values())
+    database_disk["leftovers"] = {
+        path: _allocated_bytes([file]) for path, file in _stat_matching(snap_path, "db.tmp*").items()
+    }
+    wal_disk = disks[-1]
+    wal_disk["wal_spare"] = _allocated_bytes(_stat_matching(wal_path, "*.tmp").values())
     return disks
 
 
@@ -43,37 +48,45 @@ def remove_leftovers(data_dir: str, check: bool) -> dict[str, int]:
     etcd locks a copy before it writes to it. It then closes the database, closes the copy and renames it (etcd
     server/storage/backend/backend.go defrag). So an unlocked copy is abandoned if the database is open afterwards.
     """
-    removed = {}
-    for path, found in _files(os.path.join(data_dir, "member", "snap"), "db.tmp.*").items():
-        has_begun = found.st_size or time.time() - found.st_mtime > _LOCK_SECONDS
+    removed_sizes = {}
+    for path, copy_stat in _stat_matching(os.path.join(data_dir, "member", "snap"), "db.tmp.*").items():
+        has_begun = copy_stat.st_size or time.time() - copy_stat.st_mtime > _LOCK_SECONDS
         if has_begun and not is_locked(path) and is_in_use(data_dir):
             with contextlib.suppress(FileNotFoundError):
                 if not check:
                     remove(path)
-                removed[path] = _allocated([found])
-    return removed
+                removed_sizes[path] = _allocated_bytes([copy_stat])
+    return removed_sizes
 
 
-def _disk(directory: str, shown: str, is_root: bool) -> Disk:
-    path = _existing(directory)
+def _measure_disk(directory: str, reported_path: str, is_root: bool) -> Disk:
+    """Returns the size and free space of a directory's file system, with None for unknown values.
+
+    With `is_root`, the blocks that are reserved for root count as free.
+    """
+    path = _nearest_existing(directory)
     try:
-        found = os.statvfs(path)
+        usage = os.statvfs(path)
     except OSError:
-        found = os.statvfs_result((0,) * os.statvfs_result.n_sequence_fields)
-    reserved = found.f_bfree - _EXT_INTERNAL_BLOCKS if is_root and _is_ext(path) else 0
+        usage = os.statvfs_result((0,) * os.statvfs_result.n_sequence_fields)
+    usable_blocks = usage.f_bavail
+    if is_root and _is_ext(path):
+        # Only on these file systems can root use the blocks that are free but not available.
+        usable_blocks = max(usable_blocks, usage.f_bfree - _EXT_INTERNAL_BLOCKS)
     return {
-        "path": os.path.normpath(shown),
-        "size": found.f_blocks * found.f_frsize or None,
-        "free": max(found.f_bavail, reserved) * found.f_frsize if found.f_blocks else None,
-        "free_inodes": found.f_favail if found.f_files else None,
-        "read_only": bool(found.f_flag & os.ST_RDONLY),
+        "path": os.path.normpath(reported_path),
+        "size": usage.f_blocks * usage.f_frsize or None,
+        "free": usable_blocks * usage.f_frsize if usage.f_blocks else None,
+        "free_inodes": usage.f_favail if usage.f_files else None,
+        "read_only": bool(usage.f_flag & os.ST_RDONLY),
         "database_size": None,
         "leftovers": {},
         "wal_spare": None,
     }
 
 
-def _existing(path: str) -> str:
+def _nearest_existing(path: str) -> str:
+    """Returns the real path or, if that does not exist, its nearest ancestor that does."""
     path = os.path.realpath(path)
     while not os.path.exists(path):
         path = os.path.dirname(path)
@@ -81,22 +94,23 @@ def _existing(path: str) -> str:
 
 
 def _is_ext(path: str) -> bool:
-    """Only there can root use the blocks that are free but not available."""
+    """Returns whether the path is on an ext2, ext3 or ext4 file system."""
     with contextlib.suppress(OSError), open("/proc/self/mountinfo", "rb") as mounts:
         device = os.stat(path).st_dev
-        number = f"{os.major(device)}:{os.minor(device)}".encode()
-        return any(line.split()[2] == number and b" - ext" in line for line in mounts)
+        device_number = f"{os.major(device)}:{os.minor(device)}".encode()
+        return any(line.split()[2] == device_number and b" - ext" in line for line in mounts)
     return False
 
 
-def _files(directory: str, pattern: str) -> dict[str, os.stat_result]:
-    found = {}
+def _stat_matching(directory: str, pattern: str) -> dict[str, os.stat_result]:
+    """Returns the stat result of each file in the directory that matches a glob pattern, by path."""
+    stats = {}
     for path in sorted(glob.glob(os.path.join(glob.escape(directory), pattern))):
         # etcd renames and deletes its temporary files.
         with contextlib.suppress(OSError):
-            found[path] = os.stat(path)
-    return found
+            stats[path] = os.stat(path)
+    return stats
 
 
-def _allocated(files: t.Iterable[os.stat_result]) -> int:
-    return sum(one.st_blocks for one in files) * _STAT_BLOCK
+def _allocated_bytes(files: t.Iterable[os.stat_result]) -> int:
+    return sum(file.st_blocks for file in files) * _STAT_BLOCK

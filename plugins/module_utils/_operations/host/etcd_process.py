@@ -32,43 +32,48 @@ def launch_of(pid: int) -> Launch:
     return Launch(arguments, variables, directory, mounts)
 
 
-def running_launch(main: int) -> Launch | None:
+def running_launch(main_pid: int) -> Launch | None:
     """Returns how the etcd of the service with this main process was started; None if none runs. Raises OSError."""
     try:
-        pid = _server_of(main)
+        pid = _etcd_pid_in_service(main_pid)
         return launch_of(pid) if pid else None
     except FileNotFoundError:
         return None
 
 
-def running_settings(main: int) -> Settings:
+def running_settings(main_pid: int) -> Settings:
     """Returns the effective settings of the etcd in the service with this main process. Raises OSError.
 
     They are empty if no etcd runs, or if they are in a configuration file, which only discovery can parse.
     """
-    launch = running_launch(main)
+    launch = running_launch(main_pid)
     return settings_without_file(launch) if launch else {}
 
 
-def _server_of(main: int) -> int:
-    """Returns the etcd process of a service, or 0. A script's own arguments and variables may not be those of etcd."""
-    if is_server(command_line(main)) or open_data_dir(main):
-        return main
-    servers = with_servers(main)[1:]
+def _etcd_pid_in_service(main_pid: int) -> int:
+    """Returns the PID of etcd in the service with this main process; 0 if there is none or more than one."""
+    if is_server(command_line(main_pid)) or open_data_dir(main_pid):
+        return main_pid
+    # The main process may be a script, whose own arguments and variables may not be those of etcd.
+    servers = with_servers(main_pid)[1:]
     return servers[0] if len(servers) == 1 else 0
 
 
-def with_servers(main: int) -> list[int]:
-    """A service's main process, which may be a script, and the etcd processes of that service."""
-    found = [main]
+def with_servers(main_pid: int) -> list[int]:
+    """Returns the PID of a service's main process, which may be a script, and then those of its etcd processes."""
+    pids = [main_pid]
     for pid in pids_of(is_server):
         with contextlib.suppress(OSError):
-            group = control_group(main)
-            found += [pid] if service_of(group) and control_group(pid) == group else []
-    return found
+            group = control_group(main_pid)
+            if service_of(group) and control_group(pid) == group:
+                pids.append(pid)
+    return pids
 
 
 def open_data_dir(pid: int) -> str:
     """Returns the data directory whose database the process has open; empty if there is none yet."""
-    matches = map(_DATABASE.fullmatch, sorted(open_files(pid)))
-    return next((match[1] for match in matches if match), "")
+    for path in sorted(open_files(pid)):
+        match = _DATABASE.fullmatch(path)
+        if match:
+            return match[1]
+    return ""

@@ -33,7 +33,7 @@ class CertificateSpec:
 
 
 def checksum(path: str) -> str | None:
-    """The file's SHA-256, or None if it does not exist."""
+    """Returns the file's SHA-256, or None if it does not exist."""
     try:
         return file_digest(path)
     except FileNotFoundError:
@@ -41,13 +41,13 @@ def checksum(path: str) -> str | None:
 
 
 def read_bytes(path: str) -> bytes:
-    """Raises OSError."""
+    """Returns the content of a file. Raises OSError."""
     with open(path, "rb") as file:
         return file.read()
 
 
 def text_of(path: str) -> str | None:
-    """The file's text without invalid UTF-8, or None if it does not exist."""
+    """Returns the file's text without invalid UTF-8, or None if it does not exist."""
     try:
         with open(path, encoding="utf-8", errors="ignore", newline="") as file:
             return file.read()
@@ -56,7 +56,7 @@ def text_of(path: str) -> str | None:
 
 
 def signed(certificate: Certificate) -> Signed:
-    """Converts a certificate's signer information to the core type."""
+    """Returns the fields of a certificate that identify it and its issuer, for the checks of trust."""
     return Signed(
         certificate.subject,
         certificate.issuer,
@@ -70,7 +70,7 @@ def signed(certificate: Certificate) -> Signed:
 
 
 def issued(certificate: Certificate) -> IssuedCertificate:
-    """Converts a certificate to the core type."""
+    """Returns the fields of a certificate that the checks of validity and renewal read."""
     return IssuedCertificate(
         not_after=certificate.not_after,
         names=certificate.names,
@@ -84,21 +84,24 @@ def issued(certificate: Certificate) -> IssuedCertificate:
 
 
 def expiring(name: str, path: str, within_days: float, now: float) -> list[Expiring]:
-    """The file's certificates that expire within `within_days` of `now`; empty if it is missing or invalid."""
-    file = path.rpartition("/")[2]
+    """Returns the file's certificates that expire within `within_days` of `now`; empty if it is missing or invalid.
+
+    `name` labels the results with the host or member that has the file.
+    """
+    file_name = path.rpartition("/")[2]
     try:
-        found = [issued(one) for one in read_certificates((text_of(path) or "").encode("utf-8"))]
+        certificates = [issued(certificate) for certificate in read_certificates((text_of(path) or "").encode("utf-8"))]
     except InvalidCertificate:
         return []
     return [
-        Expiring(name, file, days_left(one, now), one.is_ca, one.common_name)
-        for one in found
-        if days_left(one, now) < within_days
+        Expiring(name, file_name, days_left(certificate, now), certificate.is_ca, certificate.common_name)
+        for certificate in certificates
+        if days_left(certificate, now) < within_days
     ]
 
 
 def is_usable(path: str, key: str, now: float) -> bool:
-    """Whether the certificate is unexpired at `now` and etcd can load it with its key."""
+    """Returns whether the certificate is unexpired at `now` and etcd can load it with its key."""
     try:
         with open(path, "rb") as file:
             certificate = read_certificate(file.read())
@@ -108,7 +111,7 @@ def is_usable(path: str, key: str, now: float) -> bool:
 
 
 def certificate_due(path: str, wanted: CertificateSpec, now: float) -> str:
-    """Why the certificate must be issued or replaced at `now`; empty if it meets the requirements."""
+    """Returns why the certificate must be issued or replaced at `now`; empty if it meets the requirements."""
     if wanted.given:
         return reason_to_replace(text_of(path) == wanted.given, checksum(wanted.key) == wanted.given_key)
     try:
@@ -127,7 +130,10 @@ def certificate_due(path: str, wanted: CertificateSpec, now: float) -> str:
 
 
 def pair_problem(path: str, key: str) -> str:
-    """Why etcd cannot load a certificate with its key, for example after a run was killed between the two files."""
+    """Returns why etcd cannot load a certificate file with a key file; empty if it can, or if `key` is empty.
+
+    For example, a run may have been killed between the replacement of the two files.
+    """
     if not key:
         return ""
     import ssl  # pylint: disable=import-outside-toplevel  # slow to import

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads a host's history record, and the evidence that hosts without one have."""
+"""Reads the history file, which records a host's cluster and CAs, and other traces of the host's past clusters."""
 
 from __future__ import annotations
 
@@ -25,9 +25,15 @@ HISTORY = StoredFormat(
 
 
 def read_history(record_file: str, unit_file: str, data_dir: str, wal_dir: str) -> dict[str, t.Any]:
-    record, error = None, None
+    """Returns what a host knows about the clusters to which it belongs or has belonged.
+
+    `record` is the history file, or None if it is missing or refused. `error` is that refusal. `unit_name` is the
+    cluster name in the unit file, and `set_aside_ids` are the clusters whose data a restore has replaced.
+    """
+    record = None
+    error = None
     try:
-        record = HISTORY.read(record_file, _parse)
+        record = HISTORY.read(record_file, _parse_record)
     except Refused as refused:
         error = {name: getattr(refused.refusal, name) for name in ("code", "message", "next_step")}
     return {
@@ -39,35 +45,45 @@ def read_history(record_file: str, unit_file: str, data_dir: str, wal_dir: str) 
 
 
 def completed(record: Fields, data_dir: str, wal_dir: str) -> str:
-    """The text of a record, with the cluster ID of the host's data. Empty if there is no data."""
-    number = inspect_data_dir(data_dir, wal_dir).cluster_id
-    replaced = [one for one in record["replaced_ids"] if one != hex_id(number)]
-    return HISTORY.encode({**record, "cluster_id": hex_id(number), "replaced_ids": replaced}) if number else ""
+    """Returns the text of a history file, with the cluster ID taken from the host's data; empty if there is no data."""
+    cluster_id = inspect_data_dir(data_dir, wal_dir).cluster_id
+    replaced_ids = [old_id for old_id in record["replaced_ids"] if old_id != hex_id(cluster_id)]
+    if not cluster_id:
+        return ""
+    return HISTORY.encode({**record, "cluster_id": hex_id(cluster_id), "replaced_ids": replaced_ids})
 
 
-def _parse(fields: Fields) -> dict[str, t.Any]:
-    lists = ("replaced_ids", "trusted_cas", "incoming_cas", "retired_cas")
-    return {
-        **{name: field(fields, name, str) for name in ("name", "cluster_id")},
-        **_lists(fields, *lists),
-        **({"inputs": _inputs(field(fields, "inputs", dict))} if "inputs" in fields else {}),
+def _parse_record(fields: Fields) -> dict[str, t.Any]:
+    """Returns the known fields of a history file, after checking their types."""
+    record = {
+        "name": field(fields, "name", str),
+        "cluster_id": field(fields, "cluster_id", str),
+        **_string_lists(fields, "replaced_ids", "trusted_cas", "incoming_cas", "retired_cas"),
     }
+    if "inputs" in fields:
+        record["inputs"] = _parse_inputs(field(fields, "inputs", dict))
+    return record
 
 
-def _inputs(fields: Fields) -> dict[str, t.Any]:
-    invocations = [_lists(one, "playbooks", "inventories", "extra_files") for one in field(fields, "invocations", list)]
+def _parse_inputs(fields: Fields) -> dict[str, t.Any]:
+    """Parses the part of a history file that lists the variables of past runs, and the files that they loaded."""
+    invocations = [
+        _string_lists(invocation, "playbooks", "inventories", "extra_files")
+        for invocation in field(fields, "invocations", list)
+    ]
     if not invocations:
         raise ValueError("the field 'invocations' is empty")
     overrides = {name: int(count) for name, count in field(fields, "overrides", dict).items()}
-    return {**_lists(fields, "variables"), "overrides": overrides, "invocations": invocations}
+    return {**_string_lists(fields, "variables"), "overrides": overrides, "invocations": invocations}
 
 
-def _lists(fields: Fields, *names: str) -> dict[str, list[str]]:
-    return {name: [str(one) for one in field(fields, name, list)] for name in names}
+def _string_lists(fields: Fields, *names: str) -> dict[str, list[str]]:
+    """Returns the named fields as lists of strings. Raises KeyError, TypeError."""
+    return {name: [str(value) for value in field(fields, name, list)] for name in names}
 
 
 def _set_aside_ids(data_dir: str, wal_dir: str) -> list[str]:
-    """The clusters whose data a restore has replaced on this host."""
-    member, wal = (glob.escape(path + KEPT_INFIX) + "*" for path in real_directories(data_dir, wal_dir))
-    logs = (*glob.glob(os.path.join(member, "wal")), *glob.glob(wal))
-    return sorted({hex_id(number) for number in map(wal_cluster_id, logs) if number})
+    """Returns the IDs of the clusters whose data a restore has replaced on this host."""
+    member_pattern, wal_pattern = (glob.escape(path + KEPT_INFIX) + "*" for path in real_directories(data_dir, wal_dir))
+    wal_dirs = (*glob.glob(os.path.join(member_pattern, "wal")), *glob.glob(wal_pattern))
+    return sorted({hex_id(cluster_id) for cluster_id in map(wal_cluster_id, wal_dirs) if cluster_id})

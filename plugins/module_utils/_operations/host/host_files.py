@@ -21,7 +21,10 @@ _TEMPORARY_SUFFIX = ".new"
 
 
 class HostFileProblem(Exception):
-    """The desired state cannot be reached. `cause` names the path. Neither part ends with a period."""
+    """A failure to bring a file or an account on the host to its desired state.
+
+    `cause` names the path. Neither `cause` nor `next_step` ends with a period.
+    """
 
     def __init__(self, cause: str, next_step: str) -> None:
         super().__init__(f"{cause}. {next_step}")
@@ -43,7 +46,7 @@ class Access:
 
 @dataclass(frozen=True)
 class Directory:
-    """If `is_exclusive`, all entries other than the listed files are removed."""
+    """The desired state of a directory. If `is_exclusive`, all entries other than the desired files are removed."""
 
     path: str
     access: Access
@@ -52,7 +55,7 @@ class Directory:
 
 @dataclass(frozen=True)
 class File:
-    """If `title` is set, for example to `secret`, diffs show it instead of the content."""
+    """The desired state of a file. If `title` is set, for example to `secret`, diffs show it instead of the content."""
 
     path: str
     content: bytes
@@ -61,7 +64,7 @@ class File:
 
 
 class Rename(t.NamedTuple):
-    """Moves an existing file on the host to `path`, replacing any file there."""
+    """A request to move the host's file `source` to `path`, replacing any file there."""
 
     source: str
     path: str
@@ -89,15 +92,17 @@ def ensure_files(
     Raises HostFileProblem.
     """
     try:
-        due = [rename for rename in renames if _is_pending(rename)]
-        differences = (*map(_rename_diff, due), *_differences(directories, files))
+        pending_renames = [rename for rename in renames if _is_pending(rename)]
+        differences = (*map(_rename_diff, pending_renames), *_differences(directories, files))
         if not check:
             _require_owners([*directories, *files])
             _ensure_directories(directories, files)
-            _replace(files, due)
-            # Also those that were in place, which a killed run may not have flushed.
+            _replace_files(files, pending_renames)
+            # This includes unchanged paths, which a killed run may have written without flushing.
             paths = [directory.path for directory in directories] + [file.path for file in files]
-            flush(*paths, *(path for rename in renames for path in rename))
+            for rename in renames:
+                paths += [rename.source, rename.path]
+            flush(*paths)
             restore_contexts(difference.path for difference in differences)
         return differences
     except OSError as error:
@@ -107,23 +112,26 @@ def ensure_files(
 
 
 def _is_pending(rename: Rename) -> bool:
-    """An earlier run may have renamed it."""
+    """Returns whether a file still has to be renamed. Raises HostFileProblem if neither name exists."""
     if os.path.lexists(rename.source):
         return True
     if not os.path.lexists(rename.path):
         raise HostFileProblem(f"neither {rename.source} nor {rename.path} exists", "Copy the file to the host first")
+    # An earlier run has renamed it.
     return False
 
 
 def _rename_diff(rename: Rename) -> Difference:
-    return Difference(rename.path, "another file" if os.path.lexists(rename.path) else "absent", rename.source)
+    before = "another file" if os.path.lexists(rename.path) else "absent"
+    return Difference(rename.path, before, rename.source)
 
 
 def _differences(directories: t.Sequence[Directory], files: t.Sequence[File]) -> t.Iterator[Difference]:
+    """Yields each way in which the host differs from the desired directories and files."""
     for directory in directories:
         yield from _directory_diff(directory, files)
     for file in files:
-        before = _content(file.path)
+        before = _current_content(file.path)
         if before == file.content:
             yield from _access_diff(file)
         else:
@@ -131,14 +139,15 @@ def _differences(directories: t.Sequence[Directory], files: t.Sequence[File]) ->
 
 
 def _directory_diff(wanted: Directory, files: t.Sequence[File]) -> t.Iterator[Difference]:
+    """Yields how a directory differs from its desired state: absence, extra entries, or owner and mode."""
     if not os.path.isdir(wanted.path):
         _require_creatable(wanted.path)
         yield Difference(wanted.path, "absent", f"directory, {wanted.access}")
         return
-    others = _extra_entries(wanted, files)
-    if others:
+    extra_names = _extra_entries(wanted, files)
+    if extra_names:
         yield Difference(
-            wanted.path, "directory that also contains {}".format(", ".join(others)), "directory without them"
+            wanted.path, "directory that also contains {}".format(", ".join(extra_names)), "directory without them"
         )
     yield from _access_diff(wanted)
 
@@ -153,37 +162,40 @@ def _require_creatable(path: str) -> None:
 
 
 def _extra_entries(directory: Directory, files: t.Sequence[File]) -> list[str]:
+    """Returns the names to delete from a directory that may contain only `files`; empty for any other directory."""
     if not directory.is_exclusive:
         return []
-    return sorted(
-        {*os.listdir(directory.path)}
-        - {os.path.basename(file.path) for file in files if os.path.dirname(file.path) == directory.path}
-    )
+    wanted_names = {os.path.basename(file.path) for file in files if os.path.dirname(file.path) == directory.path}
+    return sorted(set(os.listdir(directory.path)) - wanted_names)
 
 
 def _access_diff(wanted: Directory | File) -> t.Iterator[Difference]:
-    found = os.stat(wanted.path)
-    mode, access = stat.S_IMODE(found.st_mode), wanted.access
-    if mode != access.mode or not _is_user(found.st_uid, access.owner) or not _is_group(found.st_gid, access.group):
+    """Yields a difference if an existing path lacks the desired owner, group or mode."""
+    actual = os.stat(wanted.path)
+    mode = stat.S_IMODE(actual.st_mode)
+    access = wanted.access
+    if mode != access.mode or not _is_user(actual.st_uid, access.owner) or not _is_group(actual.st_gid, access.group):
         yield Difference(wanted.path, access_of(wanted.path, follow=True), str(access))
 
 
 def access_of(path: str, follow: bool) -> str | None:
-    """The owner, group and mode, as an Access prints them. None if the path cannot be read."""
+    """Returns a path's owner, group and mode, such as `etcd:etcd 0600`; None if the path cannot be read."""
     try:
-        found = os.stat(path, follow_symlinks=follow)
+        path_stat = os.stat(path, follow_symlinks=follow)
     except OSError:
         return None
-    return str(Access(_user_name(found.st_uid), _group_name(found.st_gid), stat.S_IMODE(found.st_mode)))
+    return str(Access(_user_name(path_stat.st_uid), _group_name(path_stat.st_gid), stat.S_IMODE(path_stat.st_mode)))
 
 
 def _require_owners(wanted: t.Iterable[Directory | File]) -> None:
-    for access in {one.access for one in wanted}:
+    """Raises HostFileProblem if a desired owner or group does not exist on this host."""
+    for access in {entry.access for entry in wanted}:
         _user_id(access.owner)
         _group_id(access.group)
 
 
 def _ensure_directories(directories: t.Sequence[Directory], files: t.Sequence[File]) -> None:
+    """Creates the directories, sets their owners and modes, and deletes all but `files` from the exclusive ones."""
     for directory in directories:
         if not os.path.isdir(directory.path):
             _make_parents(os.path.dirname(directory.path))
@@ -195,22 +207,26 @@ def _ensure_directories(directories: t.Sequence[Directory], files: t.Sequence[Fi
 
 def _make_parents(path: str) -> None:
     """Creates world-readable directories regardless of the umask."""
-    before = os.umask(0o022)
+    previous_umask = os.umask(0o022)
     try:
         os.makedirs(path, exist_ok=True)
     finally:
-        os.umask(before)
+        os.umask(previous_umask)
 
 
-def _replace(files: t.Sequence[File], renames: t.Sequence[Rename]) -> None:
-    others = [file for file in files if _content(file.path) != file.content]
+def _replace_files(files: t.Sequence[File], renames: t.Sequence[Rename]) -> None:
+    """Writes the changed files under temporary names, applies `renames`, and then moves the files into place.
+
+    Unchanged files also get their desired owner and mode.
+    """
+    changed_files = [file for file in files if _current_content(file.path) != file.content]
     try:
-        for file in others:
+        for file in changed_files:
             _write_temporary(file)
-        flush(*(file.path + _TEMPORARY_SUFFIX for file in others), *(rename.source for rename in renames))
+        flush(*(file.path + _TEMPORARY_SUFFIX for file in changed_files), *(rename.source for rename in renames))
         for rename in renames:
             os.rename(rename.source, rename.path)
-        for file in others:
+        for file in changed_files:
             os.rename(file.path + _TEMPORARY_SUFFIX, file.path)
     finally:
         for file in files:
@@ -220,17 +236,19 @@ def _replace(files: t.Sequence[File], renames: t.Sequence[Rename]) -> None:
 
 
 def _content_diff(wanted: File, before: bytes | None) -> Difference:
-    if wanted.title:
-        return Difference(
-            wanted.path,
-            None if before is None else f"a {wanted.title}",
-            f"another {wanted.title}" if before else f"a {wanted.title}, {wanted.access}",
-        )
-    was, becomes = (None if one is None else one.decode("utf-8", "replace") for one in (before, wanted.content))
-    return Difference(wanted.path, was, becomes, is_content=True)
+    """Returns the difference between a file's old content, which is None if there is no file, and the desired one."""
+    if not wanted.title:
+        old_text = None if before is None else before.decode("utf-8", "replace")
+        return Difference(wanted.path, old_text, wanted.content.decode("utf-8", "replace"), is_content=True)
+    # The title stands in for content that must not be shown.
+    old_title = None if before is None else f"a {wanted.title}"
+    if before:
+        return Difference(wanted.path, old_title, f"another {wanted.title}")
+    return Difference(wanted.path, old_title, f"a {wanted.title}, {wanted.access}")
 
 
-def _content(path: str) -> bytes | None:
+def _current_content(path: str) -> bytes | None:
+    """Returns a file's content, or None if it is missing or a link. Raises HostFileProblem for a directory."""
     if os.path.isdir(path):
         raise HostFileProblem(f"{path} is a directory and not a file", "Move it away, then retry")
     if os.path.islink(path):
@@ -244,6 +262,7 @@ def _content(path: str) -> bytes | None:
 
 
 def _write_temporary(wanted: File) -> None:
+    """Writes a file with its desired content, owner and mode under a temporary name beside its destination."""
     temporary = wanted.path + _TEMPORARY_SUFFIX
     _remove_temporary(wanted)
     # Keep the file private until its owner is set.
@@ -254,7 +273,7 @@ def _write_temporary(wanted: File) -> None:
 
 
 def _remove_temporary(wanted: File) -> None:
-    """A failed or killed run may have left it behind."""
+    """Deletes a file's temporary copy, which a failed or killed run may have left behind."""
     with contextlib.suppress(FileNotFoundError, NotADirectoryError):
         os.unlink(wanted.path + _TEMPORARY_SUFFIX)
 
@@ -268,39 +287,40 @@ def _user_id(name: str) -> int:
     try:
         return pwd.getpwnam(name).pw_uid
     except KeyError:
-        return _number(name, "user")
+        return _numeric_id(name, "user")
 
 
 def _group_id(name: str) -> int:
     try:
         return grp.getgrnam(name).gr_gid
     except KeyError:
-        return _number(name, "group")
+        return _numeric_id(name, "group")
 
 
-def _number(name: str, kind: str) -> int:
+def _numeric_id(name: str, kind: str) -> int:
+    """Parses an unknown user or group name as a numeric ID. Raises HostFileProblem if it is not a number."""
     if not name.isdigit():
         raise HostFileProblem(f"there is no {kind} {name} on this host", "Create it first")
     return int(name)
 
 
-def _is_user(number: int, name: str) -> bool:
-    return name in (_user_name(number), str(number))
+def _is_user(uid: int, name_or_id: str) -> bool:
+    return name_or_id in (_user_name(uid), str(uid))
 
 
-def _is_group(number: int, name: str) -> bool:
-    return name in (_group_name(number), str(number))
+def _is_group(gid: int, name_or_id: str) -> bool:
+    return name_or_id in (_group_name(gid), str(gid))
 
 
-def _user_name(number: int) -> str:
+def _user_name(uid: int) -> str:
     try:
-        return pwd.getpwuid(number).pw_name
+        return pwd.getpwuid(uid).pw_name
     except KeyError:
-        return str(number)
+        return str(uid)
 
 
-def _group_name(number: int) -> str:
+def _group_name(gid: int) -> str:
     try:
-        return grp.getgrgid(number).gr_name
+        return grp.getgrgid(gid).gr_name
     except KeyError:
-        return str(number)
+        return str(gid)

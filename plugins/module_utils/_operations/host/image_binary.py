@@ -25,9 +25,9 @@ _CTR = ("ctr", "--namespace", "k8s.io", "images")
 
 
 def copy_binary(run: Runner, image: str, data_dir: str, dest: str) -> None:
-    """Reads it from the running member, or else from a local image store. Raises EtcdError."""
+    """Copies the etcd binary to `dest` from the running member, or else from the local image. Raises EtcdError."""
     try:
-        _copy(run, image, data_dir, dest)
+        _write_binary(run, image, data_dir, dest)
     except OSError as error:
         message = f"cannot copy the etcd binary to {dest}: {error.strerror}"
         raise EtcdError(PREFLIGHT_FAILED, message, next_step="Check the disk space, and run with become.") from error
@@ -35,7 +35,7 @@ def copy_binary(run: Runner, image: str, data_dir: str, dest: str) -> None:
 
 @contextlib.contextmanager
 def temporary_binary(run: Runner, image: str, data_dir: str) -> t.Iterator[str]:
-    """Yields the path of a copy that is deleted afterwards. Raises EtcdError."""
+    """Yields the path of a temporary copy of a containerized member's etcd binary. Raises EtcdError."""
     # Hardened hosts mount all temporary directories with noexec.
     parent = next((path for path in PARENTS if _allows_programs(path)), data_dir)
     try:
@@ -49,45 +49,56 @@ def temporary_binary(run: Runner, image: str, data_dir: str) -> t.Iterator[str]:
 
 
 def _allows_programs(directory: str) -> bool:
+    """Returns whether this user can write a program to the directory and execute it there."""
     return os.access(directory, os.W_OK) and not os.statvfs(directory).f_flag & os.ST_NOEXEC
 
 
-def _copy(run: Runner, image: str, data_dir: str, dest: str) -> None:
+def _write_binary(run: Runner, image: str, data_dir: str, dest: str) -> None:
+    """Writes the binary of the etcd that uses `data_dir` to `dest`, or the image's binary if no such etcd runs."""
     directory = os.path.dirname(dest)
     os.makedirs(directory, 0o755, exist_ok=True)
     with contextlib.ExitStack() as stack:
         try:
             source = stack.enter_context(open_binary(database_holder(data_dir)))
         except FileNotFoundError:
-            engine = next((one for one in ENGINES if run([one, "image", "inspect", "--", image])[0] == 0), "")
-            path = os.path.join(directory, "image")
-            source = stack.enter_context(
-                _in_engine(run, engine, image, path) if engine else _in_image(run, image, path)
-            )
+            source = stack.enter_context(_open_from_image(run, image, os.path.join(directory, "image")))
         with replacing(dest, 0o755) as copy:
             shutil.copyfileobj(source, copy)
             os.fchmod(copy.fileno(), 0o755)
 
 
+def _open_from_image(run: Runner, image: str, temporary_path: str) -> t.ContextManager[t.BinaryIO]:
+    """Opens an image's etcd binary with the first container engine that has the image, or else with containerd."""
+    for engine in ENGINES:
+        code, _output, _errors = run([engine, "image", "inspect", "--", image])
+        if code == 0:
+            return _open_with_engine(run, engine, image, temporary_path)
+    return _open_with_containerd(run, image, temporary_path)
+
+
 @contextlib.contextmanager
-def _in_engine(run: Runner, engine: str, image: str, path: str) -> t.Iterator[t.BinaryIO]:
-    """Copies it from a container that is never started."""
-    remove = [engine, "rm", "--volumes", _CONTAINER]
-    # A killed run may have left it.
-    run(remove)
+def _open_with_engine(run: Runner, engine: str, image: str, path: str) -> t.Iterator[t.BinaryIO]:
+    """Yields an image's etcd binary, which is copied temporarily to `path` from a container that is never started."""
+    remove_command = [engine, "rm", "--volumes", _CONTAINER]
+    # A killed run may have left the container.
+    run(remove_command)
     try:
-        errors = run([engine, "create", f"--name={_CONTAINER}", "--", image, "etcd"])[2]
-        if all(run([engine, "cp", f"{_CONTAINER}:/{one}/etcd", path])[0] for one in _SEARCH_PATH):
-            raise _unreadable(image, errors)
+        _code, _output, errors = run([engine, "create", f"--name={_CONTAINER}", "--", image, "etcd"])
+        for directory in _SEARCH_PATH:
+            code, _output, _errors = run([engine, "cp", f"{_CONTAINER}:/{directory}/etcd", path])
+            if code == 0:
+                break
+        else:
+            raise _unreadable_image_error(image, errors)
         with open(path, "rb") as file:
             yield file
     finally:
-        run(remove)
+        run(remove_command)
         with contextlib.suppress(FileNotFoundError):
             os.unlink(path)
 
 
-def _unreadable(image: str, errors: str) -> EtcdError:
+def _unreadable_image_error(image: str, errors: str) -> EtcdError:
     return EtcdError(
         PREFLIGHT_FAILED,
         f"etcd is not running, and its binary cannot be read from the image {image}: "
@@ -97,7 +108,9 @@ def _unreadable(image: str, errors: str) -> EtcdError:
 
 
 @contextlib.contextmanager
-def _in_image(run: Runner, image: str, mount: str) -> t.Iterator[t.BinaryIO]:
+def _open_with_containerd(run: Runner, image: str, mount: str) -> t.Iterator[t.BinaryIO]:
+    """Yields an image's etcd binary, while containerd has the image mounted at `mount`."""
+
     def unmount() -> None:
         run([*_CTR, "unmount", "--rm", mount])
         with contextlib.suppress(OSError):
@@ -108,9 +121,10 @@ def _in_image(run: Runner, image: str, mount: str) -> t.Iterator[t.BinaryIO]:
     os.makedirs(mount, 0o700, exist_ok=True)
     try:
         code, _output, errors = run([*_CTR, "mount", image, mount])
-        paths = [path for path in (os.path.join(mount, one, "etcd") for one in _SEARCH_PATH) if os.path.isfile(path)]
+        candidates = [os.path.join(mount, directory, "etcd") for directory in _SEARCH_PATH]
+        paths = [path for path in candidates if os.path.isfile(path)]
         if code or not paths:
-            raise _unreadable(image, errors)
+            raise _unreadable_image_error(image, errors)
         with open(paths[0], "rb") as file:
             yield file
     finally:

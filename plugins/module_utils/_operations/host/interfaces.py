@@ -12,66 +12,98 @@ import typing as t
 
 Data = t.Dict[str, t.Any]
 
-_HEADER, _ATTRIBUTE = struct.Struct("=IHHII"), struct.Struct("=HH")
-_ADDRESS, _ROUTE, _NEXT_HOP = struct.Struct("=BBBBI"), struct.Struct("=BBBBBBBBI"), struct.Struct("=HBBI")
-_NLMSG_ERROR, _NLMSG_DONE, _RTM_GETADDR, _RTM_GETROUTE = 2, 3, 22, 26
+_HEADER = struct.Struct("=IHHII")
+_ATTRIBUTE = struct.Struct("=HH")
+_ADDRESS = struct.Struct("=BBBBI")
+_ROUTE = struct.Struct("=BBBBBBBBI")
+_NEXT_HOP = struct.Struct("=HBBI")
+_NLMSG_ERROR = 2
+_NLMSG_DONE = 3
+_RTM_GETADDR = 22
+_RTM_GETROUTE = 26
 _NLM_F_REQUEST_DUMP = 0x301
-_IFA_ADDRESS, _IFA_LOCAL, _IFA_LABEL = 1, 2, 3
+_IFA_ADDRESS = 1
+_IFA_LOCAL = 2
+_IFA_LABEL = 3
 # IFA_F_SECONDARY (which is IFA_F_TEMPORARY for IPv6), IFA_F_DADFAILED and IFA_F_DEPRECATED.
 _SECONDARY_FLAGS = 0x01 | 0x08 | 0x20
-_RTA_DST, _RTA_OIF, _RTA_GATEWAY, _RTA_PRIORITY, _RTA_PREFSRC, _RTA_MULTIPATH = 1, 4, 5, 6, 7, 9
-_RTN_UNICAST, _RTN_LOCAL, _RT_TABLE_MAIN = 1, 2, 254
+_RTA_DST = 1
+_RTA_OIF = 4
+_RTA_GATEWAY = 5
+_RTA_PRIORITY = 6
+_RTA_PREFSRC = 7
+_RTA_MULTIPATH = 9
+_RTN_UNICAST = 1
+_RTN_LOCAL = 2
+_RT_TABLE_MAIN = 254
 _UNSPECIFIED: t.Mapping[int, str] = {socket.AF_INET: "0.0.0.0", socket.AF_INET6: "::"}  # noqa: S104
+_LINK_LOCAL_PREFIX = "fe80:"
+_RECEIVE_BYTES = 1 << 16
 _TIMEOUT_SECONDS = 10
 
 
 def describe_interfaces() -> Data | None:
-    """See the return value `interfaces` of member_discovery_info. None if the kernel cannot be queried."""
+    """Returns the host's `addresses`, unicast `routes` and `local` destinations; None if the kernel cannot be queried.
+
+    The return value `interfaces` of member_discovery_info documents the fields.
+    """
     try:
         names = dict(socket.if_nameindex())
-        addresses = [_address(*message, names) for message in _dump(_RTM_GETADDR, _ADDRESS)]
-        routes = [_route(*message, names) for message in _dump(_RTM_GETROUTE, _ROUTE)]
+        addresses = [_parse_address(*message, names) for message in _dump(_RTM_GETADDR, _ADDRESS)]
+        routes = [_parse_route(*message, names) for message in _dump(_RTM_GETROUTE, _ROUTE)]
     except (AttributeError, OSError):
         return None
     # A host for containers has a link-local address and a route for each of them.
-    addresses = [one for one in addresses if not one["address"].startswith("fe80:")]
-    used = {one["interface"] for one in addresses}
-    return {
-        "addresses": addresses,
-        "routes": [one for kind, one in routes if kind == _RTN_UNICAST and (one["source"] or one["interface"] in used)],
-        "local": [
-            one["destination"]
-            for kind, one in routes
-            if kind == _RTN_LOCAL and not one["destination"].startswith("fe80:")
-        ],
-    }
+    addresses = [address for address in addresses if not address["address"].startswith(_LINK_LOCAL_PREFIX)]
+    used_interfaces = {address["interface"] for address in addresses}
+    unicast_routes = []
+    local_destinations = []
+    for kind, route in routes:
+        if kind == _RTN_UNICAST and (route["source"] or route["interface"] in used_interfaces):
+            unicast_routes.append(route)
+        elif kind == _RTN_LOCAL and not route["destination"].startswith(_LINK_LOCAL_PREFIX):
+            local_destinations.append(route["destination"])
+    return {"addresses": addresses, "routes": unicast_routes, "local": local_destinations}
 
 
-def _address(fields: tuple[int, ...], values: dict[int, bytes], names: t.Mapping[int, str]) -> Data:
-    family, length, flags, _scope, index = fields
+def _parse_address(fields: tuple[int, ...], attributes: dict[int, bytes], names: t.Mapping[int, str]) -> Data:
+    """Parses a netlink address message. `names` are the interface names by index."""
+    family, prefix_length, flags, _scope, index = fields
     # On a point-to-point link, IFA_ADDRESS is the other end.
-    address = socket.inet_ntop(family, values.get(_IFA_LOCAL) or values[_IFA_ADDRESS])
+    address = socket.inet_ntop(family, attributes.get(_IFA_LOCAL) or attributes[_IFA_ADDRESS])
     return {
-        "address": f"{address}/{length}",
+        "address": f"{address}/{prefix_length}",
         "interface": names.get(index, ""),
-        "label": os.fsdecode(values.get(_IFA_LABEL, b"").rstrip(b"\0")),
+        "label": os.fsdecode(attributes.get(_IFA_LABEL, b"").rstrip(b"\0")),
         "secondary": bool(flags & _SECONDARY_FLAGS),
     }
 
 
-def _route(fields: tuple[int, ...], values: dict[int, bytes], names: t.Mapping[int, str]) -> tuple[int, Data]:
-    """The route with its type, which is 0 for a unicast route outside the main table."""
-    family, length, _source_length, _tos, table, _protocol, _scope, kind, _flags = fields
+def _parse_route(fields: tuple[int, ...], attributes: dict[int, bytes], names: t.Mapping[int, str]) -> tuple[int, Data]:
+    """Parses a netlink route message into its type and the route. `names` are the interface names by index.
+
+    The type is 0 for a route that is neither local nor in the main table.
+    """
+    family, prefix_length, _source_length, _tos, table, _protocol, _scope, kind, _flags = fields
 
     def address(attribute: int) -> str:
-        return socket.inet_ntop(family, values[attribute]) if attribute in values else ""
+        if attribute not in attributes:
+            return ""
+        return socket.inet_ntop(family, attributes[attribute])
 
     def number(attribute: int) -> int:
-        return int(struct.unpack("=I", values[attribute])[0]) if attribute in values else 0
+        if attribute not in attributes:
+            return 0
+        return int(struct.unpack("=I", attributes[attribute])[0])
 
-    index = _NEXT_HOP.unpack_from(values[_RTA_MULTIPATH])[3] if _RTA_MULTIPATH in values else number(_RTA_OIF)
-    return kind if table == _RT_TABLE_MAIN or kind == _RTN_LOCAL else 0, {
-        "destination": f"{address(_RTA_DST) or _UNSPECIFIED[family]}/{length}",
+    if _RTA_MULTIPATH in attributes:
+        _hop_length, _hop_flags, _hops, index = _NEXT_HOP.unpack_from(attributes[_RTA_MULTIPATH])
+    else:
+        index = number(_RTA_OIF)
+    if table != _RT_TABLE_MAIN and kind != _RTN_LOCAL:
+        kind = 0
+    return kind, {
+        "destination": f"{address(_RTA_DST) or _UNSPECIFIED[family]}/{prefix_length}",
         "interface": names.get(index, ""),
         "gateway": address(_RTA_GATEWAY),
         "source": address(_RTA_PREFSRC),
@@ -80,22 +112,26 @@ def _route(fields: tuple[int, ...], values: dict[int, bytes], names: t.Mapping[i
 
 
 def _dump(request: int, layout: struct.Struct) -> t.Iterator[tuple[tuple[int, ...], dict[int, bytes]]]:
-    """The fixed fields and the attributes of each IPv4 and IPv6 entry."""
+    """Sends a netlink dump request, and yields the fixed fields and the attributes of each IPv4 and IPv6 entry."""
     with socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, socket.NETLINK_ROUTE) as kernel:
         kernel.settimeout(_TIMEOUT_SECONDS)
         kernel.send(_HEADER.pack(_HEADER.size + layout.size, request, _NLM_F_REQUEST_DUMP, 1, 0) + bytes(layout.size))
         while True:
-            for kind, body in _records(kernel.recv(1 << 16), _HEADER):
+            for kind, body in _split_records(kernel.recv(_RECEIVE_BYTES), _HEADER):
                 if kind == _NLMSG_DONE:
                     return
                 if kind == _NLMSG_ERROR:
                     raise OSError(-struct.unpack_from("=i", body)[0], "the kernel refused the request")
-                if body[0] in _UNSPECIFIED:
-                    yield layout.unpack_from(body), dict(_records(body[layout.size :], _ATTRIBUTE))
+                family = body[0]
+                if family in _UNSPECIFIED:
+                    yield layout.unpack_from(body), dict(_split_records(body[layout.size :], _ATTRIBUTE))
 
 
-def _records(data: bytes, header: struct.Struct) -> t.Iterator[tuple[int, bytes]]:
-    """Messages and attributes both begin with their length and type, and are aligned to four bytes."""
+def _split_records(data: bytes, header: struct.Struct) -> t.Iterator[tuple[int, bytes]]:
+    """Yields the type and the body of each netlink message or attribute in `data`.
+
+    Both begin with their length and type, and are aligned to four bytes.
+    """
     offset = 0
     while offset + header.size <= len(data):
         length, kind = header.unpack_from(data, offset)[:2]

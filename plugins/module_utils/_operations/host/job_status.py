@@ -55,43 +55,54 @@ _FORMAT = StoredFormat(
 
 
 def find_schedule(run: Runner, timer_file: str, directory: str, stamp: str = TIMER_STAMP) -> dict[str, t.Any]:
-    """The state of a timer and the result of its last run."""
+    """Returns the state of a job's timer, and the result of its last run from the status file in `directory`.
+
+    `stamp` is the path template of the file that systemd touches when the timer fires.
+    """
     name = os.path.basename(timer_file)
     timer = find_service(run, name)
-    began, ended = _mtime(stamp.format(name)), _mtime(os.path.join(directory, LAST_RUN))
+    began = _mtime_or_zero(stamp.format(name))
+    ended = _mtime_or_zero(os.path.join(directory, LAST_RUN))
     last_run = _last_run_or_error(directory)
     if last_run["newest"] and isinstance(last_run["newest"].get("path"), str):
         last_run["newest"]["raft_index"] = raft_index_of(last_run["newest"]["path"])
-    deadline = last_run.pop("deadline", began + backup_seconds(0) if began > ended else float("inf"))
+    is_unfinished = began > ended
+    default_deadline = began + backup_seconds(0) if is_unfinished else float("inf")
+    deadline = last_run.pop("deadline", default_deadline)
     if "interval" in last_run:
         last_run["behind"] = is_behind(last_run, time.time())
+    has_result = any(last_run.get(key) for key in ("newest", "succeeded_at", "skipped"))
+    has_error = any(last_run.get(key) for key in _ERRORS)
     return {
         "active": timer.state == "active" and timer.is_enabled and not timer.needs_reload,
         "enabled": timer.is_enabled,
         # A run may have been interrupted between the correction of the file and its reload.
         "starts_member": "\nBindsTo=" in read_text(timer_file) or (timer.needs_reload and bool(timer.shown("BindsTo"))),
         "late": time.time() > deadline,
-        "working": any(map(last_run.get, ("newest", "succeeded_at", "skipped")))
-        and not any(map(last_run.get, _ERRORS)),
+        "working": has_result and not has_error,
         **last_run,
     }
 
 
 def controller_backups(directory: str, newest: Fields | None = None) -> list[HostBackups]:
-    """The status of on-demand backups. Empty without the `newest` one, unless this user sees a status file."""
+    """Returns the status of the on-demand backups in a directory on the controller, as a list of one entry.
+
+    The list is empty if there is neither a `newest` backup nor a status file that this user can see.
+    """
     if not (newest or (directory and os.path.exists(os.path.join(directory, LAST_RUN)))):
         return []
     return [from_status("the controller", {**_last_run_or_error(directory), "newest": newest})]
 
 
 def _last_run_or_error(directory: str) -> dict[str, t.Any]:
+    """Returns the fields of a job's status file. If the file is unusable, the field `error` says why."""
     try:
         return read_last_run(directory)
     except Refused as refused:
         return {"error": warning_text(refused.refusal), "newest": None, "unreadable": True}
 
 
-def _mtime(path: str) -> float:
+def _mtime_or_zero(path: str) -> float:
     try:
         return os.path.getmtime(path)
     except OSError:
@@ -99,11 +110,15 @@ def _mtime(path: str) -> float:
 
 
 def read_last_run(directory: str) -> dict[str, t.Any]:
-    """The last run's `error` and the `newest` backup; either may be None. Raises Refused."""
-    return _FORMAT.read(os.path.join(directory, LAST_RUN), _parse) or {"error": None, "newest": None}
+    """Returns the fields of a job's status file. Raises Refused.
+
+    The last run's `error` and the `newest` backup are always present, but either may be None.
+    """
+    return _FORMAT.read(os.path.join(directory, LAST_RUN), _parse_status) or {"error": None, "newest": None}
 
 
-def _parse(fields: Fields) -> dict[str, t.Any]:
+def _parse_status(fields: Fields) -> dict[str, t.Any]:
+    """Returns the known fields of a status file, after checking their types. Raises KeyError, TypeError."""
     newest = field(fields, "newest", dict, nullable=True)
     if newest is not None:
         # The status and check playbooks display these two.
@@ -117,13 +132,16 @@ def _parse(fields: Fields) -> dict[str, t.Any]:
 
 
 def write_last_run(directory: str, error: str | None, newest: dict[str, t.Any] | None, **optional: t.Any) -> None:
-    """Raises Refused, OSError."""
+    """Replaces a job's status file, omitting the `optional` fields that are empty. Raises Refused, OSError."""
     fields = {"error": error, "newest": newest, **{name: value for name, value in optional.items() if value}}
     _FORMAT.write(os.path.join(directory, LAST_RUN), fields, 0o644)
 
 
 def update_last_run(directory: str, changes: Fields) -> list[str]:
-    """Changes these fields and keeps the others. Returns warnings: an unusable status file must not stop a backup."""
+    """Changes some fields of a job's status file, and keeps the others.
+
+    Returns problems as warnings, because an unusable status file must not stop a backup.
+    """
     warnings = []
     try:
         before = read_last_run(directory)

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether an IP address is assigned to this host."""
+"""Determines whether an IP address is assigned to this host."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ _NOT_ASSIGNED = (errno.EADDRNOTAVAIL, errno.EAFNOSUPPORT, errno.EHOSTUNREACH, er
 
 
 def is_local(address: str) -> bool:
-    """Queries the kernel without sending a packet. Raises OSError if the result is inconclusive."""
+    """Returns whether this host has the IP address, without sending a packet. Raises OSError if that is unclear."""
     family = socket.AF_INET6 if ":" in address else socket.AF_INET
     try:
         with socket.socket(family, socket.SOCK_DGRAM) as bound, socket.socket(family, socket.SOCK_DGRAM) as unbound:

@@ -21,20 +21,22 @@ _POLL_SECONDS = 0.01
 
 
 def replaced_binary(pid: int) -> str:
-    """The path of a process's binary if the file there is missing or has other contents now; otherwise empty."""
+    """Returns the path of a process's binary if the file there is now missing or different; otherwise empty."""
     try:
         link = read_proc(pid, lambda: os.readlink(f"/proc/{pid}/exe"))
         if not link.endswith(_REPLACED):
             return ""
         path = link[: -len(_REPLACED)]
         with open_binary(pid) as running:
-            return "" if os.path.exists(path) and running.read() == _content(path) else path
+            if os.path.exists(path) and running.read() == _read_bytes(path):
+                return ""
+        return path
     except FileNotFoundError:
         return ""
 
 
 def is_executed(path: str) -> bool:
-    """Whether a process runs the file that is at this path now."""
+    """Returns whether a process runs the file that is at this path now."""
     for pid in map(int, filter(str.isdecimal, os.listdir("/proc"))):
         with contextlib.suppress(OSError):
             if read_proc(pid, functools.partial(os.readlink, f"/proc/{pid}/exe")) == path:
@@ -43,18 +45,18 @@ def is_executed(path: str) -> bool:
 
 
 def open_binary(pid: int) -> t.BinaryIO:
-    """The binary that a process runs, even if its file was deleted."""
+    """Opens the binary that a process runs, even if its file was deleted."""
     return read_proc(pid, lambda: open(f"/proc/{pid}/exe", "rb"))
 
 
 def command_line(pid: int) -> list[str]:
-    """Empty for a process that is exiting. Raises FileNotFoundError."""
-    return read_proc(pid, lambda: _content(f"/proc/{pid}/cmdline")).decode("utf-8", "replace").split("\0")[:-1]
+    """Returns the program and arguments of a process; empty if it is exiting. Raises FileNotFoundError."""
+    return read_proc(pid, lambda: _read_bytes(f"/proc/{pid}/cmdline")).decode("utf-8", "replace").split("\0")[:-1]
 
 
 def environment(pid: int) -> dict[str, str]:
-    """If a variable occurs twice, the first counts, as in Go."""
-    entries = read_proc(pid, lambda: _content(f"/proc/{pid}/environ")).decode("utf-8", "replace").split("\0")
+    """Returns the environment variables of a process. If a variable occurs twice, the first counts, as in Go."""
+    entries = read_proc(pid, lambda: _read_bytes(f"/proc/{pid}/environ")).decode("utf-8", "replace").split("\0")
     return {name: value for name, _equals, value in (entry.partition("=") for entry in reversed(entries))}
 
 
@@ -64,17 +66,18 @@ def proc_text(pid: int, name: str) -> str:
 
 
 def pids_of(accepts: t.Callable[[t.Sequence[str]], bool]) -> list[int]:
-    """The processes whose command line is accepted."""
-    found = []
+    """Returns the PIDs of the processes for whose command line `accepts` returns true."""
+    pids = []
     for pid in map(int, filter(str.isdecimal, os.listdir("/proc"))):
         with contextlib.suppress(OSError):
             command = command_line(pid)
-            found += [pid] if command and accepts(command) else []
-    return found
+            if command and accepts(command):
+                pids.append(pid)
+    return pids
 
 
 def control_group(pid: int) -> str:
-    """The path in the hierarchy that systemd uses. Raises OSError."""
+    """Returns the cgroup path of a process, in the hierarchy that systemd uses. Raises OSError."""
     groups = dict(re.findall(r"(?m)^\d+:([^:]*):(.*)$", proc_text(pid, "cgroup")))
     return str(groups.get("name=systemd", groups.get("", "")))
 
@@ -84,11 +87,13 @@ def link_target(pid: int, name: str) -> str:
 
 
 def former_path(pid: int, name: str) -> str:
-    """The target of a link, even if that was deleted."""
+    """Returns the target of the link /proc/PID/NAME, without the suffix that marks a deleted target."""
     return re.sub(r" \(deleted\)$", "", link_target(pid, name))
 
 
 def open_files(pid: int) -> set[str]:
+    """Returns the targets of a process's file descriptors: paths, and names such as `socket:[123]`."""
+
     def read() -> set[str]:
         links = set()
         for descriptor in os.listdir(f"/proc/{pid}/fd"):
@@ -99,7 +104,7 @@ def open_files(pid: int) -> set[str]:
     return read_proc(pid, read)
 
 
-def _content(path: str) -> bytes:
+def _read_bytes(path: str) -> bytes:
     with open(path, "rb") as file:
         return file.read()
 
@@ -130,25 +135,27 @@ def _wait_for_exec(pid: int) -> None:
     """
     deadline = time.monotonic() + _EXEC_SECONDS
     while time.monotonic() < deadline:
-        name = _content(f"/proc/{pid}/comm")
+        name = _read_bytes(f"/proc/{pid}/comm")
         if not name.startswith(b"(") or name.startswith(b"(sd-"):
             return
         time.sleep(_POLL_SECONDS)
 
 
 def _has_exited(pid: int) -> bool:
-    """An exiting process stays in /proc for a moment, with an empty command line."""
+    """Returns whether a process has exited or is exiting."""
     try:
-        return not _content(f"/proc/{pid}/cmdline")
+        # An exiting process stays in /proc for a moment, with an empty command line.
+        return not _read_bytes(f"/proc/{pid}/cmdline")
     except (FileNotFoundError, ProcessLookupError):
         return True
 
 
 @contextlib.contextmanager
 def _as_process_owner(pid: int) -> t.Iterator[None]:
-    """If running as root, temporarily switches to the user and group of the process."""
+    """Switches temporarily to the user and group of a process. Does nothing unless the caller is root."""
     owner = os.stat(f"/proc/{pid}")
-    user, group = os.geteuid(), os.getegid()
+    user = os.geteuid()
+    group = os.getegid()
     if user != 0:
         yield
         return

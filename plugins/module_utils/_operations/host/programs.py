@@ -16,12 +16,14 @@ _DIRECTORIES = ("/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/
 
 
 def search_path() -> str:
-    """PATH, followed by the usual directories that it lacks."""
+    """Returns PATH, followed by the usual program directories that it lacks."""
     return os.pathsep.join(dict.fromkeys(filter(None, (*os.get_exec_path(), *_DIRECTORIES))))
 
 
 def binary_version(run: Runner, binary: str) -> str:
-    """The etcd version of a binary, such as 3.5.16; empty if the binary does not exist."""
+    """Returns the etcd version of a binary, such as 3.5.16; empty if the binary does not exist."""
     code, output, _errors = run([binary, "--version"])
-    words = output.split("etcd Version:", 1)
-    return words[1].split()[0] if code == 0 and len(words) == 2 and words[1].split() else ""
+    words_after_label = output.partition("etcd Version:")[2].split()
+    if code != 0 or not words_after_label:
+        return ""
+    return words_after_label[0]

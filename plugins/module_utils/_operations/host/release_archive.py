@@ -21,23 +21,25 @@ if t.TYPE_CHECKING:
 
 BINARIES = ("etcd", "etcdctl", "etcdutl")
 _ZSTD_MAGIC = b"\x28\xb5\x2f\xfd"
-_CHUNK = 1 << 20
+_CHUNK_BYTES = 1 << 20
 
 
 def checksum_of(path: str, algorithm: str) -> str:
-    """In the form `algorithm:digest`. Raises OSError."""
+    """Returns a file's checksum in the form `algorithm:digest`. Raises OSError."""
     return f"{algorithm}:{file_digest(path, algorithm)}"
 
 
 def unpack(run: Runner, archive: str, directory: str) -> list[str]:
-    """Writes the binaries to the directory, and returns their names. Raises HostFileProblem, OSError."""
+    """Extracts an archive's binaries to the directory, and returns their names. Raises HostFileProblem, OSError."""
     names: list[str] = []
     try:
-        with tarfile.open(_without_zstd(run, archive)) as packed:
+        with tarfile.open(_decompress_if_zstd(run, archive)) as packed:
             for member in packed:
                 name = os.path.basename(member.name)
                 if member.isfile() and name in BINARIES and name not in names:
-                    _write(t.cast("t.BinaryIO", packed.extractfile(member)), member.size, os.path.join(directory, name))
+                    _write_binary(
+                        t.cast("t.BinaryIO", packed.extractfile(member)), member.size, os.path.join(directory, name)
+                    )
                     names.append(name)
     except (tarfile.TarError, EOFError, zlib.error) as error:
         raise HostFileProblem(f"The file is not an intact tar archive ({error})", "Use a release archive") from error
@@ -46,10 +48,11 @@ def unpack(run: Runner, archive: str, directory: str) -> list[str]:
     return sorted(names)
 
 
-def _without_zstd(run: Runner, archive: str) -> str:
-    """Python reads the other compression formats itself."""
+def _decompress_if_zstd(run: Runner, archive: str) -> str:
+    """Returns the path of a decompressed copy of a zstd archive, or the unchanged path of any other archive."""
     with open(archive, "rb") as file:
         if file.read(len(_ZSTD_MAGIC)) != _ZSTD_MAGIC:
+            # Python reads the other compression formats itself.
             return archive
     code, _output, errors = run(["zstd", "--decompress", "--force", "-o", f"{archive}.tar", archive])
     if code:
@@ -57,8 +60,9 @@ def _without_zstd(run: Runner, archive: str) -> str:
     return f"{archive}.tar"
 
 
-def _write(source: t.BinaryIO, size: int, path: str) -> None:
-    """A running member may write to the same disk, and would fail if it filled up."""
+def _write_binary(source: t.BinaryIO, size: int, path: str) -> None:
+    """Writes an executable file of `size` bytes. Raises HostFileProblem first if it does not fit on the disk."""
+    # A running member may write to the same disk, and would fail if it filled up.
     free = shutil.disk_usage(os.path.dirname(path)).free
     if free < size:
         raise HostFileProblem(
@@ -66,6 +70,6 @@ def _write(source: t.BinaryIO, size: int, path: str) -> None:
             "Free some space without deleting etcd's data, and run this again",
         )
     with open(path, "wb") as file:
-        shutil.copyfileobj(source, file, _CHUNK)
+        shutil.copyfileobj(source, file, _CHUNK_BYTES)
     os.chmod(path, 0o755)  # noqa: S103
     flush(path)

@@ -26,7 +26,7 @@ class NoSpace(Exception):
 
 @contextlib.contextmanager
 def scratch_directory(size: int, member_paths: t.Iterable[str] = (), parent: str | None = None) -> t.Iterator[str]:
-    """An empty directory with `size` bytes free, if possible not on the disks of `member_paths`.
+    """Yields an empty temporary directory with `size` bytes free, if possible not on the disks of `member_paths`.
 
     It is created in `parent`, or else in one of PARENTS. Raises NoSpace.
     """
@@ -49,14 +49,19 @@ def scratch_directory(size: int, member_paths: t.Iterable[str] = (), parent: str
 
 
 def _choose_parent(parents: t.Sequence[str], size: int, member_devices: t.Container[int]) -> str:
-    shared = {path: os.stat(path).st_dev in member_devices for path in parents if os.access(path, os.W_OK)}
-    for path in sorted(shared, key=shared.__getitem__):
-        if shutil.disk_usage(path).free >= size + (_MEMBER_RESERVE if shared[path] else 0):
+    """Returns a writable directory with `size` bytes free, if possible not on a member's disk. Raises NoSpace."""
+    is_on_member_disk = {path: os.stat(path).st_dev in member_devices for path in parents if os.access(path, os.W_OK)}
+    for path in sorted(is_on_member_disk, key=lambda parent: is_on_member_disk[parent]):
+        needed_bytes = size
+        if is_on_member_disk[path]:
+            needed_bytes += _MEMBER_RESERVE
+        if shutil.disk_usage(path).free >= needed_bytes:
             return path
     raise NoSpace(f"{size >> 20} MiB of writable disk space are not available in {' or '.join(parents)}")
 
 
 def _remove_leftovers(parents: t.Iterable[str]) -> None:
+    """Deletes this user's scratch directories that no running process has locked."""
     for parent in parents:
         for path in glob.glob(os.path.join(glob.escape(parent), _PREFIX + "*")):
             with contextlib.suppress(OSError), _locked(path, fcntl.LOCK_EX | fcntl.LOCK_NB) as descriptor:
@@ -66,6 +71,7 @@ def _remove_leftovers(parents: t.Iterable[str]) -> None:
 
 @contextlib.contextmanager
 def _locked(path: str, operation: int) -> t.Iterator[int]:
+    """Yields the file descriptor of a directory, while holding the flock that `operation` requests."""
     descriptor = os.open(path, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW)
     try:
         fcntl.flock(descriptor, operation)

@@ -14,20 +14,21 @@ import typing as t
 from .atomic import flush
 from .programs import search_path
 
-_SECONDS = 60
+_TIMEOUT_SECONDS = 60
 
 
 def restore_contexts(paths: t.Iterable[str]) -> None:
-    """A new file has the context of its directory, and a renamed one keeps its own. Raises OSError.
+    """Gives files the default SELinux contexts of their paths, if restorecon is installed. Raises OSError.
 
-    restorecon does nothing if SELinux is disabled.
+    Otherwise a new file has the context of its directory, and a renamed one keeps its own. restorecon does nothing if
+    SELinux is disabled.
     """
     program = shutil.which("restorecon", path=search_path())
     names = sorted({os.path.abspath(path) for path in paths})
     if not (program and names):
         return
     try:
-        subprocess.run([program, "-i", *names], capture_output=True, text=True, check=True, timeout=_SECONDS)
+        subprocess.run([program, "-i", *names], capture_output=True, text=True, check=True, timeout=_TIMEOUT_SECONDS)
     except subprocess.SubprocessError as error:
         cause = str(getattr(error, "stderr", "") or error).strip()
         raise OSError(errno.EIO, f"restorecon failed: {cause}", ", ".join(names)) from error

@@ -40,11 +40,11 @@ class Service:
 
     @property
     def is_masked(self) -> bool:
-        """Also before the reload that makes a mask take effect."""
+        """Whether the unit is masked, even before the reload that makes a mask take effect."""
         return self.shown("LoadState") == "masked" or self.shown("UnitFileState").startswith("masked")
 
     def shown(self, name: str) -> str:
-        """A property as `systemctl show` prints it, with one line for each occurrence."""
+        """Returns a property as `systemctl show` prints it, with one line for each occurrence."""
         return "\n".join(line.partition("=")[2] for line in self.properties if line.startswith(f"{name}="))
 
 
@@ -53,19 +53,22 @@ def find_service(run: Runner, name: str) -> Service:
     code, output, _errors = run(["systemctl", "show", f"--property={_PROPERTIES}", name])
     if code:
         return Service()
-    found = dict(line.split("=", 1) for line in output.splitlines() if "=" in line)
+    properties = dict(line.split("=", 1) for line in output.splitlines() if "=" in line)
     return Service(
-        is_known=found.get("LoadState") == "loaded",
-        is_enabled=found.get("UnitFileState") == "enabled",
-        state=found.get("ActiveState", "inactive"),
-        pid=int(found.get("MainPID") or 0),
-        needs_reload=found.get("NeedDaemonReload") == "yes",
+        is_known=properties.get("LoadState") == "loaded",
+        is_enabled=properties.get("UnitFileState") == "enabled",
+        state=properties.get("ActiveState", "inactive"),
+        pid=int(properties.get("MainPID") or 0),
+        needs_reload=properties.get("NeedDaemonReload") == "yes",
         properties=tuple(output.splitlines()),
     )
 
 
 def can_sandbox() -> bool:
-    """Whether the init system can filter a non-root service's system calls. It cannot in an unprivileged container."""
+    """Returns whether the init system can filter a non-root service's system calls.
+
+    It cannot in an unprivileged container.
+    """
     try:
         with open("/proc/1/status", encoding="ascii") as status:
             effective = next((line for line in status if line.startswith("CapEff:")), "CapEff: 0")

@@ -26,22 +26,24 @@ _FIRST_START_ONLY = frozenset(
 
 
 def outdated(pid: int, wanted: t.Mapping[str, str]) -> list[str]:
-    """The names of the settings that a restart would change, plus `etcd` if the binary was replaced."""
+    """Returns the names of the etcd variables that differ between a process and `wanted`, and so need a restart.
+
+    The name `etcd` is added if the binary was replaced.
+    """
     try:
         entries = environment(pid)
     except FileNotFoundError:
         return []  # the process has exited, and will start with the current settings
     current = {name: value for name, value in entries.items() if name.startswith(PREFIXES)}
-    names = {
-        name
-        for name in {*current, *wanted} - _FIRST_START_ONLY - {UNSUPPORTED_ARCH}
-        if current.get(name) != wanted.get(name)
-    }
-    return sorted(names) + (["etcd"] if replaced_binary(pid) else [])
+    compared_names = {*current, *wanted} - _FIRST_START_ONLY - {UNSUPPORTED_ARCH}
+    changed_names = sorted(name for name in compared_names if current.get(name) != wanted.get(name))
+    if replaced_binary(pid):
+        changed_names.append("etcd")
+    return changed_names
 
 
 def marker_variables(pid: int) -> dict[str, str]:
-    """The marker variables that the role set in the process environment; empty if the process has exited."""
+    """Returns the QUORUM_ETCD_* variables that the role set for a process; empty if the process has exited."""
     try:
         return {name: value for name, value in environment(pid).items() if name.startswith(_MARKER_PREFIX)}
     except FileNotFoundError:

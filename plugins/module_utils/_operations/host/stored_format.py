@@ -34,19 +34,19 @@ class StoredFormat(t.NamedTuple):
         return json.dumps({VERSION_KEY: self.version, **fields}, indent=2) + "\n"
 
     def decode(self, path: str, content: bytes, parse: t.Callable[[Fields], T]) -> T:
-        """Checks the version, then parses the fields. Raises Refused."""
+        """Checks the format version of a JSON file's content, and returns what `parse` makes of it. Raises Refused."""
         try:
             fields = json.loads(content)
             if not isinstance(fields, dict):
-                raise self._unreadable(path, "it is not a JSON object")
+                raise self._unreadable_error(path, "it is not a JSON object")
             self._check_version(path, fields.get(VERSION_KEY, 1))
             return parse(fields)
         except json.JSONDecodeError as error:
-            raise self._unreadable(path, f"it is not valid JSON ({error})") from error
+            raise self._unreadable_error(path, f"it is not valid JSON ({error})") from error
         except KeyError as error:
-            raise self._unreadable(path, f"the field {error} is missing") from error
+            raise self._unreadable_error(path, f"the field {error} is missing") from error
         except (TypeError, ValueError, OverflowError, RecursionError) as error:
-            raise self._unreadable(path, str(error)) from error
+            raise self._unreadable_error(path, str(error)) from error
 
     def read(self, path: str, parse: t.Callable[[Fields], T]) -> T | None:
         """Decodes a file, or returns None if it does not exist. Raises Refused."""
@@ -56,7 +56,7 @@ class StoredFormat(t.NamedTuple):
         except FileNotFoundError:
             return None
         except OSError as error:
-            raise self._unreadable(path, error.strerror or str(error)) from error
+            raise self._unreadable_error(path, error.strerror or str(error)) from error
         return self.decode(path, content, parse)
 
     def require_replaceable(self, path: str) -> None:
@@ -73,8 +73,9 @@ class StoredFormat(t.NamedTuple):
         replace_file(path, self.encode(fields), mode)
 
     def _check_version(self, path: str, version: object) -> None:
+        """Refuses a format version that is invalid, or newer than this release reads."""
         if isinstance(version, bool) or not isinstance(version, int) or version < 1:
-            raise self._unreadable(path, f"{VERSION_KEY} is not a positive integer")
+            raise self._unreadable_error(path, f"{VERSION_KEY} is not a positive integer")
         if version > self.version:
             message = (
                 f"the {self.name} {path} has format version {version}, but this release of quorum.etcd supports only "
@@ -82,7 +83,7 @@ class StoredFormat(t.NamedTuple):
             )
             raise Refused(Refusal(FORMAT_TOO_NEW, message, self.if_newer))
 
-    def _unreadable(self, path: str, reason: str) -> Refused:
+    def _unreadable_error(self, path: str, reason: str) -> Refused:
         message = f"the {self.name} {path} cannot be read: {reason}"
         return Refused(Refusal(RECORD_UNREADABLE, message, self.if_unreadable))
 

@@ -22,7 +22,10 @@ _INSTALLED = "installed"
 
 
 def describe_system(paths: t.Sequence[str] = ("/etc/os-release", "/usr/lib/os-release")) -> dict[str, t.Any]:
-    """The architecture and the distribution. `ids` has its ID, then those of the distributions that it is like."""
+    """Returns the host's architecture, and its distribution from the first readable os-release file.
+
+    `ids` has the ID of the distribution, then those of the distributions that it is like.
+    """
     fields: dict[str, str] = {}
     for path in reversed(paths):
         with contextlib.suppress(OSError), open(path, encoding="utf-8", errors="replace") as file:
@@ -52,10 +55,10 @@ def has_group(name: str) -> bool:
 
 
 def packages_not_held(run: Runner, packages: t.Sequence[str]) -> list[str]:
-    """The given packages that are installed but not on hold; empty without dpkg."""
+    """Returns the given packages that are installed but not on hold; empty without dpkg."""
     if not packages:
         return []
     # dpkg-query fails if a package is unknown, but still lists the others.
     _code, output, _errors = run([*_QUERY, *(_VERSION_OR_SUITE.sub("", package) for package in packages)])
-    found = (line.split() for line in output.splitlines())
-    return sorted({words[0] for words in found if len(words) == 3 and words[2] == _INSTALLED and words[1] != _HOLD})
+    rows = [words for words in map(str.split, output.splitlines()) if len(words) == 3]
+    return sorted({name for name, selection, status in rows if status == _INSTALLED and selection != _HOLD})

@@ -34,10 +34,12 @@ class NotStarted(Exception):
 
 
 class NotReady(Exception):
-    """The process exited, or the deadline passed."""
+    """The temporary etcd exited, or did not reach the awaited state before the deadline."""
 
 
 class Throwaway:
+    """A temporary etcd process, and the file that receives its output."""
+
     def __init__(self, process: subprocess.Popen[bytes], log: t.BinaryIO) -> None:
         self.process = process
         self._log = log
@@ -54,7 +56,7 @@ class Throwaway:
         raise NotReady(f"it exited with code {self.process.returncode}")
 
     def output(self) -> str:
-        """The end of its standard output and standard error, without a line that it is still writing."""
+        """Returns the end of the process's stdout and stderr, without a line that it is still writing."""
         is_running = self.process.poll() is None
         size = os.fstat(self._log.fileno()).st_size
         # The process shares the file offset, and moves it with every write.
@@ -109,7 +111,9 @@ def running(
 
 
 def _child_setup(account: Account | None) -> t.Callable[[], None]:
-    prctl, parent = ctypes.CDLL(None).prctl, os.getpid()
+    """Returns a `preexec_fn` that switches the child to `account`, and has it killed when this process exits."""
+    prctl = ctypes.CDLL(None).prctl
+    parent_pid = os.getpid()
 
     def setup() -> None:
         if account:
@@ -118,7 +122,7 @@ def _child_setup(account: Account | None) -> t.Callable[[], None]:
             os.setuid(account.uid)
         # Last, because a change of user clears it.
         prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
-        if os.getppid() != parent:
+        if os.getppid() != parent_pid:
             os.kill(os.getpid(), signal.SIGKILL)
 
     return setup

@@ -18,24 +18,29 @@ _OUTPUT_BYTES = 500
 
 
 def run_user_command(arguments: t.Sequence[str], seconds: float, if_slow: str) -> str | None:
-    """Returns why the command failed, or None. The text omits the arguments, which may contain secrets.
+    """Runs a command for at most `seconds`. Returns why it failed, or None if it succeeded.
 
-    `if_slow` is the next step after a timeout.
+    The text omits the arguments, which may contain secrets. `if_slow` is the advice to add after a timeout.
     """
     try:
         # A pipe could be held open by a process that the command leaves behind.
         with tempfile.TemporaryFile() as output:
-            problem = _run(arguments, output, seconds, if_slow)
-            output.seek(max(0, output.seek(0, os.SEEK_END) - _OUTPUT_BYTES))
+            problem = _run_with_timeout(arguments, output, seconds, if_slow)
+            size = output.seek(0, os.SEEK_END)
+            output.seek(max(0, size - _OUTPUT_BYTES))
             tail = " ".join(output.read().decode("utf-8", "replace").split())
     except OSError as error:
         return f"{arguments[0]} cannot be started: {error.strerror}. Install it, or correct the command."
     if not problem:
         return None
-    return f"{arguments[0]} {problem}." + (f" Its output ends with: {tail}" if tail else "")
+    message = f"{arguments[0]} {problem}."
+    if tail:
+        message += f" Its output ends with: {tail}"
+    return message
 
 
-def _run(arguments: t.Sequence[str], output: t.IO[bytes], seconds: float, if_slow: str) -> str:
+def _run_with_timeout(arguments: t.Sequence[str], output: t.IO[bytes], seconds: float, if_slow: str) -> str:
+    """Runs a command, and kills its process group after `seconds`. Returns how it failed; empty if it succeeded."""
     environment = {**os.environ, "PATH": search_path()}
     with subprocess.Popen(
         arguments, env=environment, stdin=subprocess.DEVNULL, stdout=output, stderr=output, start_new_session=True
@@ -50,4 +55,6 @@ def _run(arguments: t.Sequence[str], output: t.IO[bytes], seconds: float, if_slo
                     os.killpg(process.pid, signal.SIGKILL)
     if code < 0:
         return f"was killed by signal {-code}"
-    return f"exited with code {code}" if code else ""
+    if code > 0:
+        return f"exited with code {code}"
+    return ""
