@@ -40,10 +40,15 @@ _FIX_FORWARD = (
 
 
 class Activation:
-    """Applies a change to one member. Each wait lasts at most `seconds`. Methods raise EtcdError and OSError."""
+    """The switch of one member to its staged binary and configuration, with a rollback if etcd does not start.
+
+    Each wait lasts at most `seconds`. Methods raise EtcdError and OSError.
+    """
 
     def __init__(self, run: Runner, change: Change, seconds: float) -> None:
-        self._run, self._change, self._seconds = run, change, seconds
+        self._run = run
+        self._change = change
+        self._seconds = seconds
         self._unit = change.service
 
     def activate(self, peer_urls: t.Sequence[str]) -> bool:
@@ -56,7 +61,7 @@ class Activation:
             return False
         service = find_service(self._run, self._unit)
         if change.phase == STAGED:
-            change.previous.settings = self._settings()
+            change.previous.settings = self._rollback_settings()
             binary = replaced_binary(service.pid)
             # Another cluster that already runs the new binary may not start with the previous one.
             if binary and binary not in change.staged and os.path.exists(binary) and not is_executed(binary):
@@ -65,7 +70,9 @@ class Activation:
         has_new_binary = change.phase == STAGED and bool(change.previous.binary)
         if not (change.staged or change.directories or has_new_binary):
             return False
-        change.previous.peer_urls, change.previous.pid, change.previous.time = list(peer_urls), service.pid, time.time()
+        change.previous.peer_urls = list(peer_urls)
+        change.previous.pid = service.pid
+        change.previous.time = time.time()
         change.activate()
         change.enter(STARTING)
         if not service.is_known or not os.path.isdir(os.path.join(change.data_dir, "member")):
@@ -74,15 +81,17 @@ class Activation:
         return True
 
     def start(self, restart: str, peer_urls: t.Sequence[str], listen_urls: t.Sequence[str]) -> bool:
-        """Activates and starts etcd, and returns whether anything changed.
+        """Makes the staged files live, enables and starts the unit, and returns whether anything changed.
 
-        Waits only until etcd listens, because readiness may depend on other members.
+        `restart` is ALWAYS, IF_CHANGED or UNLESS_READY. Waits only until etcd listens, because readiness may depend on
+        other members.
         """
         service = find_service(self._run, self._unit)
         if restart == UNLESS_READY and service.state == "active":
             self._change.discard()
             return False
-        verb = "restart" if self.activate(peer_urls) or restart == ALWAYS else "start"
+        has_changed = self.activate(peer_urls)
+        verb = "restart" if has_changed or restart == ALWAYS else "start"
         record_dependents(self._run, self._unit)
         try:
             if not service.is_enabled:
@@ -95,7 +104,11 @@ class Activation:
         return verb == "restart" or not service.pid or not service.is_enabled
 
     def commit(self, only: t.Container[str] | None) -> list[str]:
-        """Verifies a start in progress, activates files that need no restart, and returns their paths."""
+        """Makes staged files live without a restart, deletes their previous versions, and returns the changed paths.
+
+        `only` limits this to some paths. A start in progress is verified first; with `only`, nothing is done during
+        one.
+        """
         if self._change.phase == STARTING:
             if only is not None:
                 return []  # they become live when the member is started
@@ -130,14 +143,14 @@ class Activation:
         if self._change.phase != STARTING:
             return
         self._verify_settings()
-        for urls in rollback.urls_to_verify(self._change.previous.settings, self._settings()):
+        for urls in rollback.urls_to_verify(self._change.previous.settings, self._rollback_settings()):
             if not any(map(_listens, urls)):
                 raise EtcdError(RESTART_FAILED, f"etcd advertises {', '.join(urls)}, but nothing listens there")
 
     def handle_failure(
         self, error: EtcdError, verify: t.Callable[[], object] | None = None, versions: t.Sequence[str] = ()
     ) -> EtcdError:
-        """Rolls back, unless the member is only slow or nothing was activated. Returns the error to report."""
+        """Rolls back after a failed start, unless etcd is only slow or no file changed. Returns the error to report."""
         change = self._change
         if change.phase == STAGED:
             return error
@@ -161,10 +174,11 @@ class Activation:
 
         `verify` raises EtcdError unless the member is healthy. `versions` are the storage versions of the cluster.
         """
-        change, previous = self._change, self._change.previous
+        change = self._change
+        previous = self._change.previous
         if change.phase == STAGED:
             return EtcdError(RESTART_FAILED, cause, next_step=_RETRY)
-        obstacle = rollback.identity_obstacle(previous.settings, self._settings(), previous.peer_urls)
+        obstacle = rollback.identity_obstacle(previous.settings, self._rollback_settings(), previous.peer_urls)
         obstacle = obstacle or self._storage_obstacle(versions)
         if obstacle:
             change.commit()
@@ -172,26 +186,35 @@ class Activation:
         change.enter(ROLLING_BACK)
         change.restore_binary()
         change.restore()
-        kept = f" The new binary was moved to {rejected_path(previous.binary)}." if previous.binary else ""
+        binary_note = ""
+        if previous.binary:
+            binary_note = f" The new binary was moved to {rejected_path(previous.binary)}."
         try:
             restart_unit(self._run, self._unit, self._seconds)
             if verify:
                 verify()
         except EtcdError as error:
             message = f"{cause}. The previous files were restored, but the member has not recovered: {error.message}"
-            outcome = EtcdError(ROLLBACK_FAILED, message, next_step=(error.next_step or _RETRY) + kept)
+            outcome = EtcdError(ROLLBACK_FAILED, message, next_step=(error.next_step or _RETRY) + binary_note)
         else:
             message = f"{cause}. The change was rolled back, and the member runs with its previous files"
-            outcome = EtcdError(ROLLED_BACK, message, next_step=_RETRY + kept)
+            outcome = EtcdError(ROLLED_BACK, message, next_step=_RETRY + binary_note)
         change.commit()
         return outcome
 
     def _verify_settings(self) -> None:
-        """A drop-in can override the settings file, and a configuration file makes etcd ignore it."""
+        """Raises EtcdError if the running etcd has other settings than those in its settings file.
+
+        A drop-in can override the settings file, and a configuration file makes etcd ignore it.
+        """
         pid = find_service(self._run, self._unit).pid
-        wanted = read_environment_file(self._change.settings_file) if self._change.settings_file else {}
+        if not self._change.settings_file:
+            return
+        wanted = read_environment_file(self._change.settings_file)
+        if not wanted or not pid:
+            return
         try:
-            names = settings_not_in_effect(wanted, command_line(pid)[1:], environment(pid)) if wanted and pid else []
+            names = settings_not_in_effect(wanted, command_line(pid)[1:], environment(pid))
         except FileNotFoundError:
             return  # it has exited, which the health check reports
         if names:
@@ -202,6 +225,7 @@ class Activation:
             )
 
     def _finish_start(self) -> None:
+        """Waits until etcd is ready, verifies it, and deletes the previous files. A failure may lead to a rollback."""
         try:
             run_job(self._run, "start", self._unit, self._seconds, self._change.previous.time)
             self.verify_start()
@@ -210,7 +234,9 @@ class Activation:
         self._change.commit()
 
     def _run_until_listening(self, verb: str, urls: t.Sequence[str]) -> None:
-        since, deadline = time.time(), time.monotonic() + self._seconds
+        """Starts or restarts the unit, as `verb` says, and waits until etcd is ready or listens at one of the URLs."""
+        since = time.time()
+        deadline = time.monotonic() + self._seconds
         if verb == "restart":
             systemctl(self._run, "restart", "--no-block", self._unit)
         while True:
@@ -223,10 +249,15 @@ class Activation:
                     message = f"start {self._unit}: it does not listen at {', '.join(urls)} after {self._seconds:.0f} s"
                     raise NotReady(RESTART_FAILED, message, next_step=error.next_step) from None
 
-    def _settings(self) -> dict[str, str]:
+    def _rollback_settings(self) -> dict[str, str]:
+        """Returns the URLs and directories in the live settings file, which decide whether a rollback is safe."""
         return rollback.relevant(read_environment_file(self._change.settings_file))
 
     def _storage_obstacle(self, versions: t.Sequence[str]) -> str:
+        """Returns why the previous binary cannot read the data; empty if it can, or if the binary is unchanged.
+
+        `versions` are storage versions to consider in addition to those in the local database.
+        """
         change = self._change
         binary = previous_path(change.previous.binary or change.program)
         if not os.path.exists(binary):
@@ -239,11 +270,12 @@ class Activation:
         from ..data.database_file import read_database  # pylint: disable=import-outside-toplevel
 
         database = read_database(change.data_dir)
-        local = (database.storage_version, database.cluster_version) if database else ()
-        return rollback.storage_obstacle(binary_version(self._run, binary), filter(None, (*local, *versions)))
+        local_versions = (database.storage_version, database.cluster_version) if database else ()
+        return rollback.storage_obstacle(binary_version(self._run, binary), filter(None, (*local_versions, *versions)))
 
 
 def _listens(url: str) -> bool:
+    """Returns whether the URL's host and port accept a TCP connection."""
     address = parse_endpoint(url)
     try:
         open_tcp(address.host, address.port, time.monotonic() + _CONNECT_SECONDS).close()
@@ -253,7 +285,7 @@ def _listens(url: str) -> bool:
 
 
 def _idle_seconds(data_dir: str) -> float:
-    """The time since the database or an incoming snapshot was last written."""
+    """Returns the time since the database or an incoming snapshot was last written."""
     # A file that disappears meanwhile also shows activity.
     with contextlib.suppress(OSError), os.scandir(os.path.join(data_dir, "member", "snap")) as entries:
         return time.time() - max((entry.stat().st_mtime for entry in entries), default=0.0)

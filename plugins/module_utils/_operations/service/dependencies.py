@@ -22,36 +22,65 @@ Units = t.Dict[str, t.Dict[str, str]]
 
 
 def show_units(run: Runner, units: t.Sequence[str], properties: t.Sequence[str] = ()) -> Units:
-    """The properties of each unit; none without systemd."""
+    """Returns each unit's state, file and further `properties`, by unit name. They are empty without systemd."""
+    if not units:
+        return {}
     names = ",".join((*_PROPERTIES, *properties))
-    blocks = run(["systemctl", "show", f"--property={names}", "--", *units])[1].split("\n\n") if units else []
-    found = [dict(line.partition("=")[::2] for line in block.splitlines()) for block in blocks]
-    return {**{name: {} for name in units}, **dict(zip(units, found))}
+    _code, output, _errors = run(["systemctl", "show", f"--property={names}", "--", *units])
+    by_unit: Units = {unit: {} for unit in units}
+    for unit, block in zip(units, output.split("\n\n")):
+        assignments = (line.partition("=") for line in block.splitlines())
+        by_unit[unit] = {name: value for name, _equals, value in assignments}
+    return by_unit
 
 
 def follow(run: Runner, units: t.Sequence[str], dependencies: t.Sequence[str]) -> Units:
-    """The other units that these dependencies lead to, also indirectly."""
-    found: Units = {}
+    """Returns the other units that `units` lead to, even indirectly, through `dependencies` such as `Requires`."""
+    reached: Units = {}
     pending = list(units)
     while pending:
-        found.update(show_units(run, pending, dependencies))
-        named = {name for one in found.values() for key in dependencies for name in _names(one.get(key, ""))}
-        pending = sorted(named - set(found))
-    return {name: one for name, one in found.items() if name not in units}
+        reached.update(show_units(run, pending, dependencies))
+        referenced: set[str] = set()
+        for properties in reached.values():
+            for dependency in dependencies:
+                referenced.update(_parse_unit_names(properties.get(dependency, "")))
+        pending = sorted(referenced - set(reached))
+    return {name: properties for name, properties in reached.items() if name not in units}
 
 
-def _names(shown: str) -> list[str]:
-    """systemctl quotes a name that has a backslash."""
-    return [word[1:-1].replace("\\\\", "\\") if word.startswith('"') else word for word in shown.split()]
+def _parse_unit_names(value: str) -> list[str]:
+    """Returns the unit names in the value of a property that `systemctl show` has printed."""
+    names = []
+    for word in value.split():
+        if word.startswith('"'):
+            # systemctl quotes a name that has a backslash.
+            names.append(word[1:-1].replace("\\\\", "\\"))
+        else:
+            names.append(word)
+    return names
 
 
 def sparing_etcd(run: Runner, command: t.Sequence[str]) -> list[str]:
-    """Keeps a systemctl command from starting a stopped etcd that its units depend on. Other commands are unchanged."""
-    words = [os.path.basename(word) for word in command if not word.startswith("-")]
-    units = words[2:] if len(words) > 2 and words[0] == "systemctl" and words[1] in _START_VERBS else []
-    stopped = [name for name, one in follow(run, units, STARTS).items() if one.get("ActiveState") in _STOPPED]
-    for name, one in show_units(run, stopped, ("Type", "ExecStart")).items():
-        start = one.get("ExecStart", "")
-        if start and one["Type"] != "oneshot" and (name.startswith("etcd") or any(map(is_etcd, start.split()))):
+    """Returns the command, changed if needed so that systemctl does not start a stopped etcd as a dependency."""
+    dependencies = follow(run, _units_started_by(command), STARTS)
+    stopped = [name for name, properties in dependencies.items() if properties.get("ActiveState") in _STOPPED]
+    for name, properties in show_units(run, stopped, ("Type", "ExecStart")).items():
+        if _is_etcd_service(name, properties):
             return [command[0], "--job-mode=ignore-requirements", *command[1:]]
     return list(command)
+
+
+def _units_started_by(command: t.Sequence[str]) -> list[str]:
+    """Returns the units that a systemctl command starts or restarts; empty for any other command."""
+    words = [os.path.basename(word) for word in command if not word.startswith("-")]
+    if len(words) > 2 and words[0] == "systemctl" and words[1] in _START_VERBS:
+        return words[2:]
+    return []
+
+
+def _is_etcd_service(name: str, properties: t.Mapping[str, str]) -> bool:
+    """Returns whether a unit is a long-running service whose name or command is that of etcd."""
+    command = properties.get("ExecStart", "")
+    if not command or properties["Type"] == "oneshot":
+        return False
+    return name.startswith("etcd") or any(map(is_etcd, command.split()))

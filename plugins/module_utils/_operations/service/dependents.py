@@ -31,27 +31,33 @@ _FORMAT = StoredFormat(
 
 
 def record_path(service: str) -> str:
+    """Returns the path of the file that lists the units to start again after the service was stopped."""
     return f"{DIRECTORY}/{service}.dependents.json"
 
 
 def active_dependents(run: Runner, service: str) -> list[str]:
-    """Also those that depend on it through another unit."""
-    return [
-        name
-        for name, one in sorted(follow(run, [f"{service}.service"], STOPS).items())
-        if one.get("ActiveState") in _ACTIVE
-        # The role's timers start with their member.
-        if not (name.endswith(".timer") and is_role_file(one["FragmentPath"]))
-    ]
+    """Returns the active units that systemd would stop with the service, directly or through another unit."""
+    dependents = []
+    for name, properties in sorted(follow(run, [f"{service}.service"], STOPS).items()):
+        if properties.get("ActiveState") not in _ACTIVE:
+            continue
+        if name.endswith(".timer") and is_role_file(properties["FragmentPath"]):
+            # The role's timers start with their member.
+            continue
+        dependents.append(name)
+    return dependents
 
 
 def recorded_dependents(service: str) -> list[str]:
-    """Raises Refused."""
+    """Returns the dependent units that were recorded on disk before the service was stopped. Raises Refused."""
     return _FORMAT.read(record_path(service), lambda fields: list(map(str, field(fields, "units", list)))) or []
 
 
 def record_dependents(run: Runner, service: str) -> list[str]:
-    """Adds the active ones to the record, and returns all that it has. Raises EtcdError, Refused."""
+    """Records on disk the active units that would stop with the service, so that they can be started again.
+
+    Returns them together with the units that were already recorded. Raises EtcdError, Refused.
+    """
     units = sorted({*recorded_dependents(service), *active_dependents(run, service)})
     if units:
         try:
@@ -64,22 +70,25 @@ def record_dependents(run: Runner, service: str) -> list[str]:
 
 
 def stopped_dependents(run: Runner, service: str) -> list[str]:
-    """The recorded units that are not active. One that was removed or masked since does not count. Raises Refused."""
-    found = show_units(run, recorded_dependents(service)).items()
-    return [name for name, one in found if one.get("LoadState") == "loaded" and one["ActiveState"] not in _ACTIVE]
+    """Returns the units that were recorded before the service was stopped, and are not active now. Raises Refused.
+
+    A unit that was removed or masked since then does not count.
+    """
+    units = show_units(run, recorded_dependents(service)).items()
+    return [name for name, unit in units if unit.get("LoadState") == "loaded" and unit["ActiveState"] not in _ACTIVE]
 
 
 def start_dependents(run: Runner, service: str, seconds: float) -> list[str]:
-    """Starts the recorded units, and returns those that were stopped. Raises EtcdError, Refused.
+    """Starts the units that were recorded before the etcd service was stopped, and returns those that needed it.
 
-    While etcd is not active they stay as they are, because starting them would start it.
+    While etcd is not active they stay as they are, because starting them would start it. Raises EtcdError, Refused.
     """
     units = recorded_dependents(service)
     if not os.path.exists(record_path(service)) or find_service(run, service).state not in _ACTIVE:
         return []
     stopped = stopped_dependents(run, service)
     # This also waits for the restarts that systemd has queued.
-    loaded = [name for name, one in show_units(run, units).items() if one.get("LoadState") == "loaded"]
+    loaded = [name for name, unit in show_units(run, units).items() if unit.get("LoadState") == "loaded"]
     if loaded:
         run(["systemctl", "reset-failed", "--", *loaded])
         run(["timeout", f"{max(seconds, 0.1):g}", "systemctl", "start", "--", *loaded])

@@ -18,6 +18,12 @@ from ..._core.service.preflight import PreflightFailed, correction
 from ..host.etcd_process import with_servers
 from ..host.proc import open_files
 
+# The columns of /proc/net/tcp and tcp6.
+_LOCAL_ADDRESS = 1
+_STATE = 3
+_UID = 7
+_INODE = 9
+
 _TCP_LISTEN = "0A"
 # A service in a restart loop may open or close a socket between the bind and the inspection of its process.
 _ATTEMPTS = 5
@@ -25,7 +31,10 @@ _RETRY_SECONDS = 0.05
 
 
 def check_ports(settings: t.Mapping[str, str], service_pid: t.Callable[[], int]) -> None:
-    """Raises PreflightFailed. `service_pid` returns the current main process of the service, or 0."""
+    """Raises PreflightFailed unless each listen address in the settings is free, or used only by the service itself.
+
+    `service_pid` returns the current main process of the service, or 0.
+    """
     for address in listen_addresses(settings):
         for _attempt in range(_ATTEMPTS):
             problem = _bind_problem(address, service_pid)
@@ -37,10 +46,11 @@ def check_ports(settings: t.Mapping[str, str], service_pid: t.Callable[[], int])
 
 
 def _bind_problem(address: ListenAddress, service_pid: t.Callable[[], int]) -> str:
-    """With SO_REUSEADDR and without listen(), the bind accepts no client and does not block a starting member."""
+    """Returns why an address cannot be bound; empty if it can, or if only the etcd service itself listens there."""
     is_ipv6 = socket.has_dualstack_ipv6() if address.is_wildcard else ":" in address.ip
     try:
         with socket.socket(socket.AF_INET6 if is_ipv6 else socket.AF_INET) as sock:
+            # With SO_REUSEADDR and without listen(), the bind accepts no client and does not block a starting member.
             sock.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
             if is_ipv6:
                 sock.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 0)
@@ -48,36 +58,50 @@ def _bind_problem(address: ListenAddress, service_pid: t.Callable[[], int]) -> s
     except OverflowError:
         return "invalid port"
     except OSError as error:
-        return "" if error.errno == errno.EADDRINUSE and _held_only_by(service_pid, address) else str(error.strerror)
+        if error.errno == errno.EADDRINUSE and _held_only_by(service_pid, address):
+            return ""
+        return str(error.strerror)
     return ""
 
 
 def _held_only_by(service_pid: t.Callable[[], int], address: ListenAddress) -> bool:
-    """Ignores sockets that close during the inspection: the service may restart faster than systemd responds."""
-    holders = dict(listeners(address))
-    others = holders.keys() - {name for pid in with_servers(service_pid()) for name in _sockets_of(pid, holders)}
-    return bool(holders) and others.isdisjoint(dict(listeners(address)))
+    """Returns whether the address has listening sockets, and all of them belong to the service's processes."""
+    uid_by_socket = dict(listeners(address))
+    other_sockets = set(uid_by_socket)
+    for pid in with_servers(service_pid()):
+        other_sockets -= _sockets_of(pid, uid_by_socket)
+    if not uid_by_socket:
+        return False
+    # Ignore sockets that have closed during the inspection: the service may restart faster than systemd responds.
+    return other_sockets.isdisjoint(dict(listeners(address)))
 
 
-def _sockets_of(pid: int, holders: t.Mapping[str, int]) -> set[str]:
+def _sockets_of(pid: int, uid_by_socket: t.Mapping[str, int]) -> set[str]:
+    """Returns a process's open sockets and files or, if they are hidden, the given sockets that its user owns."""
     try:
         try:
             return open_files(pid)
         except PermissionError:
             # In a container, the descriptors of a process with capabilities are hidden from every user.
             user = os.stat(f"/proc/{pid}").st_uid
-            return {name for name, owner in holders.items() if owner == user}
+            return {name for name, owner in uid_by_socket.items() if owner == user}
     except (FileNotFoundError, ProcessLookupError):
         return set()
 
 
 def listeners(address: ListenAddress) -> t.Iterator[tuple[str, int]]:
-    """The listening sockets that overlap the address, as named in /proc/PID/fd, with their users."""
+    """Yields the name, as in /proc/PID/fd, and the UID of each listening socket that overlaps the address."""
     for table in filter(os.path.exists, ("/proc/net/tcp", "/proc/net/tcp6")):
         with open(table, encoding="ascii") as file:
-            rows = [row for row in map(str.split, file) if row[3] == _TCP_LISTEN]
+            rows = [row for row in map(str.split, file) if row[_STATE] == _TCP_LISTEN]
         for row in rows:
-            host, port = row[1].split(":")
-            packed = b"".join(struct.pack("=I", int(host[at : at + 8], 16)) for at in range(0, len(host), 8))
-            if address.overlaps(ListenAddress(bind_ip(str(ipaddress.ip_address(packed))), int(port, 16))):
-                yield f"socket:[{row[9]}]", int(row[7])
+            if address.overlaps(_parse_proc_address(row[_LOCAL_ADDRESS])):
+                yield f"socket:[{row[_INODE]}]", int(row[_UID])
+
+
+def _parse_proc_address(text: str) -> ListenAddress:
+    """Parses an address in /proc/net/tcp or tcp6: hexadecimal 32-bit words in host byte order, and a port."""
+    host, port = text.split(":")
+    words = [int(host[start : start + 8], 16) for start in range(0, len(host), 8)]
+    packed = b"".join(struct.pack("=I", word) for word in words)
+    return ListenAddress(bind_ip(str(ipaddress.ip_address(packed))), int(port, 16))

@@ -22,34 +22,44 @@ _UNSUPPORTED = re.compile(r"^(Unknown (operation|command verb)|Failed to initial
 
 
 class _Unavailable(Exception):
-    """systemd-analyze cannot do this check here."""
+    """systemd-analyze is missing on this host, or does not support the requested check."""
 
 
 def live_unit(run: Runner, service: str) -> str:
-    """The installed unit with its drop-ins; empty if there is none."""
+    """Returns the text of the installed unit with its drop-ins; empty if there is none."""
     return run(["systemctl", "cat", "--", service])[1]
 
 
 def check_calendar(run: Runner, calendar: str) -> list[str]:
+    """Raises PreflightFailed for an invalid OnCalendar value, or one that never elapses.
+
+    Returns a warning if systemd cannot check the value on this host.
+    """
     try:
         code, output = _analyze(run, "calendar", "--", calendar.strip())
     except _Unavailable as error:
         return [f"The schedule {calendar!r} was not checked: {error}."]
     if code or re.search(r"Next elapse: never", output):
+        reason = _one_line(output) if code else "it never elapses"
         raise PreflightFailed(
-            f"systemd cannot use the schedule {calendar!r}: {_one_line(output) if code else 'it never elapses'}",
+            f"systemd cannot use the schedule {calendar!r}: {reason}",
             "Correct etcd_cluster_backup_schedule or etcd_cluster_maintain_schedule. See systemd.time(7).",
         )
     return []
 
 
 def check_unit(run: Runner, service: str, unit: str, live: str, staged: t.Mapping[str, str]) -> list[str]:
+    """Raises PreflightFailed if systemd would not start a new unit. Returns a warning if checks were skipped.
+
+    `unit` and `live` are the texts of the new and the installed unit. `staged` maps paths to the files that will
+    replace them.
+    """
     name = service if service.endswith(".service") else f"{service}.service"
     if not re.fullmatch(r"[A-Za-z0-9:_.@\\-]+", name):
         raise PreflightFailed(f"{service!r} is not a valid unit name", "Correct etcd_cluster_service.")
     warnings = []
     try:
-        _verify(run, name, unit, live, staged)
+        _verify_unit_file(run, name, unit, live, staged)
         _check_conditions(run, name, unit, live, staged)
     except (_Unavailable, NoSpace) as error:
         warnings.append(f"The unit {name} was not fully checked: {error}.")
@@ -57,18 +67,22 @@ def check_unit(run: Runner, service: str, unit: str, live: str, staged: t.Mappin
     return warnings
 
 
-def _verify(run: Runner, name: str, unit: str, live: str, staged: t.Mapping[str, str]) -> None:
+def _verify_unit_file(run: Runner, name: str, unit: str, live: str, staged: t.Mapping[str, str]) -> None:
+    """Runs `systemd-analyze verify` on a temporary copy of the new unit, and raises PreflightFailed for its errors."""
     with scratch_directory(_UNIT_BYTES) as directory:
         path = os.path.join(directory, name)
         with open(path, "w", encoding="utf-8") as file:
             file.write(unit)
-        errors = verify_errors(_analyze(run, "verify", "--man=no", path)[1], path, unit, live, staged)
+        _code, output = _analyze(run, "verify", "--man=no", path)
+        errors = verify_errors(output, path, unit, live, staged)
     if errors:
         raise PreflightFailed(f"systemd rejects the unit {name}: {'; '.join(errors)}", _UNIT_STEP)
 
 
 def _check_conditions(run: Runner, name: str, unit: str, live: str, staged: t.Mapping[str, str]) -> None:
+    """Raises PreflightFailed if the new `unit` adds a start condition to the `live` one that the host does not meet."""
     for line in new_conditions(name, unit, live):
+        # Test the staged file in place of the path that it will replace.
         value = re.sub("/.*", lambda path: staged.get(path[0], path[0]), line.value)
         code, output = _analyze(run, "condition", f"{line.key}={value}")
         if code:
@@ -77,6 +91,7 @@ def _check_conditions(run: Runner, name: str, unit: str, live: str, staged: t.Ma
 
 
 def _check_requirements(run: Runner, name: str, unit: str, live: str) -> None:
+    """Raises PreflightFailed if a newly required unit cannot be loaded, or is not active while etcd runs."""
     for line in new_requirements(name, unit, live):
         # "--" because the root file system is the unit -.mount.
         state = set(run(["systemctl", "show", "--property=LoadState,ActiveState", "--", line.value])[1].split())
@@ -90,6 +105,7 @@ def _check_requirements(run: Runner, name: str, unit: str, live: str) -> None:
 
 
 def _analyze(run: Runner, *arguments: str) -> tuple[int, str]:
+    """Runs systemd-analyze, and returns its exit code and its stderr followed by its stdout. Raises _Unavailable."""
     code, output, errors = run(["systemd-analyze", *arguments])
     if code == _NOT_INSTALLED:
         raise _Unavailable("systemd-analyze is not installed")

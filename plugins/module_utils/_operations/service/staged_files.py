@@ -12,7 +12,6 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import fcntl
-import itertools
 import os
 import shutil
 import stat
@@ -59,7 +58,10 @@ class Previous:
 
 @dataclasses.dataclass
 class Change:
-    """The change in progress on a host, stored at `record`. Its methods raise OSError and HostFileProblem."""
+    """A replacement of a member's files that is in progress, and is saved in the file `record` so that it can resume.
+
+    Its methods raise OSError and HostFileProblem.
+    """
 
     record: str
     service: str
@@ -77,12 +79,18 @@ class Change:
         return {path: staged_path(path) for path in self.paths if os.path.exists(staged_path(path))}
 
     def stage(self, directories: t.Sequence[Directory], files: t.Sequence[File], binaries: t.Sequence[Rename]) -> None:
-        """Stages these and nothing else. Missing directories are created; existing ones change at activation."""
+        """Puts new files and binaries under hidden names beside the live ones, and deletes any that were staged before.
+
+        Missing directories are created now. Existing ones get their new owner and mode at activation.
+        """
         remove(*self.staged.values())
-        existing = [one for one in directories if os.path.isdir(one.path)]
-        self.directories = {one.path: (one.access.owner, one.access.group, one.access.mode) for one in existing}
-        ensure_files([one for one in directories if one not in existing], ())
-        self.paths = list(dict.fromkeys([*self.paths, *(one.path for one in binaries), *(one.path for one in files)]))
+        existing = [directory for directory in directories if os.path.isdir(directory.path)]
+        self.directories = {}
+        for directory in existing:
+            self.directories[directory.path] = (directory.access.owner, directory.access.group, directory.access.mode)
+        ensure_files([directory for directory in directories if directory not in existing], ())
+        new_paths = [binary.path for binary in binaries] + [file.path for file in files]
+        self.paths = list(dict.fromkeys([*self.paths, *new_paths]))
         self.enter(self.phase)
         for binary in binaries:
             os.makedirs(os.path.dirname(binary.path), exist_ok=True)
@@ -96,19 +104,7 @@ class Change:
         directories = self.directories if only is None else {}
         if not paths and not directories:
             return []
-        # After an activation that was never verified, the files from before that one remain the previous files.
-        for path in sorted({*paths} - {*self.previous.replaced, *self.previous.created}):
-            remove(previous_path(path))
-            if os.path.lexists(path):
-                os.link(path, previous_path(path), follow_symlinks=False)
-                self.previous.replaced.append(path)
-            else:
-                self.previous.created.append(path)
-        for path in directories:
-            found = os.stat(path)
-            permissions = (str(found.st_uid), str(found.st_gid), stat.S_IMODE(found.st_mode))
-            self.previous.directories.setdefault(path, permissions)
-        flush(*map(previous_path, paths))
+        self._keep_previous(paths, directories)
         if directories:
             self.directories = {}
         self.enter(ACTIVATED)
@@ -118,6 +114,22 @@ class Change:
         flush(*paths)
         restore_contexts(paths)
         return [*directories, *paths]
+
+    def _keep_previous(self, paths: t.Sequence[str], directories: t.Iterable[str]) -> None:
+        """Keeps what a rollback needs: a hard link to each live file, and the owner and mode of each directory."""
+        # After an activation that was never verified, the files from before that one remain the previous files.
+        for path in sorted({*paths} - {*self.previous.replaced, *self.previous.created}):
+            remove(previous_path(path))
+            if os.path.lexists(path):
+                os.link(path, previous_path(path), follow_symlinks=False)
+                self.previous.replaced.append(path)
+            else:
+                self.previous.created.append(path)
+        for path in directories:
+            current = os.stat(path)
+            permissions = (str(current.st_uid), str(current.st_gid), stat.S_IMODE(current.st_mode))
+            self.previous.directories.setdefault(path, permissions)
+        flush(*map(previous_path, paths))
 
     def keep_binary(self, path: str, running: t.BinaryIO) -> None:
         """Saves the binary of the running process, whose file was replaced by a package or by hand."""
@@ -131,9 +143,10 @@ class Change:
         self.previous.binary = path
 
     def restore_binary(self) -> None:
-        """Restores the saved binary. The new one is kept, because no run can stage it again."""
+        """Puts back the binary that etcd ran before a package or a user replaced it, if a copy was saved."""
         path = self.previous.binary
         if path and os.path.exists(previous_path(path)):
+            # Keep the new binary, because no run can stage it again.
             remove(rejected_path(path))
             os.link(path, rejected_path(path))
             rename(previous_path(path), path)
@@ -161,7 +174,10 @@ class Change:
 
     def discard(self) -> None:
         """Deletes the staged files, but keeps the previous files of an unverified activation."""
-        remove(*(staged_path(path) + suffix for path in self.paths for suffix in ("", ".new")))
+        staged_files = []
+        for path in self.paths:
+            staged_files += [staged_path(path), staged_path(path) + ".new"]
+        remove(*staged_files)
         self.directories = {}
         if self.phase == STAGED:
             remove(*map(previous_path, self.paths), self.record)
@@ -169,7 +185,7 @@ class Change:
             self.enter(self.phase)
 
     def enter(self, phase: str) -> None:
-        """Writes the record."""
+        """Sets the phase and saves the whole change to disk, so that the next run can resume it."""
         self.phase = phase
         fields = dataclasses.asdict(self)
         del fields["record"]
@@ -179,7 +195,10 @@ class Change:
 
 @contextlib.contextmanager
 def open_change(record: str, service: str, seconds: float) -> t.Iterator[Change]:
-    """The recorded change, or an empty one. It is locked, because the task of a killed run may still be running."""
+    """Yields the change that is saved in the file `record`, or an empty one, while holding a lock.
+
+    The task of a killed run may still be running, so this waits up to `seconds` for the lock.
+    """
 
     def parse(fields: t.Mapping[str, t.Any]) -> Change:
         previous = Previous(**_known_fields(Previous, fields["previous"]))
@@ -194,19 +213,22 @@ def open_change(record: str, service: str, seconds: float) -> t.Iterator[Change]
 
 
 def staged_path(path: str) -> str:
-    return _hidden(path, "staged")
+    """Returns where the next version of a file waits for its activation."""
+    return _hidden_path(path, "staged")
 
 
 def previous_path(path: str) -> str:
-    return _hidden(path, "previous")
+    """Returns where the previous version of a file is kept for a rollback."""
+    return _hidden_path(path, "previous")
 
 
 def rejected_path(path: str) -> str:
+    """Returns where a rollback leaves the binary that failed to start."""
     return f"{path}.rejected"
 
 
 def _keep_foreign_unit(path: str) -> None:
-    """Keeps the previous file if it is a unit that the role did not write. systemd ignores the new name."""
+    """Keeps a replaced unit file that the role did not write as PATH.replaced, a name that systemd ignores."""
     previous = previous_path(path)
     if not (path.endswith(".service") and os.path.lexists(previous)) or is_role_file(previous):
         return
@@ -214,21 +236,28 @@ def _keep_foreign_unit(path: str) -> None:
     if os.path.realpath(previous) == os.devnull:
         return
     # After an interrupted activation, both names are links to the same file.
-    if not os.path.samestat(os.lstat(previous), os.lstat(path)):
-        names = (f"{path}.replaced{f'.{number}' if number else ''}" for number in itertools.count())
-        rename(previous, next(name for name in names if not os.path.lexists(name)))
+    if os.path.samestat(os.lstat(previous), os.lstat(path)):
+        return
+    kept_path = f"{path}.replaced"
+    number = 0
+    while os.path.lexists(kept_path):
+        number += 1
+        kept_path = f"{path}.replaced.{number}"
+    rename(previous, kept_path)
 
 
 def _known_fields(kind: type, fields: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    return {one.name: fields[one.name] for one in dataclasses.fields(kind)}
+    """Returns only the fields that the dataclass `kind` declares. Raises KeyError if one is missing."""
+    return {field.name: fields[field.name] for field in dataclasses.fields(kind)}
 
 
-def _hidden(path: str, suffix: str) -> str:
+def _hidden_path(path: str, suffix: str) -> str:
     directory, name = os.path.split(path)
     return os.path.join(directory, f".{name}.{suffix}")
 
 
 def _lock(directory: int, record: str, seconds: float) -> None:
+    """Locks the open directory of the file `record`. Raises HostFileProblem if that takes more than `seconds`."""
     deadline = time.monotonic() + seconds
     while True:
         try:

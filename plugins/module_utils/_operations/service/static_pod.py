@@ -25,7 +25,9 @@ _NEXT_STEP = "Check the kubelet (journalctl --unit kubelet) and the pod's log in
 
 
 def _pid_of(program: str) -> int:
-    return next(iter(pids_of(lambda command: os.path.basename(command[0]) == program)), 0)
+    """Returns the PID of a process that runs the named program, or 0 if there is none."""
+    pids = pids_of(lambda command: os.path.basename(command[0]) == program)
+    return pids[0] if pids else 0
 
 
 def kubelet_runs() -> bool:
@@ -41,19 +43,26 @@ class StaticPod:
     """The pod of the etcd that uses `data_dir` or, without one, of an API server. Methods raise EtcdError, OSError."""
 
     def __init__(self, manifest: str, data_dir: str = "") -> None:
-        self._manifest, self._parked, self._data_dir = manifest, parked_path(manifest), data_dir
+        self._manifest = manifest
+        self._parked = parked_path(manifest)
+        self._data_dir = data_dir
 
     def find(self) -> Service:
-        pid, is_enabled = self._pid(), os.path.exists(self._manifest)
-        return Service(is_enabled or os.path.exists(self._parked), is_enabled, "active" if pid else "inactive", pid)
+        """Returns the pod's state in the terms of a systemd unit. It is enabled while its manifest is in place."""
+        pid = self._pid()
+        is_enabled = os.path.exists(self._manifest)
+        is_known = is_enabled or os.path.exists(self._parked)
+        return Service(is_known, is_enabled, "active" if pid else "inactive", pid)
 
     def start(self, seconds: float) -> None:
+        """Moves the manifest back into place if necessary, and waits until the kubelet has started the process."""
         if not os.path.exists(self._manifest):
             rename(self._parked, self._manifest)
         self._wait(lambda: bool(self._pid()), "start", seconds)
 
     def stop(self, seconds: float, _disable: bool = False, *, kill: bool = False) -> None:
-        """The pod stays stopped after a reboot. It is not killed, because the kubelet could start it again."""
+        """Moves the manifest aside, and waits until the process has ended. The pod stays stopped after a reboot."""
+        # The process is never killed, because the kubelet could start it again.
         del kill
         if os.path.exists(self._manifest):
             rename(self._manifest, self._parked)
@@ -62,26 +71,33 @@ class StaticPod:
         self._wait(lambda: not self._pid(), "stop", seconds)
 
     def restart(self, seconds: float) -> None:
-        """The kubelet replaces a process that exits, so an interrupted restart cannot leave the pod stopped."""
+        """Terminates the pod's process, and waits until the kubelet has started a new one."""
         _require_kubelet()
-        old = self._terminate()
-        self._wait(lambda: self._pid() not in (0, old), "restart", seconds)
+        # The kubelet replaces a process that exits, so an interrupted restart cannot leave the pod stopped.
+        old_pid = self._terminate()
+        self._wait(lambda: self._pid() not in (0, old_pid), "restart", seconds)
 
     def replace(self, manifest: str, seconds: float) -> None:
         """Writes a new manifest, and waits until the kubelet has replaced the process."""
         _require_kubelet()
         directory, name = os.path.split(self._manifest)
+        old_pid = self._pid()
         # The kubelet ignores only hidden files.
-        old, hidden, found = self._pid(), f"{directory}/.{name}.new", os.stat(self._manifest)
-        access = Access(str(found.st_uid), str(found.st_gid), stat.S_IMODE(found.st_mode))
-        ensure_files([], [File(hidden, manifest.encode("utf-8"), access)])
-        rename(hidden, self._manifest)
-        self._wait(lambda: self._pid() not in (0, old), "restart", seconds)
+        hidden_path = f"{directory}/.{name}.new"
+        manifest_stat = os.stat(self._manifest)
+        access = Access(str(manifest_stat.st_uid), str(manifest_stat.st_gid), stat.S_IMODE(manifest_stat.st_mode))
+        ensure_files([], [File(hidden_path, manifest.encode("utf-8"), access)])
+        rename(hidden_path, self._manifest)
+        self._wait(lambda: self._pid() not in (0, old_pid), "restart", seconds)
 
     def _pid(self) -> int:
-        return database_holder(self._data_dir) if self._data_dir else _pid_of("kube-apiserver")
+        """Returns the PID of the pod's etcd or API server, or 0 if it is not running."""
+        if self._data_dir:
+            return database_holder(self._data_dir)
+        return _pid_of("kube-apiserver")
 
     def _terminate(self) -> int:
+        """Sends SIGTERM to the pod's process, and returns its PID; 0 if it is not running."""
         pid = self._pid()
         with contextlib.suppress(ProcessLookupError):
             if pid:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One interface to whatever runs a member."""
+"""A common interface to start and stop a member, whether it runs as a systemd unit or as a static pod."""
 
 from __future__ import annotations
 
@@ -23,24 +23,35 @@ _POLL_SECONDS = 0.1
 
 
 class Supervisor(t.Protocol):
-    """Methods raise EtcdError and OSError, and wait at most `seconds`."""
+    """The systemd unit or static pod that runs a member.
+
+    Methods raise EtcdError and OSError, and wait at most `seconds`.
+    """
 
     def find(self) -> Service: ...
 
     def start(self, seconds: float) -> None:
-        """Does not wait until etcd is ready, which depends on the other members."""
+        """Starts etcd without waiting until it is ready, which depends on the other members."""
 
     def stop(self, seconds: float, disable: bool = False, /, *, kill: bool = False) -> None:
-        """With `kill`, etcd gets no time to finish its requests or to transfer leadership, where that is possible."""
+        """Stops etcd, and waits until it has exited. With `disable`, it stays stopped after a reboot.
+
+        With `kill`, etcd gets no time to finish its requests or to transfer leadership, where that is possible.
+        """
 
     def restart(self, seconds: float) -> None: ...
 
 
 class SystemdUnit:
-    """With `data_dir`, it verifies that the process ends, which need not be a child of the unit."""
+    """The systemd unit that runs a member.
+
+    With `data_dir`, a stop or restart verifies that the etcd process ends, since it need not be a child of the unit.
+    """
 
     def __init__(self, run: Runner, name: str, data_dir: str = "") -> None:
-        self._run, self._name, self._data_dir = run, name, data_dir
+        self._run = run
+        self._name = name
+        self._data_dir = data_dir
 
     def find(self) -> Service:
         return find_service(self._run, self._name)
@@ -51,6 +62,7 @@ class SystemdUnit:
         systemctl(self._run, "start", "--no-block", self._name)
 
     def stop(self, seconds: float, disable: bool = False, *, kill: bool = False) -> None:
+        """Records the dependent units, stops the unit, and waits until no process uses the data directory."""
         record_dependents(self._run, self._name)
         if disable:
             change_links(self._run, "disable", self._name)
@@ -60,28 +72,32 @@ class SystemdUnit:
         deadline = time.monotonic() + seconds
         while self._data_dir and is_in_use(self._data_dir):
             if time.monotonic() >= deadline:
-                raise self._survived(f"{seconds:.0f} s after the unit was stopped")
+                raise self._still_running_error(f"{seconds:.0f} s after the unit was stopped")
             time.sleep(_POLL_SECONDS)
 
     def restart(self, seconds: float) -> None:
-        before = database_holder(self._data_dir) if self._data_dir else 0
+        """Records the dependent units, restarts the unit, and verifies that the etcd process was replaced."""
+        old_pid = database_holder(self._data_dir) if self._data_dir else 0
         record_dependents(self._run, self._name)
         restart_unit(self._run, self._name, seconds)
-        if before and before == database_holder(self._data_dir):
-            raise self._survived("after the unit was restarted")
+        if old_pid and old_pid == database_holder(self._data_dir):
+            raise self._still_running_error("after the unit was restarted")
 
     def _kill_when_stopping(self, deadline: float) -> None:
-        """Waits until systemd has stopped the dependent units and run ExecStop, so that nothing restarts etcd."""
+        """Begins to stop the unit, and sends SIGKILL to etcd as soon as systemd has sent SIGTERM.
+
+        Waits until systemd has stopped the dependent units and run ExecStop, so that nothing restarts etcd.
+        """
         pid = database_holder(self._data_dir)
         systemctl(self._run, "stop", "--no-block", self._name)
-        while pid and (found := self.find()).pid == pid and time.monotonic() < deadline:
-            if found.shown("SubState") == "stop-sigterm":
+        while pid and (service := self.find()).pid == pid and time.monotonic() < deadline:
+            if service.shown("SubState") == "stop-sigterm":
                 with contextlib.suppress(ProcessLookupError):
                     os.kill(pid, signal.SIGKILL)
                 return
             time.sleep(_POLL_SECONDS)
 
-    def _survived(self, when: str) -> EtcdError:
+    def _still_running_error(self, when: str) -> EtcdError:
         return EtcdError(
             RESTART_FAILED,
             f"the same etcd process still uses {self._data_dir} {when}",
@@ -90,6 +106,7 @@ class SystemdUnit:
 
 
 def supervisor_of(run: Runner, service: str, manifest: str | None, data_dir: str | None) -> Supervisor:
+    """Returns the member's static pod if `manifest` is set, and otherwise its systemd unit."""
     if not manifest:
         return SystemdUnit(run, service, data_dir or "")
     from .static_pod import StaticPod  # pylint: disable=import-outside-toplevel  # the role's members do not need it

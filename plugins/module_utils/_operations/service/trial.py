@@ -37,7 +37,10 @@ _LOG_DELAY_SECONDS = 0.1
 
 @dataclass(frozen=True)
 class Candidate:
-    """All paths are live paths. `staged` maps some of them to the files that will replace them."""
+    """The binary, settings, unit and account to test before a member starts with them.
+
+    All paths are those of the installed files. `staged` maps some of them to the files that will replace them.
+    """
 
     program: str
     settings: t.Mapping[str, str]
@@ -50,11 +53,17 @@ class Candidate:
     copy_tls_files: bool = True
 
     def file(self, path: str | None) -> str:
-        return self.staged.get(path, path) if path else ""
+        """Returns the staged file that will replace `path`, or else `path` itself; empty without a path."""
+        if not path:
+            return ""
+        return self.staged.get(path, path)
 
 
 def run_trial(candidate: Candidate, seconds: float) -> list[str]:
-    """Returns warnings. Raises PreflightFailed."""
+    """Tests a configuration with a temporary etcd, and raises PreflightFailed if it does not work.
+
+    Returns a warning if the test was skipped for lack of disk space.
+    """
     try:
         _Trial(candidate, time.monotonic() + seconds).run()
     except NotStarted as error:
@@ -65,28 +74,38 @@ def run_trial(candidate: Candidate, seconds: float) -> list[str]:
 
 
 class _Trial:
+    """A test of one configuration with temporary etcd processes, which ends at a `time.monotonic` deadline."""
+
     def __init__(self, candidate: Candidate, deadline: float) -> None:
         self._candidate = candidate
         self._deadline = deadline
         self._binary = candidate.file(candidate.program)
-        self._account = _account(candidate)
+        self._service_account = _service_account(candidate)
         self._disks = [candidate.settings.get(name, "") for name in ("ETCD_DATA_DIR", "ETCD_WAL_DIR")]
         self._version = self._read_version()
 
     def run(self) -> None:
+        """Tests the configuration. Raises PreflightFailed, with the settings to correct if they can be identified."""
         settings = outside_unit(self._candidate.settings, self._candidate.unit, self._candidate.staged)
         failure = self._attempt(settings)
-        if failure:
-            # A failed probe quotes its URL and files, which need not be the cause.
-            is_start = isinstance(failure.__cause__, NotReady)
-            names = (named_in(failure.logged, settings) if is_start else []) or self._find_bad_settings(settings)
-            raise PreflightFailed(
-                f"a trial of etcd {self._version} with the new configuration failed: {failure}".rstrip("."),
-                correction(names) if names else failure.next_step,
-            )
+        if not failure:
+            return
+        bad_settings: list[str] = []
+        # Only the log of a failed start counts. A failed probe quotes its URL and files, which need not be the cause.
+        if isinstance(failure.__cause__, NotReady):
+            bad_settings = named_in(failure.logged, settings)
+        if not bad_settings:
+            bad_settings = self._find_bad_settings(settings)
+        raise PreflightFailed(
+            f"a trial of etcd {self._version} with the new configuration failed: {failure}".rstrip("."),
+            correction(bad_settings) if bad_settings else failure.next_step,
+        )
 
     def _find_bad_settings(self, settings: t.Mapping[str, str]) -> list[str]:
-        """Finds the wrong setting by repeating the trial without each one, until the deadline."""
+        """Returns the settings that make the temporary etcd fail; empty if they cannot be identified.
+
+        Repeats the test without each optional setting, until the deadline.
+        """
         names = optional_settings(settings)
 
         def passes_without(omitted: t.Container[str]) -> bool:
@@ -99,9 +118,10 @@ class _Trial:
         return [name for name in names if passes_without([name])] or names
 
     def _read_version(self) -> str:
+        """Returns the version that the new binary prints when the service user runs it."""
         with contextlib.ExitStack() as stack:
             directory = stack.enter_context(scratch_directory(_DISK_BYTES, self._disks))
-            etcd = stack.enter_context(running([self._binary, "--version"], directory, {}, self._account))
+            etcd = stack.enter_context(running([self._binary, "--version"], directory, {}, self._service_account))
             try:
                 code = etcd.process.wait(self._deadline - time.monotonic())
             except subprocess.TimeoutExpired as error:
@@ -109,10 +129,11 @@ class _Trial:
             output = etcd.output()
         version = re.search(r"etcd Version: (\S+)", output)
         if not version:
-            raise NotStarted(f"{self._binary} reports no etcd version (exit code {code}): {_cause(output)}")
+            raise NotStarted(f"{self._binary} reports no etcd version (exit code {code}): {_exit_cause(output)}")
         return version[1]
 
     def _attempt(self, settings: t.Mapping[str, str]) -> PreflightFailed | None:
+        """Starts and probes a temporary etcd with these settings. Returns the failure, or None if it works."""
         with scratch_directory(_DISK_BYTES, self._disks) as directory, contextlib.ExitStack() as stack:
             trial = TrialSettings(settings, self._version, directory, log_path(directory), lambda: _reserve_port(stack))
             self._copy_tls_files(trial)
@@ -126,7 +147,7 @@ class _Trial:
                 **{name: value for name, _equals, value in variables if name == "GODEBUG"},
                 "NOTIFY_SOCKET": notify.getsockname(),
             }
-            etcd = stack.enter_context(running([self._binary], directory, environment, self._account))
+            etcd = stack.enter_context(running([self._binary], directory, environment, self._service_account))
             try:
                 self._exercise(etcd, trial, notify)
             except PreflightFailed as failure:
@@ -134,19 +155,21 @@ class _Trial:
         return None
 
     def _copy_tls_files(self, trial: TrialSettings) -> None:
-        """The live keys may still belong to a former service user. Files that the role does not own are linked."""
-        place = shutil.copyfile if self._candidate.copy_tls_files else os.symlink
+        """Copies the TLS files to the temporary etcd's directory, or links them if the role does not own them."""
+        # Copies are needed because the live keys may still belong to a former service user.
+        copy_or_link = shutil.copyfile if self._candidate.copy_tls_files else os.symlink
         for name in filter(trial.environment.get, TLS_FILES):
             source = self._candidate.file(self._candidate.settings[name])
             try:
-                place(source, trial.environment[name])
+                copy_or_link(source, trial.environment[name])
             except OSError as error:
                 raise PreflightFailed(f"cannot read {source}: {error.strerror}", correction([name])) from error
 
     def _exercise(self, etcd: Throwaway, trial: TrialSettings, notify: socket.socket) -> None:
+        """Waits until the temporary etcd is ready, and probes it. Raises PreflightFailed with the cause in its log."""
         candidate = self._candidate
         try:
-            etcd.wait_until(lambda: _pending(etcd, notify), self._deadline)
+            etcd.wait_until(lambda: _why_not_ready(etcd, notify), self._deadline)
             probe(trial, candidate.file(candidate.client_cert), candidate.file(candidate.client_key))
         except (NotReady, PreflightFailed) as error:
             # etcd closes a connection before it logs the reason.
@@ -154,24 +177,27 @@ class _Trial:
                 etcd.process.wait(_LOG_DELAY_SECONDS)
             output = etcd.output()
             if etcd.process.returncode is not None:
-                cause = _cause(output)
-                is_tls = re.search("tls:|x509:|PEM|asn1:", cause)
+                cause = _exit_cause(output)
+                is_tls_error = re.search("tls:|x509:|PEM|asn1:", cause)
                 # If a setting is the cause, `run` finds it and replaces this step.
-                step = correction(suspect_tls_files(trial)) if is_tls else _BINARY_STEP
+                next_step = correction(suspect_tls_files(trial)) if is_tls_error else _BINARY_STEP
             elif isinstance(error, PreflightFailed):
-                cause, step = last_rejection(output.splitlines()), error.next_step
+                cause = last_rejection(output.splitlines())
+                next_step = error.next_step
             else:
                 cause = failure_cause(output.splitlines())
-                step = "Check the load of the host and etcd_cluster_settings, or raise etcd_cluster_wait_timeout."
+                next_step = "Check the load of the host and etcd_cluster_settings, or raise etcd_cluster_wait_timeout."
             message = f"{error}; etcd logged: {cause}" if cause else str(error)
-            raise PreflightFailed(trial.with_originals(message), step, trial.with_originals(cause)) from error
+            raise PreflightFailed(trial.with_originals(message), next_step, trial.with_originals(cause)) from error
 
 
-def _cause(output: str) -> str:
+def _exit_cause(output: str) -> str:
+    """Returns the cause of a failure from etcd's output, or else the start of its last line."""
     return failure_cause(output.splitlines()) or output.rpartition("\n")[2][:_OUTPUT_CHARACTERS] or "no output"
 
 
-def _pending(etcd: Throwaway, notify: socket.socket) -> str:
+def _why_not_ready(etcd: Throwaway, notify: socket.socket) -> str:
+    """Returns an empty string if etcd has reported readiness on the socket, and otherwise the text for a timeout."""
     with contextlib.suppress(BlockingIOError):
         if b"READY=1" in notify.recv(4096):
             return ""
@@ -182,15 +208,18 @@ def _pending(etcd: Throwaway, notify: socket.socket) -> str:
 
 
 def _reserve_port(stack: contextlib.ExitStack) -> int:
-    """While the socket is bound but not listening, etcd can bind its port and the kernel assigns it to no other."""
+    """Returns a free loopback port, and keeps a socket bound to it until `stack` is closed.
+
+    While the socket is bound but not listening, etcd can bind its port and the kernel assigns it to no other.
+    """
     sock = stack.enter_context(socket.socket())
     sock.bind((LOOPBACK, 0))
     sock.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
     return int(sock.getsockname()[1])
 
 
-def _account(candidate: Candidate) -> Account | None:
-    """The credentials that systemd would give the service; None if they are the caller's."""
+def _service_account(candidate: Candidate) -> Account | None:
+    """Returns the user and groups that systemd would give the service; None if they are the caller's."""
     if not (candidate.user or candidate.group):
         return None
     name = candidate.user or str(os.geteuid())

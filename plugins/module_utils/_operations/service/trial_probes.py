@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Uses a trial etcd as the role and the other members will use the real one."""
+"""Connects to a temporary etcd in the ways that the role and the other members will connect to the real one."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ _LEASE_SECONDS = 60
 
 
 def probe(trial: TrialSettings, client_cert: str | None, client_key: str | None) -> None:
-    """Verifies the TLS handshakes and a write. Raises PreflightFailed."""
+    """Verifies that a temporary etcd accepts client and peer TLS handshakes, and a write. Raises PreflightFailed."""
     setting = trial.environment.get
     client = Connection(
         ca_cert=setting("ETCD_TRUSTED_CA_FILE"),
@@ -40,39 +40,46 @@ def probe(trial: TrialSettings, client_cert: str | None, client_key: str | None)
         validate_certs=False,
         request_timeout=_REQUEST_SECONDS,
     )
-    clients, peers = trial.ports("ETCD_LISTEN_CLIENT_URLS"), trial.ports("ETCD_LISTEN_PEER_URLS")
-    if not clients:
+    client_ports = trial.ports("ETCD_LISTEN_CLIENT_URLS")
+    peer_ports = trial.ports("ETCD_LISTEN_PEER_URLS")
+    if not client_ports:
         raise PreflightFailed("it serves no clients over TCP", correction(["ETCD_LISTEN_CLIENT_URLS"]))
-    if "https" in clients:
-        _handshake("client", clients["https"], client, _CLIENT_STEP)
-    if "https" in peers:
-        _handshake("peer", peers["https"], _identity(trial, _PEER_FILES), correction(_PEER_FILES))
-    for scheme in sorted(clients.keys() & trial.ports("ETCD_ADVERTISE_CLIENT_URLS").keys() or clients):
+    if "https" in client_ports:
+        _check_handshake("client", client_ports["https"], client, _CLIENT_STEP)
+    if "https" in peer_ports:
+        _check_handshake(
+            "peer", peer_ports["https"], _connection_with_files(trial, _PEER_FILES), correction(_PEER_FILES)
+        )
+    advertised_schemes = client_ports.keys() & trial.ports("ETCD_ADVERTISE_CLIENT_URLS").keys()
+    for scheme in sorted(advertised_schemes or client_ports):
         try:
-            with contextlib.closing(open_endpoint(f"{scheme}://{LOOPBACK}:{clients[scheme]}", client)) as endpoint:
+            url = f"{scheme}://{LOOPBACK}:{client_ports[scheme]}"
+            with contextlib.closing(open_endpoint(url, client)) as endpoint:
                 # The role's own kind of write. It goes through Raft and is subject to the quota.
                 endpoint.lease_grant(time.monotonic_ns(), _LEASE_SECONDS)
         except EtcdError as error:
-            step = _CLIENT_STEP if scheme == "https" else correction([])
-            raise PreflightFailed(f"a write failed: {error.message}", step) from error
+            next_step = _CLIENT_STEP if scheme == "https" else correction([])
+            raise PreflightFailed(f"a write failed: {error.message}", next_step) from error
 
 
 def suspect_tls_files(trial: TrialSettings) -> tuple[str, ...]:
-    """The variables that may have caused a TLS error at the start. etcd does not name the file."""
+    """Returns the ETCD_*_FILE variables that may have caused a TLS error at startup, since etcd names no file."""
     for names in (_PEER_FILES, _SERVER_FILES):
         try:
-            tls.client_context(_identity(trial, names))
+            tls.client_context(_connection_with_files(trial, names))
         except tls.TlsSettingsError:
             return names
     return (*_SERVER_FILES, *_PEER_FILES)
 
 
-def _identity(trial: TrialSettings, names: tuple[str, str, str]) -> Connection:
+def _connection_with_files(trial: TrialSettings, names: tuple[str, str, str]) -> Connection:
+    """Returns connection settings with the certificate, key and CA file that the three named variables hold."""
     certificate, key, ca_cert = map(trial.environment.get, names)
     return Connection(ca_cert=ca_cert, client_cert=certificate, client_key=key)
 
 
-def _handshake(kind: str, port: int, connection: Connection, next_step: str) -> None:
+def _check_handshake(kind: str, port: int, connection: Connection, next_step: str) -> None:
+    """Makes a TLS request to a loopback port. Raises PreflightFailed, with `kind` and `next_step`, if that fails."""
     try:
         context = tls.client_context(dataclasses.replace(connection, validate_certs=bool(connection.ca_cert)))
         context.check_hostname = False

@@ -31,7 +31,7 @@ _MAX_LINKS = 40
 
 @dataclass(frozen=True)
 class TrialInput:
-    """What the caller would give to a trial. Each value that is set must match the unit.
+    """The program, account and files for a trial start of etcd. Each value that is set must match the unit.
 
     `first_start_file` is deleted by the unit itself. `certificates` and `keys` are files that only the trial's client
     may use.
@@ -47,11 +47,14 @@ class TrialInput:
 
 
 class _Unproven(Exception):
-    """Something has changed, or may have."""
+    """The member's configuration has changed since its process started, or may have."""
 
 
 def is_unchanged_since_start(service: Service, trial: TrialInput) -> bool:
-    """False also if anything cannot be determined."""
+    """Returns whether a restart would use the same unit, binary, settings and TLS files as the running etcd.
+
+    Returns False if anything cannot be determined.
+    """
     is_ready = service.state == "active" and service.shown("Type") == "notify"
     if not (is_ready and service.pid) or service.needs_reload:
         return False
@@ -68,17 +71,22 @@ def _require(condition: object) -> None:
 
 
 class _Proof:
-    """Compares contents with the process where it can, and otherwise ctime, which tools cannot set back."""
+    """The checks that nothing has changed since etcd started. Each raises an exception if it cannot prove that.
+
+    They compare contents with the process where they can, and otherwise ctime, which tools cannot set back.
+    """
 
     def __init__(self, service: Service, trial: TrialInput) -> None:
-        self._service, self._trial = service, trial
+        self._service = service
+        self._trial = trial
         self._started = _start_time(service)
-        self._uid, self._groups = _account(service, trial)
+        self._uid, self._groups = _verified_account(service, trial)
 
     def run(self) -> None:
+        """Requires unchanged files and settings, a database within its quota, and listen addresses that still exist."""
         self._check_unit()
         self._check_binary()
-        settings = self._settings()
+        settings = self._verified_settings()
         self._check_tls_files(settings)
         # The file is never smaller than the size that etcd compares with the quota.
         check_quota(settings, os.path.getsize(os.path.join(settings["ETCD_DATA_DIR"], "member", "snap", "db")))
@@ -89,12 +97,14 @@ class _Proof:
                     sock.bind((address.ip, 0))
 
     def _check_unit(self) -> None:
-        """A deleted drop-in matters to a trial only through the command, settings and account, which are compared."""
+        """Requires that the unit file and its drop-ins have not changed since etcd started."""
+        # A deleted drop-in matters to a trial only through the command, settings and account, which are compared.
         fragment = self._service.shown("FragmentPath")
         for path in (fragment, *self._service.shown("DropInPaths").split()):
             self._check_file(path)
 
     def _check_binary(self) -> None:
+        """Requires that the unit and a trial would both start the process's unchanged binary, without arguments."""
         pid = self._service.pid
         (path,) = command_line(pid)
         _require(self._service.shown("ExecStart").startswith(f"{{ path={path} ; argv[]={path} ;"))
@@ -102,85 +112,119 @@ class _Proof:
         for program in (path, shutil.which(self._trial.program, path=search_path()) or ""):
             _require(self._check_file(program, by_service=True) == running)
 
-    def _settings(self) -> dict[str, str]:
-        """The variables that a restart would set, which must be those of the process."""
-        settings = dict(word.partition("=")[::2] for word in shlex.split(self._service.shown("Environment")))
-        files = [line.rpartition(" (")[::2] for line in self._service.shown("EnvironmentFiles").splitlines()]
-        _require(self._trial.settings_file in (None, *dict(files)))
-        for path, flags in files:
-            if os.path.lexists(path):
-                self._check_file(path)
-                settings.update(read_environment_file(path))
-            else:
-                _require("ignore_errors=yes" in flags and not re.search(r"[*?[]", path))
-                _require(path == self._trial.first_start_file or self._is_old(os.stat(os.path.dirname(path))))
+    def _verified_settings(self) -> dict[str, str]:
+        """Returns the environment variables that a restart would set, and requires that the process has the same."""
+        settings = self._unit_environment()
         running = environment(self._service.pid)
-        own = {name: value for name, value in settings.items() if name.startswith(PREFIXES)}
-        _require(all(running.get(name) == settings.get(name) for name in {*settings, "GODEBUG"}.difference(own)))
+        etcd_settings = {name: value for name, value in settings.items() if name.startswith(PREFIXES)}
+        other_names = {*settings, "GODEBUG"}.difference(etcd_settings)
+        _require(all(running.get(name) == settings.get(name) for name in other_names))
         # This ignores the bootstrap settings, as etcd does once it has data.
-        _require(not outdated(self._service.pid, own) and not settings.get("ETCD_CONFIG_FILE"))
+        _require(not outdated(self._service.pid, etcd_settings))
+        _require(not settings.get("ETCD_CONFIG_FILE"))
         return settings
 
+    def _unit_environment(self) -> dict[str, str]:
+        """Returns the variables that the unit sets, and requires that its environment files are unchanged."""
+        assignments = (word.partition("=") for word in shlex.split(self._service.shown("Environment")))
+        variables = {name: value for name, _equals, value in assignments}
+        # Each line has the form `PATH (ignore_errors=yes)`.
+        files = [line.rpartition(" (") for line in self._service.shown("EnvironmentFiles").splitlines()]
+        if self._trial.settings_file is not None:
+            _require(any(path == self._trial.settings_file for path, _separator, _flags in files))
+        for path, _separator, flags in files:
+            if os.path.lexists(path):
+                self._check_file(path)
+                variables.update(read_environment_file(path))
+            else:
+                is_glob = re.search(r"[*?[]", path)
+                _require("ignore_errors=yes" in flags and not is_glob)
+                _require(path == self._trial.first_start_file or self._predates_start(os.stat(os.path.dirname(path))))
+        return variables
+
     def _check_tls_files(self, settings: t.Mapping[str, str]) -> None:
-        used = {name: path for name, path in settings.items() if re.fullmatch("ETCD_.*_FILE", name) and path}
+        """Requires that the keys and certificates are unchanged since etcd started, and that none has expired."""
+        file_settings = {name: path for name, path in settings.items() if re.fullmatch("ETCD_.*_FILE", name) and path}
         token_keys = re.findall(r"(?<=-key=)[^,]+", settings.get("ETCD_AUTH_TOKEN", ""))
-        own = {*used.values(), *token_keys}
-        for path in {*own, *self._trial.certificates, *self._trial.keys}:
+        read_by_etcd = {*file_settings.values(), *token_keys}
+        for path in {*read_by_etcd, *self._trial.certificates, *self._trial.keys}:
+            real_path = self._check_file(path, by_service=path in read_by_etcd)
             # The directory may have been exchanged for one with older files.
-            _require(self._is_old(os.stat(os.path.dirname(self._check_file(path, by_service=path in own)))))
-        certificates = {path for name, path in used.items() if name in TLS_FILES and "_KEY_" not in name}
-        for path in certificates.union(self._trial.certificates):
-            _require(all(one.not_before <= time.time() < one.not_after for one in read_certificates(read_bytes(path))))
+            _require(self._predates_start(os.stat(os.path.dirname(real_path))))
+        certificate_paths = {path for name, path in file_settings.items() if name in TLS_FILES and "_KEY_" not in name}
+        for path in certificate_paths.union(self._trial.certificates):
+            for certificate in read_certificates(read_bytes(path)):
+                _require(certificate.not_before <= time.time() < certificate.not_after)
 
     def _check_file(self, path: str, by_service: bool = False) -> str:
-        """Checks the file and every link and directory that leads to it. Returns its real path."""
-        _require(os.path.isabs(path))
-        real, pending, links = "/", path.split("/"), 0
-        while pending:
-            step = os.path.normpath(os.path.join(real, pending.pop(0)))
-            found = os.lstat(step)
-            if stat.S_ISDIR(found.st_mode):
-                # A new entry sets both times. chmod, chown and a rename set only ctime.
-                _require(self._is_old(found) or found.st_ctime_ns == found.st_mtime_ns)
-                _require(not by_service or self._can_enter(found))
-            else:
-                _require(self._is_old(found))
-            if stat.S_ISLNK(found.st_mode):
-                target, links = os.readlink(step), links + 1
-                _require(links < _MAX_LINKS)
-                real, pending = "/" if os.path.isabs(target) else real, target.split("/") + pending
-            else:
-                real = step
-        return real
+        """Requires that a file, and each link and directory that leads to it, is unchanged since etcd started.
 
-    def _is_old(self, found: os.stat_result) -> bool:
-        return found.st_ctime < self._started
+        Returns its real path. With `by_service`, the service user must also be able to enter the directories.
+        """
+        _require(os.path.isabs(path))
+        real_path = "/"
+        components = path.split("/")
+        link_count = 0
+        while components:
+            entry = os.path.normpath(os.path.join(real_path, components.pop(0)))
+            entry_stat = os.lstat(entry)
+            if stat.S_ISDIR(entry_stat.st_mode):
+                # A new entry sets both times. chmod, chown and a rename set only ctime.
+                _require(self._predates_start(entry_stat) or entry_stat.st_ctime_ns == entry_stat.st_mtime_ns)
+                _require(not by_service or self._can_enter(entry_stat))
+            else:
+                _require(self._predates_start(entry_stat))
+            if stat.S_ISLNK(entry_stat.st_mode):
+                target = os.readlink(entry)
+                link_count += 1
+                _require(link_count < _MAX_LINKS)
+                if os.path.isabs(target):
+                    real_path = "/"
+                components = target.split("/") + components
+            else:
+                real_path = entry
+        return real_path
+
+    def _predates_start(self, file: os.stat_result) -> bool:
+        return file.st_ctime < self._started
 
     def _can_enter(self, directory: os.stat_result) -> bool:
-        others = stat.S_IXGRP if directory.st_gid in self._groups else stat.S_IXOTH
-        return not self._uid or bool(directory.st_mode & (stat.S_IXUSR if directory.st_uid == self._uid else others))
+        """Returns whether the directory's mode lets the user of the etcd process enter it."""
+        if self._uid == 0:
+            return True
+        if directory.st_uid == self._uid:
+            return bool(directory.st_mode & stat.S_IXUSR)
+        if directory.st_gid in self._groups:
+            return bool(directory.st_mode & stat.S_IXGRP)
+        return bool(directory.st_mode & stat.S_IXOTH)
 
 
 def _start_time(service: Service) -> float:
-    """When the main process started. That is after ExecStartPre, whose chown sets the ctime of the keys."""
+    """Returns when the unit's main process started, in seconds since the epoch. Raises _Unproven if that is unclear.
+
+    That is after ExecStartPre, whose chown sets the ctime of the keys.
+    """
     started = time.time() - time.monotonic() + int(service.shown("ExecMainStartTimestampMonotonic")) / 1e6
     # The two differ if the clock was set, or the host suspended, since. File times then prove nothing.
     _require(time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(started)) in service.shown("ExecMainStartTimestamp"))
     return started
 
 
-def _account(service: Service, trial: TrialInput) -> tuple[int, set[int]]:
-    """The user and the groups of the process, which must be those that the unit and the trial would get now."""
+def _verified_account(service: Service, trial: TrialInput) -> tuple[int, set[int]]:
+    """Returns the UID and GIDs of the etcd process, and requires that the unit and a trial would get the same now."""
     lines = read_bytes(f"/proc/{service.pid}/status").decode("utf-8", "replace").splitlines()
     status = {name: value.split() for name, _colon, value in (line.partition(":") for line in lines)}
-    uid, gid = int(status["Uid"][0]), int(status["Gid"][0])
+    uid = int(status["Uid"][0])
+    gid = int(status["Gid"][0])
     groups = {gid, *map(int, status["Groups"])}
-    unit_user, unit_group = service.shown("User") or "0", service.shown("Group")
-    extra = set(map(_gid, service.shown("SupplementaryGroups").split()))
+    unit_user = service.shown("User") or "0"
+    unit_group = service.shown("Group")
+    supplementary_gids = set(map(_gid, service.shown("SupplementaryGroups").split()))
     for name, group in ((unit_user, unit_group), (trial.user or unit_user, trial.group or unit_group)):
         user = pwd.getpwuid(int(name)) if name.isdecimal() else pwd.getpwnam(name)
-        _require((user.pw_uid, _gid(group) if group else user.pw_gid) == (uid, gid))
-        _require(extra.union(os.getgrouplist(user.pw_name, gid)) == groups)
+        configured_gid = _gid(group) if group else user.pw_gid
+        _require(user.pw_uid == uid and configured_gid == gid)
+        _require(supplementary_gids.union(os.getgrouplist(user.pw_name, gid)) == groups)
     return uid, groups
 
 

@@ -25,7 +25,7 @@ class NotReady(EtcdError):
 
 
 def systemctl(run: Runner, *arguments: str) -> None:
-    """Raises EtcdError."""
+    """Runs systemctl with the arguments. Raises EtcdError if it fails."""
     code, _output, errors = run(["systemctl", *arguments])
     if code:
         message = f"systemctl {' '.join(arguments)}: {errors.strip() or f'exit code {code}'}"
@@ -67,8 +67,11 @@ def run_job(run: Runner, verb: str, unit: str, seconds: float, since: float) -> 
 
 
 def log_since(run: Runner, unit: str, since: float) -> list[str]:
-    """The unit's log, without the shutdown of the process that ran at `since`."""
+    """Returns the unit's log, without the shutdown of the process that ran at `since`."""
     run(["timeout", "10", "journalctl", "--sync"])
     options = [f"--since=@{since:.3f}", f"--lines={_LOG_LINES}", "--output=cat", "--all", "--no-pager"]
     lines = run(["journalctl", f"--unit={unit}", *options])[1].splitlines()
-    return lines[next((number + 1 for number, line in enumerate(lines) if line.startswith("Stopped ")), 0) :]
+    for index, line in enumerate(lines):
+        if line.startswith("Stopped "):
+            return lines[index + 1 :]
+    return lines
