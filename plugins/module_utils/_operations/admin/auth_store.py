@@ -41,7 +41,7 @@ RETRY_DELAY_SECONDS = 0.2
 
 
 class HasSteps(t.Protocol):
-    """A plan. The string form of a step is its action."""
+    """A plan for a change of users, roles or authentication. `str(step)` gives the action of each step."""
 
     @property
     def steps(self) -> t.Sequence[t.Any]: ...
@@ -53,7 +53,7 @@ Plan = t.TypeVar("Plan", bound=HasSteps)
 
 @dataclass(frozen=True)
 class Outcome(t.Generic[State, Plan]):
-    """The state before the run, the first plan, and the state that it leads to."""
+    """The result of a change of users, roles or authentication: the old state, the new state and the first plan."""
 
     before: State
     after: State
@@ -61,7 +61,10 @@ class Outcome(t.Generic[State, Plan]):
 
 
 class AuthChange(abc.ABC, t.Generic[State, Plan]):
-    """One run towards a goal. `purpose` completes the phrase `tried to`."""
+    """The base class for a change of etcd's users, roles or authentication state.
+
+    `purpose` names the change in error messages, where it follows `tried to`.
+    """
 
     def __init__(self, pool: EndpointPool, purpose: str, wait_timeout: float, clock: Clock) -> None:
         self._pool = pool
@@ -77,30 +80,38 @@ class AuthChange(abc.ABC, t.Generic[State, Plan]):
         return self._cluster.statuses if self._cluster else ()
 
     @abc.abstractmethod
-    def _read(self, endpoint: Endpoint) -> State: ...
+    def _read_state(self, endpoint: Endpoint) -> State:
+        """Reads the current state of the user, role or authentication from etcd."""
 
     @abc.abstractmethod
-    def _plan(self, state: State) -> Plan | Refusal: ...
+    def _plan(self, state: State) -> Plan | Refusal:
+        """Returns the steps that lead from `state` to the desired state, or a refusal."""
 
     @abc.abstractmethod
-    def _expected(self, state: State) -> State: ...
+    def _expected_state(self, state: State) -> State:
+        """Returns what `state` becomes once all planned steps have succeeded."""
 
     @abc.abstractmethod
-    def _send(self, endpoint: Endpoint, step: t.Any) -> None: ...
+    def _send(self, endpoint: Endpoint, step: t.Any) -> None:
+        """Sends the etcd request for one step of the plan."""
 
     def run(self, check_mode: bool) -> Outcome[State, Plan]:
-        """Raises Refused or EtcdError if no step was completed, and ApplyFailed otherwise."""
+        """Applies the change, or only plans it in check mode, and returns the outcome.
+
+        A failure raises Refused or EtcdError if no step was completed, and ApplyFailed otherwise.
+        """
         self._check_mode = check_mode
         try:
-            return self._run()
+            return self._converge()
         except (Refused, EtcdError) as cause:
             if not self._done:
                 raise
             raise ApplyFailed(cause, tuple(self._done), tuple(self._waiter.waits), self._cluster) from cause
 
-    def _run(self) -> Outcome[State, Plan]:
+    def _converge(self) -> Outcome[State, Plan]:
+        """Sends the planned steps and plans again until none remains, at most MAX_ATTEMPTS times."""
         before, plan, endpoint = self._replan()
-        outcome = Outcome(before, self._expected(before), plan)
+        outcome = Outcome(before, self._expected_state(before), plan)
         if self._check_mode or not plan.steps:
             return outcome
         for attempt in range(1, MAX_ATTEMPTS + 1):
@@ -124,14 +135,14 @@ class AuthChange(abc.ABC, t.Generic[State, Plan]):
         )
 
     def _replan(self) -> tuple[State, Plan, Endpoint]:
-        """The current state, the plan and the endpoint to send it to. Raises Refused, EtcdError."""
-        cluster = observe_changeable(self._pool, self._waiter, self._remember)
+        """Returns the current state, the plan and the endpoint to send it to. Raises Refused, EtcdError."""
+        cluster = observe_changeable(self._pool, self._waiter, self._remember_cluster)
         endpoint = t.cast("Endpoint", self._pool.voter_of(cluster))  # with quorum, a voting member responds
-        state = self._read(endpoint)
+        state = self._read_state(endpoint)
         verdict = self._plan(state)
         if isinstance(verdict, Refusal):
             raise Refused(verdict)
         return state, verdict, endpoint
 
-    def _remember(self, cluster: Cluster) -> None:
+    def _remember_cluster(self, cluster: Cluster) -> None:
         self._cluster = cluster

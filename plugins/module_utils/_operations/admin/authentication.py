@@ -26,62 +26,71 @@ def enable_authentication(
     pool: EndpointPool, accept: t.Container[str], wait_timeout: float, check_mode: bool, clock: Clock = time
 ) -> Outcome[Authentication, AuthenticationPlan]:
     """Enables authentication, using the connection's password for root. Raises Refused, EtcdError, ApplyFailed."""
-    return _Enabling(pool, accept, wait_timeout, clock).run(check_mode)
+    return _EnableAuthentication(pool, accept, wait_timeout, clock).run(check_mode)
 
 
 def reset_root_password(
     pool: EndpointPool, password: str, cluster_id: str, wait_timeout: float, check_mode: bool
 ) -> Outcome[Authentication, AuthenticationPlan]:
-    """The connection has root's certificate instead of a login. Raises Refused, EtcdError, ApplyFailed."""
-    return _Reset(pool, password, cluster_id, wait_timeout).run(check_mode)
+    """Sets root's password without knowing the old one, if the cluster has the ID `cluster_id`.
+
+    The connection has root's certificate instead of a login. Raises Refused, EtcdError, ApplyFailed.
+    """
+    return _ResetRootPassword(pool, password, cluster_id, wait_timeout).run(check_mode)
 
 
-class _Enabling(AuthChange[Authentication, AuthenticationPlan]):
+class _EnableAuthentication(AuthChange[Authentication, AuthenticationPlan]):
     def __init__(self, pool: EndpointPool, accept: t.Container[str], wait_timeout: float, clock: Clock) -> None:
         super().__init__(pool, "enable authentication", wait_timeout, clock)
         self._accept = accept
 
-    def _read(self, endpoint: Endpoint) -> Authentication:
+    def _read_state(self, endpoint: Endpoint) -> Authentication:
         is_enabled = endpoint.requires_users()
         users = endpoint.user_list()
         root_roles = endpoint.user_roles(authentication.ROOT) if authentication.ROOT in users else ()
         revision = max((status.revision for status in self._statuses), default=authentication.FIRST_REVISION)
         connection = self._pool.connection
         # Without a previous password, the login has verified the desired one.
-        differs = bool(connection.previous_password) and _rejects(endpoint, connection.password or "")
-        return Authentication(is_enabled, users, endpoint.role_list(), root_roles, revision, differs)
+        has_other_password = bool(connection.previous_password) and _rejects_root_password(
+            endpoint, connection.password or ""
+        )
+        return Authentication(is_enabled, users, endpoint.role_list(), root_roles, revision, has_other_password)
 
     def _plan(self, state: Authentication) -> AuthenticationPlan | Refusal:
         return plan_authentication(state, self._accept)
 
-    def _expected(self, state: Authentication) -> Authentication:
+    def _expected_state(self, state: Authentication) -> Authentication:
         return authentication.enabled(state)
 
     def _send(self, endpoint: Endpoint, step: str) -> None:
         _REQUESTS[step](endpoint, self._pool.connection.password or "")
 
 
-class _Reset(AuthChange[Authentication, AuthenticationPlan]):
+class _ResetRootPassword(AuthChange[Authentication, AuthenticationPlan]):
     def __init__(self, pool: EndpointPool, password: str, cluster_id: str, wait_timeout: float) -> None:
         super().__init__(pool, "reset the root password", wait_timeout, time)
-        self._password, self._cluster_id = password, cluster_id
+        self._password = password
+        self._cluster_id = cluster_id
 
-    def _read(self, endpoint: Endpoint) -> Authentication:
+    def _read_state(self, endpoint: Endpoint) -> Authentication:
         return Authentication(
-            endpoint.requires_users(), endpoint.user_list(), has_other_password=_rejects(endpoint, self._password)
+            endpoint.requires_users(),
+            endpoint.user_list(),
+            has_other_password=_rejects_root_password(endpoint, self._password),
         )
 
     def _plan(self, state: Authentication) -> AuthenticationPlan | Refusal:
         return plan_reset(state, hex_id(self._statuses[0].cluster_id), self._cluster_id)
 
-    def _expected(self, state: Authentication) -> Authentication:
+    def _expected_state(self, state: Authentication) -> Authentication:
         return replace(state, has_other_password=False)
 
     def _send(self, endpoint: Endpoint, step: str) -> None:
         _REQUESTS[step](endpoint, self._password)
 
 
-def _rejects(endpoint: Endpoint, password: str) -> bool:
+def _rejects_root_password(endpoint: Endpoint, password: str) -> bool:
+    """Returns whether authentication is enabled and root has another password. Raises EtcdError if root has none."""
     check = endpoint.check_password(authentication.ROOT, password)
     if check.is_passwordless:
         raise EtcdError(

@@ -39,16 +39,19 @@ class Decision:
 
 
 def decide(pool: EndpointPool, planner: Planner, wait_timeout: float, clock: Clock = time) -> Decision:
-    """Waits up to `wait_timeout` seconds for a plan. Raises Refused, EtcdError, InvalidEndpoint."""
+    """Observes the cluster, and returns the deployment that `planner` derives from it.
+
+    Waits up to `wait_timeout` seconds for a transient refusal to clear. Raises Refused, EtcdError, InvalidEndpoint.
+    """
     waiter = Waiter(clock, wait_timeout, wait_timeout)
     while True:
         try:
             cluster, error = _try_observe(pool)
         except Refused as refused:
             # A login needs quorum, which only the stopped members can restore.
-            offline = planner(None) if refused.refusal.code == NO_QUORUM else None
-            if isinstance(offline, Deployment) and {move.action for move in offline.moves} == {START}:
-                return Decision(None, offline)
+            offline_plan = planner(None) if refused.refusal.code == NO_QUORUM else None
+            if isinstance(offline_plan, Deployment) and {move.action for move in offline_plan.moves} == {START}:
+                return Decision(None, offline_plan)
             waiter.wait_out(refused.refusal, UNKNOWN_CLUSTER)
             continue
         verdict = planner(cluster)
@@ -61,22 +64,26 @@ def decide(pool: EndpointPool, planner: Planner, wait_timeout: float, clock: Clo
             continue
         if error is not None and any(move.action == BOOTSTRAP for move in verdict.moves):
             raise _bootstrap_ruled_out(error)
-        return Decision(cluster, verdict, error if error is not None and error.code in REJECTIONS else None)
+        if error is not None and error.code in REJECTIONS:
+            return Decision(cluster, verdict, rejection=error)
+        return Decision(cluster, verdict)
 
 
 def _try_observe(pool: EndpointPool) -> tuple[Cluster | None, EtcdError | None]:
-    """Returns the cluster or the error. Both are None if it is certain that nothing listens."""
+    """Returns the cluster's state and None, or None and the error. Both are None if certainly nothing listens."""
     try:
         return observe(pool), None
     except EtcdError as error:
         if error.code != errors.CONNECTION_REFUSED:
             return None, error
         reason = _why_member_may_exist(pool)
-        return None, EtcdError(errors.CONNECTION_REFUSED, reason) if reason else None
+        if reason:
+            return None, EtcdError(errors.CONNECTION_REFUSED, reason)
+        return None, None
 
 
 def _why_member_may_exist(pool: EndpointPool) -> str:
-    """Why a member may exist although none responds. Empty if every endpoint refuses the connection."""
+    """Returns why a member may exist although none responds. Empty if every endpoint refuses the connection."""
     for url in pool.given:
         address = parse_endpoint(url)
         try:
@@ -90,6 +97,7 @@ def _why_member_may_exist(pool: EndpointPool) -> str:
 
 
 def _bootstrap_ruled_out(error: EtcdError) -> EtcdError:
+    """Returns a copy of a connection error that explains why it prevents the creation of a new cluster."""
     return EtcdError(
         error.code,
         f"{error.message}; a new cluster is only created if every endpoint refuses the connection",

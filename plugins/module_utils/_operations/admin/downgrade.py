@@ -40,7 +40,10 @@ RETRY_DELAY_SECONDS = 0.2
 
 @dataclass(frozen=True)
 class Outcome:
-    """`steps` are the required steps. In check mode, `after` is a prediction."""
+    """The result of enabling, canceling or awaiting a downgrade.
+
+    `steps` are the required steps, and `done` the completed ones. In check mode, `after` is a prediction.
+    """
 
     before: Cluster
     after: Cluster
@@ -69,11 +72,13 @@ def cancel(pool: EndpointPool, wait_timeout: float, check_mode: bool = False, cl
 
 def wait_for_end(pool: EndpointPool, minor: Minor, wait_timeout: float, clock: Clock = time) -> Outcome:
     """Waits until every member runs `minor` and etcd has completed the downgrade. Raises ApplyFailed."""
-    run = _Run(pool, wait_timeout, False, clock)
+    run = _Run(pool, wait_timeout, check_mode=False, clock=clock)
     return run.run(lambda: run.wait_for_end(minor))
 
 
 class _Run:
+    """The state of one attempt to enable, cancel or await a downgrade."""
+
     def __init__(self, pool: EndpointPool, wait_timeout: float, check_mode: bool, clock: Clock) -> None:
         self._pool = pool
         self._check_mode = check_mode
@@ -87,6 +92,7 @@ class _Run:
         self._failures = 0
 
     def run(self, operation: t.Callable[[], Outcome]) -> Outcome:
+        """Calls `operation`, and then releases the membership lock. Raises ApplyFailed with the progress so far."""
         try:
             return operation()
         except (Refused, EtcdError) as cause:
@@ -97,9 +103,10 @@ class _Run:
     # -- operations ----------------------------------------------------------------------------------------------------
 
     def enable(self, minor: Minor) -> Outcome:
+        """Enables the downgrade under the membership lock, and waits until every storage version is lowered."""
         step = Step(ENABLE_DOWNGRADE)
         while True:
-            cluster = self._observe_until(lambda seen: downgrade.check_preconditions(seen, minor))
+            cluster = self._observe_until(lambda observed: downgrade.check_preconditions(observed, minor))
             is_downgrading = has_downgrade_target(cluster, minor)
             if is_downgrading:
                 self._record_if_requested(step)
@@ -107,24 +114,24 @@ class _Run:
                 raise Refused(downgrade.cancelled_by_another(cluster, minor))
             if is_storage_downgraded(cluster, minor) or (is_downgrading and self._check_mode):
                 return self._outcome(cluster)
-            refusal = (
-                downgrade.check_storage_downgraded(cluster, minor)
-                if is_downgrading
-                else downgrade.check_storage_upgraded(cluster, minor)
-            )
+            if is_downgrading:
+                refusal = downgrade.check_storage_downgraded(cluster, minor)
+            else:
+                refusal = downgrade.check_storage_upgraded(cluster, minor)
             if refusal:
                 self._waiter.wait_out(refusal, cluster)
-            elif self._is_valid(minor, cluster):
+            elif self._validate_target(minor, cluster):
                 if self._check_mode:
                     return self._outcome(downgrade.enabled(cluster, minor), (step,))
                 if self._ensure_lock(cluster):
                     self._request(step, lambda: self._voter().downgrade_enable(format_minor(minor)))
 
     def cancel(self) -> Outcome:
+        """Requests the cancellation of the downgrade until the cluster no longer reports one."""
         step = Step(CANCEL_DOWNGRADE)
         while True:
             cluster = self._observe_until(check_changeable)
-            if not self._is_in_progress(cluster):
+            if not self._is_downgrade_in_progress(cluster):
                 self._record_if_requested(step)
                 return self._outcome(cluster)
             if self._check_mode:
@@ -132,21 +139,27 @@ class _Run:
             self._request(step, lambda: self._voter().downgrade_cancel())
             if self._done:
                 cluster = self._observe_until(check_changeable)
-                if self._is_in_progress(cluster):
+                if self._is_downgrade_in_progress(cluster):
                     self._waiter.wait_out(downgrade.cancellation_failed(cluster), cluster)
 
     def wait_for_end(self, minor: Minor) -> Outcome:
+        """Waits until every member runs `minor` and etcd has completed the downgrade."""
         while True:
-            cluster = self._observe_until(lambda seen: check_changeable(seen) or downgrade.check_complete(seen, minor))
-            why = self._why_incomplete(minor)
-            if not why:
+            cluster = self._observe_until(
+                lambda observed: check_changeable(observed) or downgrade.check_complete(observed, minor)
+            )
+            reason = self._why_incomplete(minor)
+            if not reason:
                 return self._outcome(cluster)
-            self._waiter.wait_out(downgrade.awaiting_completion(cluster, minor, why), cluster)
+            self._waiter.wait_out(downgrade.awaiting_completion(cluster, minor, reason), cluster)
 
     # -- requests ------------------------------------------------------------------------------------------------------
 
-    def _is_valid(self, minor: Minor, cluster: Cluster) -> bool:
-        """Validates the target without enabling it. False means that the caller must retry. Raises Refused."""
+    def _validate_target(self, minor: Minor, cluster: Cluster) -> bool:
+        """Asks etcd to validate a downgrade without enabling it. Raises Refused if etcd rejects the target.
+
+        Returns True if the target is valid, and False if the caller must retry.
+        """
         try:
             self._voter().downgrade_validate(format_minor(minor))
         except EtcdError as error:
@@ -156,23 +169,29 @@ class _Run:
             return False
         return True
 
-    def _is_in_progress(self, cluster: Cluster) -> bool:
-        """Members report a downgrade from 3.6 on. If all are older, validating a further downgrade reveals it."""
+    def _is_downgrade_in_progress(self, cluster: Cluster) -> bool:
+        """Returns whether a downgrade is in progress."""
         if reports_downgrade_status(cluster):
             return has_downgrade_target(cluster)
+        # Members report a downgrade from 3.6 on. If all are older, validating a further downgrade reveals it.
         error = self._validate_next_downgrade(lowest_minor(cluster))
-        if error is not None and error.code not in (*_INCOMPLETE_REASONS, errors.UNIMPLEMENTED):
+        if error is None:
+            return False
+        if error.code not in (*_INCOMPLETE_REASONS, errors.UNIMPLEMENTED):
             raise error
-        return error is not None and error.code == errors.DOWNGRADE_IN_PROGRESS
+        return error.code == errors.DOWNGRADE_IN_PROGRESS
 
     def _why_incomplete(self, minor: Minor) -> str:
-        """Empty if the downgrade is complete, which means that another could be enabled. Raises EtcdError."""
+        """Returns why the downgrade to `minor` is not complete; empty if it is. Raises EtcdError."""
+        # A downgrade is complete when another could be enabled.
         error = self._validate_next_downgrade(minor)
-        if error is not None and error.code == errors.UNIMPLEMENTED:
+        if error is None:
+            return ""
+        if error.code == errors.UNIMPLEMENTED:
             return ""  # etcd before 3.5 has no downgrade API
-        if error is not None and error.code not in (*_INCOMPLETE_REASONS, *errors.UNCERTAIN):
+        if error.code not in (*_INCOMPLETE_REASONS, *errors.UNCERTAIN):
             raise error
-        return _INCOMPLETE_REASONS.get(error.code, error.message) if error else ""
+        return _INCOMPLETE_REASONS.get(error.code, error.message)
 
     def _validate_next_downgrade(self, minor: Minor) -> EtcdError | None:
         """Validates a downgrade to the version before `minor`, a linearizable request. Returns the error, if any."""
@@ -183,6 +202,7 @@ class _Run:
         return None
 
     def _request(self, step: Step, request: t.Callable[[], None]) -> None:
+        """Sends a request, and records `step` as done if etcd acknowledges it. Pauses after a retryable error."""
         self._has_requested = True
         try:
             request()
@@ -193,7 +213,7 @@ class _Run:
             self._done.append(step)
 
     def _record_if_requested(self, step: Step) -> None:
-        """Attributes an observed change to this run if this run requested it."""
+        """Records a step whose effect was observed as done, if this run sent its request but got no acknowledgment."""
         if self._has_requested and not self._done:
             self._done.append(step)
 
@@ -207,9 +227,10 @@ class _Run:
         self._clock.sleep(RETRY_DELAY_SECONDS)
 
     def _ensure_lock(self, cluster: Cluster) -> bool:
-        """Whether the lock was already held. If not, tries to acquire it; the caller must then observe again.
+        """Returns whether the membership lock was already held, and otherwise tries to acquire it.
 
-        The lock is needed because a member that is added concurrently could not start.
+        After False, the caller must observe the cluster again. The lock is needed because a member that is added
+        concurrently could not start.
         """
         if self._lock.is_held:
             return True
@@ -222,7 +243,8 @@ class _Run:
     def _observe_until(self, precondition: t.Callable[[Cluster], Refusal | None]) -> Cluster:
         """Observes the cluster until `precondition` returns no refusal. Raises Refused, EtcdError."""
         while True:
-            cluster = self._latest = self._observe_with_retry()
+            cluster = self._observe_with_retry()
+            self._latest = cluster
             self._before = self._before or cluster
             refusal = precondition(cluster)
             if refusal is None:
@@ -243,7 +265,7 @@ class _Run:
                 self._waiter.wait_out(unreachable, self._latest, limit=ELECTION_WAIT_SECONDS)
 
     def _voter(self) -> Endpoint:
-        """The leader or another voting member. With quorum, at least one responds."""
+        """Returns the endpoint of the leader or another voting member. With quorum, at least one responds."""
         return t.cast("Endpoint", self._pool.voter_of(t.cast(Cluster, self._latest)))
 
     def _outcome(self, after: Cluster, steps: tuple[Step, ...] = ()) -> Outcome:

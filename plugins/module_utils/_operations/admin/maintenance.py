@@ -44,7 +44,7 @@ RETRY_DELAY_SECONDS = 0.2
 
 
 class Outcome(t.NamedTuple):
-    """`plan` is the initial plan. In check mode, `after` shows no changes."""
+    """The result of a maintenance run. `plan` is the initial plan. In check mode, `after` shows no changes."""
 
     before: Cluster
     after: Cluster
@@ -71,6 +71,8 @@ def maintain(
 
 
 class _Run:
+    """The state of one maintenance run, which may compact, defragment, move leadership and disarm alarms."""
+
     def __init__(
         self,
         pool: EndpointPool,
@@ -93,8 +95,9 @@ class _Run:
         self._failures = 0
 
     def run(self) -> Outcome:
+        """Runs the maintenance, and then releases the membership lock. Raises ApplyFailed with the progress so far."""
         try:
-            return self._run()
+            return self._converge()
         except (Refused, EtcdError) as cause:
             waits = tuple(self._waiter.waits)
             raise ApplyFailed(cause, tuple(self._done), waits, self._latest, tuple(self._freed)) from cause
@@ -102,20 +105,26 @@ class _Run:
             if self._lock is not None and self._latest is not None:
                 self._lock.release(self._pool.voter_of(self._latest))
 
-    def _run(self) -> Outcome:
-        before, first, warnings = None, None, dict[Text, None]()
+    def _converge(self) -> Outcome:
+        """Observes the cluster, plans and executes the first step, until no step remains. Check mode only plans."""
+        before = None
+        first_plan = None
+        warnings = dict[Text, None]()
         while True:
-            cluster = self._latest = self._observe_with_retry()
+            cluster = self._observe_with_retry()
+            self._latest = cluster
             before = before or cluster
             verdict = self._plan(cluster, tuple(self._done))
             if isinstance(verdict, Refusal):
                 self._waiter.wait_out(verdict, cluster)
                 continue
-            first = first or verdict
+            first_plan = first_plan or verdict
             warnings.update(dict.fromkeys(verdict.warnings))
             if not verdict.steps or self._check_mode:
                 waits = tuple(self._waiter.waits)
-                return Outcome(before, cluster, first, tuple(self._done), tuple(self._freed), waits, tuple(warnings))
+                return Outcome(
+                    before, cluster, first_plan, tuple(self._done), tuple(self._freed), waits, tuple(warnings)
+                )
             if self._ensure_lock(cluster):
                 self._execute(verdict.steps[0], cluster)
 
@@ -133,28 +142,30 @@ class _Run:
                 self._waiter.wait_out(unreachable, self._latest, limit=ELECTION_WAIT_SECONDS)
 
     def _ensure_lock(self, cluster: Cluster) -> bool:
-        """Whether the lock was already held. If not, tries to acquire it; the caller must then observe again.
+        """Returns whether the membership lock was already held, and otherwise tries to acquire it.
 
-        The lock is needed because the cluster can lose quorum if two members are defragmented at once.
+        After False, the caller must observe the cluster again. The lock is needed because the cluster can lose quorum
+        if two members are defragmented at once.
         """
         if self._lock is not None and self._lock.is_held:
             return True
         if self._lock is None:
-            largest = max(status.db_size for status in cluster.statuses)
+            largest_db_size = max(status.db_size for status in cluster.statuses)
             self._lock = MembershipLock(
-                self._clock.monotonic, self._pool.connection.request_timeout, largest / SLOWEST_BYTES_PER_SECOND
+                self._clock.monotonic, self._pool.connection.request_timeout, largest_db_size / SLOWEST_BYTES_PER_SECOND
             )
         if not self._lock.acquire(self._voter(cluster)):
             self._waiter.wait_out(server.locked(cluster, self._lock.may_be_our_own), cluster)
         return False
 
     def _voter(self, cluster: Cluster) -> Endpoint:
-        """The leader or another voting member. With quorum, at least one responds."""
+        """Returns the endpoint of the leader or another voting member. With quorum, at least one responds."""
         return t.cast("Endpoint", self._pool.voter_of(cluster))
 
     # -- steps ---------------------------------------------------------------------------------------------------------
 
     def _execute(self, step: Step, cluster: Cluster) -> None:
+        """Executes one maintenance step, and records it as done if etcd acknowledges it."""
         began = self._clock.monotonic()
         if step.action == steps.DEFRAGMENT:
             # Never retried: an operator must inspect a member whose defragmentation failed.
@@ -169,7 +180,10 @@ class _Run:
             self._lock.release(self._pool.voter_of(cluster))
 
     def _request(self, step: Step, cluster: Cluster) -> bool:
-        """Whether etcd acknowledged the step. If not, the caller replans. Raises EtcdError."""
+        """Sends a step's request, and returns whether etcd acknowledged it.
+
+        After False, the caller must plan again. Raises EtcdError for a definite failure, or after too many attempts.
+        """
         try:
             _REQUESTS[step.action](self, step, cluster)
         except EtcdError as error:
@@ -182,7 +196,8 @@ class _Run:
         return True
 
     def _defragment(self, step: Step, cluster: Cluster) -> None:
-        before = next(status.db_size for status in cluster.statuses if status.member_id == step.member_id)
+        """Defragments the step's member, and records the duration and its database size before and after."""
+        size_before = next(status.db_size for status in cluster.statuses if status.member_id == step.member_id)
         endpoint = t.cast("Endpoint", self._pool.member(step.member_id))
         if endpoint.status().member_id != step.member_id:
             message = f"a member other than {step.name} now responds at {endpoint.url}, which may be a load balancer"
@@ -194,20 +209,20 @@ class _Run:
             )
         began = self._clock.monotonic()
         try:
-            endpoint.defragment(timeout=DEFRAG_START_SECONDS + before / SLOWEST_BYTES_PER_SECOND)
+            endpoint.defragment(timeout=DEFRAG_START_SECONDS + size_before / SLOWEST_BYTES_PER_SECOND)
         except EtcdError as error:
             if error.code in (errors.SERVER_ERROR, *errors.UNCERTAIN):
                 error.next_step = after_failure(cluster, step, error.server_message)
             raise
         seconds = round(self._clock.monotonic() - began, 3)
-        self._freed.append(DefragResult(step.member_id, step.name, before, endpoint.status().db_size, seconds))
+        self._freed.append(DefragResult(step.member_id, step.name, size_before, endpoint.status().db_size, seconds))
 
     def _move_leader(self, step: Step, cluster: Cluster) -> None:
         request(t.cast("Endpoint", endpoint_for(self._pool, cluster, step)), step)
         wait_for_propagation(self._pool, cluster, step, self._clock)
 
     def _compact(self, _step: Step, cluster: Cluster) -> None:
-        """Members compact independently, so this waits until the size in use is stable on all of them."""
+        """Compacts the keyspace to the newest revision, and waits until every member has finished."""
         revision = max(status.revision for status in cluster.statuses)
         began = self._clock.monotonic()
         deadline = began + COMPACTION_TIMEOUT_SECONDS
@@ -219,12 +234,13 @@ class _Run:
         finally:
             # The compaction time must not shorten a later wait for unresponsive members.
             self._waiter.record_progress(began)
-        used: dict[int, int] = {}
+        # Members compact independently, so wait until the size in use is stable on all of them.
+        previous_sizes: dict[int, int] = {}
         while self._clock.monotonic() < deadline:
-            now = {status.member_id: status.db_size_in_use for status in self._observe_with_retry().statuses}
-            if used == now:
+            sizes = {status.member_id: status.db_size_in_use for status in self._observe_with_retry().statuses}
+            if previous_sizes == sizes:
                 return
-            used = now
+            previous_sizes = sizes
             self._clock.sleep(SIZE_POLL_SECONDS)
 
     def _disarm(self, step: Step, cluster: Cluster) -> None:

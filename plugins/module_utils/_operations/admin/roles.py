@@ -23,7 +23,7 @@ if t.TYPE_CHECKING:
 def ensure_role(
     pool: EndpointPool, goal: RoleGoal, wait_timeout: float, check_mode: bool, clock: Clock = time
 ) -> Outcome[Role, AccessPlan]:
-    """Raises Refused, EtcdError, ApplyFailed."""
+    """Creates, changes or deletes an etcd role to match `goal`. Raises Refused, EtcdError, ApplyFailed."""
     return _RoleChange(pool, goal, wait_timeout, clock).run(check_mode)
 
 
@@ -32,7 +32,7 @@ class _RoleChange(AuthChange[Role, AccessPlan]):
         super().__init__(pool, f"change the role {goal.name}", wait_timeout, clock)
         self._goal = goal
 
-    def _read(self, endpoint: Endpoint) -> Role:
+    def _read_state(self, endpoint: Endpoint) -> Role:
         name = self._goal.name
         exists = name in endpoint.role_list()
         if name == ROOT:
@@ -43,13 +43,16 @@ class _RoleChange(AuthChange[Role, AccessPlan]):
     def _plan(self, state: Role) -> AccessPlan | Refusal:
         return roles.plan_role(state, self._goal)
 
-    def _expected(self, state: Role) -> Role:
+    def _expected_state(self, state: Role) -> Role:
         return roles.expected_role(state, self._goal)
 
     def _send(self, endpoint: Endpoint, step: AccessStep) -> None:
         name = self._goal.name
         if step.permission is None:
-            (endpoint.role_add if step.action == roles.ADD_ROLE else endpoint.role_delete)(name)
+            if step.action == roles.ADD_ROLE:
+                endpoint.role_add(name)
+            else:
+                endpoint.role_delete(name)
         elif step.action == roles.GRANT_PERMISSION:
             endpoint.role_grant_permission(name, step.permission)
         else:

@@ -27,7 +27,7 @@ if t.TYPE_CHECKING:
 def ensure_user(
     pool: EndpointPool, goal: UserGoal, wait_timeout: float, check_mode: bool, clock: Clock = time
 ) -> Outcome[User, AccessPlan]:
-    """Raises Refused, EtcdError, ApplyFailed."""
+    """Creates, changes or deletes an etcd user to match `goal`. Raises Refused, EtcdError, ApplyFailed."""
     return _UserChange(pool, goal, wait_timeout, clock).run(check_mode)
 
 
@@ -38,23 +38,28 @@ class _UserChange(AuthChange[User, AccessPlan]):
         self._has_sent_password = False
 
     def _replan(self) -> tuple[User, AccessPlan, Endpoint]:
-        """An earlier run, or a request whose response was lost, may have changed the login password."""
+        """Reads the user and plans its change. If the login fails, tries again with the user's new password."""
         try:
             return super()._replan()
         except EtcdError as error:
+            # An earlier run, or a request whose response was lost, may have changed the login password.
             if error.code != errors.AUTH_FAILED or not self._switch_login():
                 raise
         return super()._replan()
 
     def _switch_login(self) -> bool:
-        """Uses the goal's password from now on, if the goal is about the login user. Returns whether that is new."""
-        connection, password = self._pool.connection, self._goal.password
+        """Switches the connection to the desired password if it logs in as the managed user.
+
+        Returns whether the connection's password has changed.
+        """
+        connection = self._pool.connection
+        password = self._goal.password
         if connection.username != self._goal.name or password is None or password == connection.password:
             return False
         self._pool.use_password(password)
         return True
 
-    def _read(self, endpoint: Endpoint) -> User:
+    def _read_state(self, endpoint: Endpoint) -> User:
         name = self._goal.name
         exists = name in endpoint.user_list()
         is_enabled = endpoint.requires_users()
@@ -64,28 +69,37 @@ class _UserChange(AuthChange[User, AccessPlan]):
             password=self._compare_password(endpoint, is_enabled) if exists else users.UNKNOWN,
             defined_roles=endpoint.role_list() if self._goal.roles else (),
             is_auth_enabled=is_enabled,
-            is_in_use=is_enabled and name in _accounts(self._pool.connection),
+            is_in_use=is_enabled and name in _login_names(self._pool.connection),
             supports_no_password=all(release(status.version) != (3, 3) for status in self._statuses),
         )
 
-    def _compare_password(self, endpoint: Endpoint, is_enabled: bool) -> str:
+    def _compare_password(self, endpoint: Endpoint, is_auth_enabled: bool) -> str:
+        """Returns how the user's password compares with the desired one: MATCHES, DIFFERS, NONE or UNKNOWN.
+
+        The comparison is a login, so it needs authentication to be enabled.
+        """
         if not self._goal.manages_password:
             return users.UNKNOWN
-        check = endpoint.check_password(self._goal.name, self._goal.password or "") if is_enabled else None
+        check = None
+        if is_auth_enabled:
+            check = endpoint.check_password(self._goal.name, self._goal.password or "")
         if check is None or not check.is_enabled:
             return users.MATCHES if self._has_sent_password else users.UNKNOWN
         if check.is_passwordless:
             return users.NONE
-        return users.MATCHES if check.matches and not self._goal.no_password else users.DIFFERS
+        if check.matches and not self._goal.no_password:
+            return users.MATCHES
+        return users.DIFFERS
 
     def _plan(self, state: User) -> AccessPlan | Refusal:
         return users.plan_user(state, self._goal, self._check_mode)
 
-    def _expected(self, state: User) -> User:
+    def _expected_state(self, state: User) -> User:
         return users.expected_user(state, self._goal)
 
     def _send(self, endpoint: Endpoint, step: AccessStep) -> None:
-        name, password = self._goal.name, self._goal.password
+        name = self._goal.name
+        password = self._goal.password
         if step.action == users.GRANT_ROLE:
             endpoint.user_grant_role(name, step.role)
         elif step.action == users.REVOKE_ROLE:
@@ -101,8 +115,11 @@ class _UserChange(AuthChange[User, AccessPlan]):
             self._switch_login()
 
 
-def _accounts(connection: Connection) -> tuple[str, ...]:
-    """The user name, or else the common names in the client certificate file, whose chain may be in any order."""
+def _login_names(connection: Connection) -> tuple[str, ...]:
+    """Returns the etcd users as which a connection may authenticate.
+
+    That is its user name, or else all common names in its client certificate file, whose chain may be in any order.
+    """
     if connection.username or not connection.client_cert:
         return (connection.username or "",)
     try:

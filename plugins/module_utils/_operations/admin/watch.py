@@ -41,9 +41,10 @@ _CLIENT_ERRORS = frozenset(
 
 
 class Watch:
-    """Remembers discovered members, so that polling continues after the configured endpoints are gone.
+    """A poller that reports changes of a cluster's health as events.
 
-    Raises InvalidEndpoint, and TlsSettingsError for unusable files.
+    It remembers discovered members, so that polling continues after the configured endpoints are gone. Raises
+    InvalidEndpoint, and TlsSettingsError for unusable files.
     """
 
     def __init__(self, connection: Connection, expires_within_days: float) -> None:
@@ -51,11 +52,11 @@ class Watch:
         self._connection = connection
         self._within_days = expires_within_days
         self._pool = EndpointPool(connection)
-        self._known = WatchState()
-        self._was_seen = False
+        self._state = WatchState()
+        self._has_responded = False
 
     def next_events(self) -> list[Data]:
-        """The events since the last poll, as plain data. Takes at most a few request timeouts.
+        """Returns the events since the last poll, as plain data. Takes at most a few request timeouts.
 
         Raises EtcdError for wrong connection settings, unless an earlier poll succeeded.
         """
@@ -63,16 +64,16 @@ class Watch:
             cluster = observe(self._pool)
         except (EtcdError, Refused) as reason:
             is_client_error = isinstance(reason, EtcdError) and reason.code in _CLIENT_ERRORS
-            if is_client_error and not self._was_seen:
+            if is_client_error and not self._has_responded:
                 raise
             kind = ACCESS_LOST if is_client_error else QUORUM_LOST
-            self._known, events = detect_events(self._known, unreachable_conditions(self._known, kind, str(reason)))
+            self._state, events = detect_events(self._state, unreachable_conditions(self._state, kind, str(reason)))
             return [_event_data(event, None) for event in events]
-        self._was_seen = True
+        self._has_responded = True
         expiring = expiring_certificates(self._connection, cluster, self._within_days)
         leader = (cluster.leader_id, cluster.leader.label if cluster.leader else "")
         labels = {member.label for member in cluster.members}
-        self._known, events = detect_events(self._known, current_conditions(cluster, expiring), leader, labels)
+        self._state, events = detect_events(self._state, current_conditions(cluster, expiring), leader, labels)
         return [_event_data(event, cluster) for event in events]
 
     def close(self) -> None:
@@ -81,12 +82,12 @@ class Watch:
 
 def _event_data(event: Event, cluster: Cluster | None) -> Data:
     """Serializes an event, with the cluster state if any member responds."""
-    seen: Data = {"cluster_id": None, "leader": None, "quorum": None, "members": []}
+    cluster_data: Data = {"cluster_id": None, "leader": None, "quorum": None, "members": []}
     if cluster is not None:
-        seen = {
+        cluster_data = {
             "cluster_id": hex_id(cluster.cluster_id),
             "leader": cluster.leader.label if cluster.leader else None,
             "quorum": quorum_data(quorum_of(cluster)),
             "members": [member_data(cluster, member) for member in cluster.members],
         }
-    return {"kind": event.kind, "subject": event.subject, "message": event.message, **seen}
+    return {"kind": event.kind, "subject": event.subject, "message": event.message, **cluster_data}
