@@ -18,21 +18,13 @@ _DENIALS = (errors.PERMISSION_DENIED, errors.AUTH_REQUIRED)
 
 
 def access_problem(directory: str, urls: t.Sequence[str], login: str, prefixes: t.Sequence[str], timeout: float) -> str:
-    """Why no endpoint lets the client read its prefixes; empty if one does. `login` is USER:PASSWORD or empty."""
-    user, _colon, password = login.partition(":")
+    """Returns why no URL lets a client read its key prefixes; empty if one does.
+
+    `directory` has the client's TLS files. `login` is USER:PASSWORD or empty.
+    """
     problem = ""
     for url in urls:
-        uses_tls = url.startswith("https:")
-        ca, cert, key = (f"{directory}/{name}" if uses_tls else None for name in (CA_FILE, CERTIFICATE_FILE, KEY_FILE))
-        connection = Connection(
-            (url,),
-            ca_cert=ca,
-            client_cert=cert,
-            client_key=key,
-            username=user or None,
-            password=password,
-            request_timeout=timeout,
-        )
+        connection = _client_connection(url, directory, login, timeout)
         try:
             with contextlib.closing(open_endpoint(url, connection)) as endpoint:
                 for prefix in prefixes or [""]:
@@ -44,3 +36,19 @@ def access_problem(directory: str, urls: t.Sequence[str], login: str, prefixes: 
                 return ""
             problem = problem or error.message
     return problem
+
+
+def _client_connection(url: str, directory: str, login: str, timeout: float) -> Connection:
+    """Returns the settings to connect to a URL as USER:PASSWORD and, for HTTPS, with the TLS files in `directory`."""
+    user, _colon, password = login.partition(":")
+    if not url.startswith("https:"):
+        return Connection((url,), username=user or None, password=password, request_timeout=timeout)
+    return Connection(
+        (url,),
+        ca_cert=f"{directory}/{CA_FILE}",
+        client_cert=f"{directory}/{CERTIFICATE_FILE}",
+        client_key=f"{directory}/{KEY_FILE}",
+        username=user or None,
+        password=password,
+        request_timeout=timeout,
+    )

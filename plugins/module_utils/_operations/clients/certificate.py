@@ -15,48 +15,57 @@ from ..host.file_facts import CertificateSpec, certificate_due, signed, text_of
 from ..tls.served_certificate import CertificateCheck, verify_certificates
 
 
-def _read(text: str | None) -> t.Sequence[Certificate]:
+def _parse_certificates(text: str | None) -> t.Sequence[Certificate]:
+    """Returns the certificates in PEM text; empty if the text is missing or invalid."""
     try:
         return read_certificates((text or "").encode("utf-8"))
     except InvalidCertificate:
         return ()
 
 
-def _chain(text: str | None) -> Chain:
-    return tuple(map(signed, _read(text)))
+def _parse_chain(text: str | None) -> Chain:
+    return tuple(map(signed, _parse_certificates(text)))
 
 
 class Renewal(t.NamedTuple):
-    """Why a certificate must be issued; empty if it need not. `can_wait`: the only reason is that it expires soon."""
+    """The decision whether to issue a new certificate for a client.
+
+    `reason` is empty if none is needed. `can_wait` means that the only reason is an approaching expiry.
+    """
 
     reason: str
     can_wait: bool = False
 
 
 def renewal_of(directory: str, signing_ca: str, common_name: str | None, within_days: float, now: float) -> Renewal:
-    """With `common_name` None, any name is accepted."""
+    """Returns whether and why the client certificate in a directory must be issued again.
+
+    `signing_ca` is the PEM of the CA that must have signed it. If `common_name` is None, any name is accepted.
+    """
     path = f"{directory}/{CERTIFICATE_FILE}"
     spec = CertificateSpec(renew_before_days=0, key=f"{directory}/{KEY_FILE}", ca=signing_ca)
     reason = certificate_due(path, spec, now)
     if reason:
         return Renewal(reason)
-    if common_name not in (None, _read(text_of(path))[0].common_name):
+    if common_name not in (None, _parse_certificates(text_of(path))[0].common_name):
         return Renewal("its common name has changed")
     reason = certificate_due(path, CertificateSpec(renew_before_days=within_days), now)
     return Renewal(reason, can_wait=bool(reason))
 
 
 def would_lose_trust(directory: str, bundle: str) -> bool:
-    """Whether the installed CA bundle verifies the certificate, and the new `bundle` does not."""
-    chain, installed = (_chain(text_of(f"{directory}/{name}")) for name in (CERTIFICATE_FILE, CA_FILE))
-    return bool(chain) and is_trusted(chain, installed) and not is_trusted(chain, _chain(bundle))
+    """Returns whether the CA bundle in a client's directory verifies its certificate, and the new `bundle` does not."""
+    chain, installed = (_parse_chain(text_of(f"{directory}/{name}")) for name in (CERTIFICATE_FILE, CA_FILE))
+    return bool(chain) and is_trusted(chain, installed) and not is_trusted(chain, _parse_chain(bundle))
 
 
 def handshake_problem(directory: str, urls: t.Sequence[str], timeout: float) -> str:
-    """Why the client cannot connect to one of the URLs with its files; empty if it can connect to all."""
+    """Returns why a handshake with the TLS files in `directory` fails at one of the URLs; empty if all succeed."""
     certificate, key, ca_cert = (f"{directory}/{name}" for name in (CERTIFICATE_FILE, KEY_FILE, CA_FILE))
     try:
-        verify_certificates([CertificateCheck(certificate, key, ca_cert, accepted_by=tuple(urls))], timeout, 0)
+        verify_certificates(
+            [CertificateCheck(certificate, key, ca_cert, accepted_by=tuple(urls))], timeout, wait_timeout=0
+        )
     except EtcdError as error:
         return error.message
     return ""

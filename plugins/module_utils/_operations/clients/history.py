@@ -24,7 +24,10 @@ DIRECTORY = "/run/quorum-etcd-clients"
 
 
 class History:
-    """Reads the record, and adds the present files to it in memory."""
+    """The endpoints and CA bundles that a client's files have had since the boot, with the time of each change.
+
+    The constructor reads the saved history, and adds the present files to it in memory.
+    """
 
     def __init__(self, directory: str, kind: str) -> None:
         self._path = f"{DIRECTORY}/{_digest(directory)}.json"
@@ -32,24 +35,32 @@ class History:
         self.bundles: Versions = []
         with contextlib.suppress(OSError, ValueError):
             self.endpoints, self.bundles = json.loads(text_of(self._path) or "")
-        settings, bundle = f"{directory}/{endpoints_file(kind)}", f"{directory}/{CA_FILE}"
-        self.installed = endpoints_in(text_of(settings) or "")
-        self.endpoints = with_version(self.endpoints, self.installed, _written(settings))
-        self.bundles = with_version(self.bundles, _digest(text_of(bundle) or ""), _written(bundle))
+        settings_path = f"{directory}/{endpoints_file(kind)}"
+        bundle_path = f"{directory}/{CA_FILE}"
+        self.installed = endpoints_in(text_of(settings_path) or "")
+        self.endpoints = with_version(self.endpoints, self.installed, _mtime_since_boot(settings_path))
+        self.bundles = with_version(self.bundles, _digest(text_of(bundle_path) or ""), _mtime_since_boot(bundle_path))
 
     def save(self) -> None:
-        """Only root can. A missing record makes more processes count as outdated, never fewer."""
+        """Writes the history to /run, or does nothing if permission is denied."""
+        # Only root can write there. A missing record makes more processes count as outdated, never fewer.
         with contextlib.suppress(PermissionError):
             os.makedirs(DIRECTORY, 0o755, exist_ok=True)
             replace_file(self._path, json.dumps([self.endpoints, self.bundles]), 0o644)
 
 
 def _digest(text: str) -> str:
-    return text and hashlib.sha256(text.encode("utf-8")).hexdigest()[:32]
+    """Returns a shortened SHA-256 of the text; empty if the text is empty."""
+    if not text:
+        return ""
+    return hashlib.sha256(text.encode("utf-8")).hexdigest()[:32]
 
 
-def _written(path: str) -> float:
-    """In seconds since boot, which a later step of the clock does not affect."""
+def _mtime_since_boot(path: str) -> float:
+    """Returns when a file was last written, in seconds since boot; 0 if it is missing or its time is in the future.
+
+    A later step of the clock does not affect a time since boot.
+    """
     with contextlib.suppress(FileNotFoundError):
         age = time.time() - os.stat(path).st_mtime
         # A file from the future was written before the clock was set back. No restart would ever be later.

@@ -16,48 +16,66 @@ from ..host.proc import command_line, environment, proc_text
 from .connections import pids, watch
 
 # Fields of /proc/PID/stat, counted from the one after the name (proc_pid_stat(5)).
-_PARENT, _TERMINAL, _STARTED = 1, 4, 19
+_PARENT = 1
+_TERMINAL = 4
+_STARTED = 19
 
 
 def running_processes(addresses: t.Iterable[str], seconds: float) -> list[Process]:
-    """Includes those that connected and exited meanwhile. Omits kernel threads, and this process and its ancestors."""
-    own = set(_lineage(os.getpid()))
-    found: dict[int, Process] = {}
+    """Returns the host's processes, after watching up to `seconds` for connections to the members' `addresses`.
+
+    Includes processes that connected and exited meanwhile. Omits kernel threads, and this process and its ancestors.
+    """
+    own_pids = set(_with_ancestors(os.getpid()))
+    processes: dict[int, Process] = {}
 
     def add(pid: int, has_connected: bool = True) -> None:
-        if pid not in own and pid not in found:
+        if pid not in own_pids and pid not in processes:
             with contextlib.suppress(FileNotFoundError, ProcessLookupError):
-                found[pid] = _process(pid, has_connected)
+                processes[pid] = _read_process(pid, has_connected)
 
-    lasting = watch(addresses, seconds, add)
+    addresses_by_pid = watch(addresses, seconds, add)
     for pid in pids():
         add(pid, has_connected=False)
-    return [replace(one, connected=tuple(lasting.get(pid, ()))) for pid, one in sorted(found.items()) if one.command]
+    return [
+        replace(process, connected=tuple(addresses_by_pid.get(pid, ())))
+        for pid, process in sorted(processes.items())
+        if process.command
+    ]
 
 
-def _lineage(pid: int) -> t.Iterator[int]:
-    """Without the first process, which in a container may be the client."""
+def _with_ancestors(pid: int) -> t.Iterator[int]:
+    """Yields a PID and those of its ancestors, except PID 1, which in a container may be an etcd client."""
     with contextlib.suppress(OSError):
         while pid > 1:
             yield pid
-            pid = int(_stat(pid)[_PARENT])
+            pid = int(_stat_fields(pid)[_PARENT])
 
 
-def _process(pid: int, has_connected: bool) -> Process:
-    stat, variable = _stat(pid), ""
+def _read_process(pid: int, has_connected: bool) -> Process:
+    """Reads a process's command, start time, systemd unit and ETCDCTL_ENDPOINTS from /proc."""
+    stat = _stat_fields(pid)
+    etcdctl_endpoints = ""
     # Without its environment, a process is judged by its start time.
     with contextlib.suppress(PermissionError):
-        variable = environment(pid).get("ETCDCTL_ENDPOINTS", "")
+        etcdctl_endpoints = environment(pid).get("ETCDCTL_ENDPOINTS", "")
     return Process(
         pid,
         command_line(pid),
         started=int(stat[_STARTED]) / os.sysconf("SC_CLK_TCK"),
-        unit="".join(re.findall(r"(?m)([^/]+[.]service)$", proc_text(pid, "cgroup"))[:1]),
-        variable=variable,
+        unit=_service_name(pid),
+        variable=etcdctl_endpoints,
         is_interactive=stat[_TERMINAL] != "0",
         has_connected=has_connected,
     )
 
 
-def _stat(pid: int) -> list[str]:
+def _service_name(pid: int) -> str:
+    """Returns the systemd service in whose cgroup a process runs; empty if there is none."""
+    match = re.search(r"(?m)([^/]+[.]service)$", proc_text(pid, "cgroup"))
+    return match[1] if match else ""
+
+
+def _stat_fields(pid: int) -> list[str]:
+    """Returns the fields of /proc/PID/stat that follow the command name."""
     return proc_text(pid, "stat").rpartition(")")[2].split()
