@@ -21,37 +21,42 @@ from ..host.programs import search_path
 
 
 def unit_programs(unit: Unit, files: Files) -> list[str]:
-    """The etcd programs that its command or its scripts name."""
-    text = re.sub(r"(?m)^\s*#.*", "", "\n".join((unit.command, *scripts_of(unit.command, files))))
-    paths = re.findall(r"""(?<![\w/})])/[^\s"';]+""", text)
-    return [path for path in paths if is_etcd(path) and files.is_executable(path)]
+    """Returns the paths of the etcd executables that a unit's command, or a script that it runs, names."""
+    text = "\n".join((unit.command, *scripts_of(unit.command, files)))
+    without_comments = re.sub(r"(?m)^\s*#.*", "", text)
+    absolute_paths = re.findall(r"""(?<![\w/})])/[^\s"';]+""", without_comments)
+    return [path for path in absolute_paths if is_etcd(path) and files.is_executable(path)]
 
 
 def instance_programs(instance: Instance, files: Files) -> list[str]:
-    """Those of its next start. The process counts only if the unit's command is not understood."""
-    found = unit_programs(instance.unit, files) if instance.unit else []
+    """Returns the absolute paths of the etcd executables that an instance would use at its next start."""
+    programs = unit_programs(instance.unit, files) if instance.unit else []
     if instance.start:
-        found.append(instance.start.binary)
+        programs.append(instance.start.binary)
     elif instance.pid and not (instance.image or instance.distribution):
-        found.append(instance.binary)
+        # The running process counts only if the unit's command is not understood.
+        programs.append(instance.binary)
         with contextlib.suppress(OSError):
-            found += [shutil.which(name, path=search_path()) or name for name in command_line(instance.pid)[:1]]
-    return [path for path in found if path.startswith("/")]
+            programs += [shutil.which(name, path=search_path()) or name for name in command_line(instance.pid)[:1]]
+    return [path for path in programs if path.startswith("/")]
 
 
 def binary_paths(programs: t.Iterable[str], aliases: t.Iterable[str]) -> list[str]:
-    """Each link and file on the way to the programs, and the `aliases` that name one of them.
+    """Returns each link and file on the way to the programs, and the `aliases` that name one of them.
 
     Binaries are replaced by a rename, which affects neither a hard link nor the target of a symbolic link.
     """
-    found, pending = set(), list(programs)
+    visited = set()
+    pending = list(programs)
     while pending:
-        path = _entry(pending.pop())
-        if path not in found and os.path.islink(path):
+        path = _resolve_directory(pending.pop())
+        if path not in visited and os.path.islink(path):
             pending.append(os.path.join(os.path.dirname(path), os.readlink(path)))
-        found.add(path)
-    return sorted({*found, *(normal_path(path) for path in aliases if _entry(path) in found)})
+        visited.add(path)
+    matching_aliases = {normal_path(alias) for alias in aliases if _resolve_directory(alias) in visited}
+    return sorted(visited | matching_aliases)
 
 
-def _entry(path: str) -> str:
+def _resolve_directory(path: str) -> str:
+    """Returns the path with the links in its directory resolved. The last component may still be a link."""
     return os.path.join(os.path.realpath(os.path.dirname(path)), os.path.basename(path))

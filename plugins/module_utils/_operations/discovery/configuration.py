@@ -27,11 +27,14 @@ _ABOUT_ETCD = re.compile(r"(?i)etcd|listen-(peer|client)-urls")
 
 
 def etcd_units(run: Runner, services: t.Iterable[str], files: Files) -> list[Unit]:
-    """The named services, and those that mention etcd in their commands, scripts or environment. Raises OSError."""
+    """Returns the units of `services`, and all units that mention etcd in their commands, scripts or environment.
+
+    The result is empty without systemd. Raises OSError.
+    """
     if not os.path.isdir(_BOOTED):
         return []
     names = set(filter(None, services))
-    for directory in {os.path.realpath(one) for one in _UNIT_DIRS}:
+    for directory in {os.path.realpath(unit_dir) for unit_dir in _UNIT_DIRS}:
         for path in (*glob.glob(f"{directory}/*.service"), *glob.glob(f"{directory}/*.service.d/*.conf")):
             name = re.sub(r"[.]d/.*", "", path[len(directory) + 1 :])
             if _mentions_etcd(" ".join([name, *_STARTUP.findall(read_text(path))]), files):
@@ -45,27 +48,35 @@ def etcd_units(run: Runner, services: t.Iterable[str], files: Files) -> list[Uni
 
 
 def _mentions_etcd(startup: str, files: Files) -> bool:
-    """The script or the environment file of a unit may have any name."""
+    """Returns whether etcd occurs in `startup` (a unit's name, command and environment), or in a file named there."""
     if _ABOUT_ETCD.search(startup):
         return True
-    named = (path for pattern in re.findall(r"(?<![\w/])/(?:etc|opt|srv)/\S+", startup) for path in files.glob(pattern))
-    return any(map(_ABOUT_ETCD.search, scripts_of(startup, files))) or any("ETCD_" in read_text(one) for one in named)
+    # The script or the environment file of a unit may have any name.
+    if any(map(_ABOUT_ETCD.search, scripts_of(startup, files))):
+        return True
+    for pattern in re.findall(r"(?<![\w/])/(?:etc|opt|srv)/\S+", startup):
+        if any("ETCD_" in read_text(path) for path in files.glob(pattern)):
+            return True
+    return False
 
 
 def _unit_names(name: str) -> list[str]:
-    """A template stands for its enabled instances."""
+    """Returns the enabled instances of a template unit, or only the name itself for any other unit."""
     if not name.endswith("@.service"):
         return [name]
     return [os.path.basename(link) for link in glob.glob(f"{_UNIT_DIRS[0]}/*.wants/{name.replace('@', '@*')}")]
 
 
 def manifests() -> dict[str, str]:
-    """The file that holds each manifest now, by the path that it has while its pod runs."""
-    configured = re.findall(r"""(?m)^staticPodPath:\s*["']?(/[^\s"']*)""", read_text(KUBELET_CONFIG))
-    found = {}
-    for directory in {os.path.normpath(one) for one in (*MANIFEST_DIRS, *configured)}:
+    """Returns the current file of each static pod manifest, keyed by the path that it has while its pod runs.
+
+    The two differ while a manifest is parked under a hidden name to stop its pod.
+    """
+    configured_dirs = re.findall(r"""(?m)^staticPodPath:\s*["']?(/[^\s"']*)""", read_text(KUBELET_CONFIG))
+    current_files = {}
+    for directory in {os.path.normpath(path) for path in (*MANIFEST_DIRS, *configured_dirs)}:
         with contextlib.suppress(OSError):
             # A manifest that is in place sorts after a parked one, and replaces it.
-            for name in sorted(filter(live_name, os.listdir(directory)), key=lambda one: not one.startswith(".")):
-                found[os.path.join(directory, live_name(name))] = os.path.join(directory, name)
-    return found
+            for name in sorted(filter(live_name, os.listdir(directory)), key=lambda path: not path.startswith(".")):
+                current_files[os.path.join(directory, live_name(name))] = os.path.join(directory, name)
+    return current_files

@@ -21,142 +21,221 @@ from ..host.file_facts import is_usable, signed
 from .host_files import read_text
 
 Pair = t.Tuple[str, str]
+# The prefix of etcd's TLS flags for each CA.
 _PREFIXES = {"ca": "", "peer-ca": "peer-"}
+# The index after the command name of field 22 in /proc/PID/stat: the start, in clock ticks since the boot.
+_START_TICKS = 19
 
 
 def client_files(instance: Instance, preferred_dir: str) -> dict[str, str]:
-    """`ca_cert`, `client_cert` and `client_key`. Each is the first candidate that works, or empty."""
-    settings = instance.settings
-    server, trusted = settings.get("cert-file", ""), settings.get("trusted-ca-file", "")
+    """Returns the paths `ca_cert`, `client_cert` and `client_key` with which to connect to an etcd instance.
+
+    Each is the first candidate that works, starting with the files in `preferred_dir`, or empty if none does.
+    """
     etcdctl = _etcdctl_files(instance)
-    cas = (
-        f"{preferred_dir}/ca.crt",
-        etcdctl.get("ETCDCTL_CACERT"),
-        trusted,
-        settings.get("peer-trusted-ca-file"),
-        server,
-    )
-    # Other members have other certificates, so this one is an anchor only if it is self-signed.
-    is_anchor = any(one.subject == one.issuer for one in _certificates(server)[:1])
-    beside = (path for name in CLIENT_CERTIFICATES for path in _beside(server, name))
-    pairs = [
-        (f"{preferred_dir}/client.crt", f"{preferred_dir}/client.key"),
-        (etcdctl.get("ETCDCTL_CERT", ""), etcdctl.get("ETCDCTL_KEY", "")),
-        *((path, key) for path in beside for key in key_paths(path)),
-        *(
-            (settings.get(f"{prefix}cert-file", ""), settings.get(f"{prefix}key-file", ""))
-            for prefix in ("client-", "", "peer-client-", "peer-")
-        ),
-    ]
-    certificate, key = next((pair for pair in pairs if _is_accepted(pair, trusted)), ("", ""))
+    certificate, key = _find_client_pair(instance.settings, etcdctl, preferred_dir)
     return {
-        "ca_cert": next((ca for ca in cas if ca and _is_signed(server, ca) and (ca != server or is_anchor)), ""),
+        "ca_cert": _find_server_ca(instance.settings, etcdctl, preferred_dir),
         "client_cert": certificate,
         "client_key": key,
     }
 
 
+def _find_client_pair(settings: t.Mapping[str, str], etcdctl: t.Mapping[str, str], preferred_dir: str) -> Pair:
+    """Returns the paths of a client certificate and key that an etcd with these settings accepts, or empty strings."""
+    pairs = [
+        (f"{preferred_dir}/client.crt", f"{preferred_dir}/client.key"),
+        (etcdctl.get("ETCDCTL_CERT", ""), etcdctl.get("ETCDCTL_KEY", "")),
+    ]
+    for path in _client_certificates_beside(settings.get("cert-file", "")):
+        pairs += [(path, key) for key in key_paths(path)]
+    for prefix in ("client-", "", "peer-client-", "peer-"):
+        pairs.append((settings.get(f"{prefix}cert-file", ""), settings.get(f"{prefix}key-file", "")))
+    for pair in pairs:
+        if _is_accepted(pair, settings.get("trusted-ca-file", "")):
+            return pair
+    return "", ""
+
+
+def _find_server_ca(settings: t.Mapping[str, str], etcdctl: t.Mapping[str, str], preferred_dir: str) -> str:
+    """Returns the path of a CA file that verifies the server certificate in etcd's settings; empty if none does."""
+    server = settings.get("cert-file", "")
+    candidates = (
+        f"{preferred_dir}/ca.crt",
+        etcdctl.get("ETCDCTL_CACERT"),
+        settings.get("trusted-ca-file"),
+        settings.get("peer-trusted-ca-file"),
+        server,
+    )
+    # Other members have other certificates, so the server's own is a trust anchor only if it is self-signed.
+    chain = _certificates_in(server)
+    is_self_signed = bool(chain) and chain[0].subject == chain[0].issuer
+    for ca in candidates:
+        if ca and _is_signed(server, ca) and (ca != server or is_self_signed):
+            return ca
+    return ""
+
+
+def _client_certificates_beside(server_certificate: str) -> list[str]:
+    """Returns the files beside a server certificate that are named like other deployment tools' client certificates."""
+    paths = []
+    for pattern in CLIENT_CERTIFICATES:
+        paths += _glob_beside(server_certificate, pattern)
+    return paths
+
+
 def _etcdctl_files(instance: Instance) -> dict[str, str]:
+    """Returns the ETCDCTL_* variables in an instance's environment, with their values as paths on the host."""
     variables = instance.launch.environment.items()
     return {name: instance.launch.host_path(value) for name, value in variables if name.startswith("ETCDCTL_")}
 
 
 def expired_files(instance: Instance, client: t.Mapping[str, str]) -> list[dict[str, t.Any]]:
-    """The expired certificates of the member and of the tool's clients. The run connects with the files in `client`."""
-    settings, etcdctl = instance.settings, _etcdctl_files(instance)
-    bundles = {name: settings.get(f"{prefix}trusted-ca-file", "") for name, prefix in _PREFIXES.items()}
-    served = [path for flag, path in settings.items() if flag.endswith("cert-file")]
+    """Describes the expired certificate files of a member, and of the clients of the tool that deployed it.
+
+    `client` has the `ca_cert` and `client_cert` with which this run connects. A file is `required` if the member or
+    this run cannot work without it.
+    """
+    settings = instance.settings
+    etcdctl = _etcdctl_files(instance)
     server = settings.get("cert-file", "")
-    tools = [etcdctl.get("ETCDCTL_CERT", ""), *(path for name in CLIENT_CERTIFICATES for path in _beside(server, name))]
-    tools = [path for path in tools if _is_signed(path, bundles["ca"])]
-    leaves = [*served, *([client["client_cert"]] if client["client_cert"] else tools)]
+    bundles = {name: settings.get(f"{prefix}trusted-ca-file", "") for name, prefix in _PREFIXES.items()}
+    candidates = [etcdctl.get("ETCDCTL_CERT", ""), *_client_certificates_beside(server)]
+    tool_clients = [path for path in candidates if _is_signed(path, bundles["ca"])]
+
+    leaves = [path for flag, path in settings.items() if flag.endswith("cert-file")]
+    if client["client_cert"]:
+        leaves.append(client["client_cert"])
+    else:
+        leaves += tool_clients
     required = {*leaves, *bundles.values(), client["ca_cert"]}
-    cas = (*bundles.values(), client["ca_cert"], etcdctl.get("ETCDCTL_CACERT", ""))
-    in_use = {path: _certificates(path)[:1] for path in (*leaves, *tools, *_beside(server, NODE_CERTIFICATES))}
-    in_use.update({path: _cas_in_use(path, leaves) for path in cas})
+    ca_files = (*bundles.values(), client["ca_cert"], etcdctl.get("ETCDCTL_CACERT", ""))
+
+    leaf_files = (*leaves, *tool_clients, *_glob_beside(server, NODE_CERTIFICATES))
+    in_use = {path: _certificates_in(path)[:1] for path in leaf_files}
+    in_use.update({path: _cas_in_use(path, leaves) for path in ca_files})
     return [
         {
             "path": path,
-            "text": _text_of(found[0], path),
-            "date": time.strftime("%Y-%m-%d", time.gmtime(found[0].not_after)),
-            "is_ca": path in cas,
+            "text": _pem_block_of(certificates[0], path),
+            "date": time.strftime("%Y-%m-%d", time.gmtime(certificates[0].not_after)),
+            "is_ca": path in ca_files,
             "required": path in required,
-            "signer": next((name for name, bundle in bundles.items() if _is_signed_by_first(found[0], bundle)), ""),
+            "signer": _signer_name(certificates[0], bundles),
         }
-        for path, found in sorted(in_use.items())
-        if found and all(one.not_after <= time.time() for one in found)
+        for path, certificates in sorted(in_use.items())
+        if certificates and all(certificate.not_after <= time.time() for certificate in certificates)
     ]
 
 
 def _cas_in_use(bundle: str, leaves: t.Iterable[str]) -> list[Certificate]:
-    """A bundle may keep a retired CA."""
-    chains = [tuple(map(signed, found)) for found in map(_certificates, leaves) if found]
-    return [ca for ca in _certificates(bundle) if any(is_trusted(chain, [signed(ca)]) for chain in chains)]
+    """Returns the CAs in a bundle file that verify any of the certificate files `leaves`, and so omits retired CAs."""
+    chains = [tuple(map(signed, certificates)) for certificates in map(_certificates_in, leaves) if certificates]
+    return [ca for ca in _certificates_in(bundle) if any(is_trusted(chain, [signed(ca)]) for chain in chains)]
 
 
-def _is_signed_by_first(certificate: Certificate, bundle: str) -> bool:
-    return any(signed(certificate).is_signed_by(signed(ca)) for ca in _certificates(bundle)[:1])
+def _signer_name(certificate: Certificate, bundles: t.Mapping[str, str]) -> str:
+    """Returns the key in `bundles` of the file whose first CA has signed the certificate; empty if there is none."""
+    for name, path in bundles.items():
+        cas = _certificates_in(path)
+        if cas and signed(certificate).is_signed_by(signed(cas[0])):
+            return name
+    return ""
 
 
-def _text_of(certificate: Certificate, path: str) -> str:
-    """The file may also contain a key."""
-    texts = (text for text, _ending in certificate_texts(read_text(path)))
-    return next((text for text in texts if certificate in _parse(text)), "")
+def _pem_block_of(certificate: Certificate, path: str) -> str:
+    """Returns only this certificate's PEM block from a file, which may also contain a key; empty if it is absent."""
+    for text, _ending in certificate_texts(read_text(path)):
+        if certificate in _parse_certificates(text):
+            return text
+    return ""
 
 
 def has_stale_ca(instance: Instance) -> bool:
-    """etcd reads its CAs only when it starts."""
-    bundles = filter(None, (instance.settings.get(f"{prefix}trusted-ca-file") for prefix in _PREFIXES.values()))
-    copies = [copy for path in bundles for copy in [os.path.realpath(path) + BEFORE_RENEWAL] if os.path.exists(copy)]
-    # Field 22 has the start of the process, in clock ticks since the boot. The name before it may contain spaces.
+    """Returns whether a CA file was renewed after etcd started. etcd reads its CAs only when it starts."""
+    bundles = [instance.settings.get(f"{prefix}trusted-ca-file") for prefix in _PREFIXES.values()]
+    # A renewal leaves a copy of the old file, whose modification time is that of the renewal.
+    copy_paths = [os.path.realpath(path) + BEFORE_RENEWAL for path in bundles if path]
+    copies = [path for path in copy_paths if os.path.exists(path)]
+    # The command name, which ends with a parenthesis, may contain spaces.
     fields = read_text(f"/proc/{instance.pid}/stat").rpartition(")")[2].split()
     if not (copies and fields):
         return False
-    age = time.clock_gettime(time.CLOCK_BOOTTIME) - int(fields[19]) / os.sysconf("SC_CLK_TCK")
-    return time.time() - age < max(map(os.path.getmtime, copies))
+    process_age = time.clock_gettime(time.CLOCK_BOOTTIME) - int(fields[_START_TICKS]) / os.sysconf("SC_CLK_TCK")
+    return time.time() - process_age < max(map(os.path.getmtime, copies))
 
 
 def describe_ca(settings: t.Mapping[str, str], prefix: str) -> dict[str, t.Any]:
-    """The CA bundle for clients or, with the prefix `peer-`, for peers."""
-    path, served = settings.get(f"{prefix}trusted-ca-file", ""), settings.get(f"{prefix}cert-file", "")
-    keys = (key for key in key_paths(path) if os.path.isfile(key) and is_usable(path, key, 0))
+    """Describes the CA bundle that etcd trusts for clients or, with the flag prefix `peer-`, for peers.
+
+    `key` is the path of the CA's key, or empty. `signs` says whether the first CA has signed the member's certificate,
+    and `certificate_days` and `names` describe that certificate.
+    """
+    path = settings.get(f"{prefix}trusted-ca-file", "")
+    served = settings.get(f"{prefix}cert-file", "")
+    keys = (key for key in key_paths(path) if os.path.isfile(key) and is_usable(path, key, now=0))
+    served_chain = _certificates_in(served)
     return {
         "path": path,
-        "text": read_text(path) if _certificates(path) and "PRIVATE KEY" not in read_text(path) else "",
+        "text": _public_text(path),
         "key": next(keys, ""),
-        "days": _lifetime(path),
-        "certificate_days": _lifetime(served),
+        "days": _lifetime_days(path),
+        "certificate_days": _lifetime_days(served),
         "signs": _is_signed(served, path, first_only=True),
-        "names": sorted(name for certificate in _certificates(served)[:1] for name in certificate.names),
+        "names": sorted(served_chain[0].names) if served_chain else [],
     }
 
 
-def _lifetime(path: str) -> int:
-    """The validity period of the first certificate in a file, in days; 0 if there is none."""
-    return sum(max(round((one.not_after - one.not_before) / SECONDS_PER_DAY), 1) for one in _certificates(path)[:1])
+def _public_text(path: str) -> str:
+    """Returns the text of a certificate file; empty if it has no certificate, or also contains a private key."""
+    if not _certificates_in(path) or "PRIVATE KEY" in read_text(path):
+        return ""
+    return read_text(path)
 
 
-def _beside(path: str, pattern: str) -> list[str]:
-    return sorted(glob.glob(os.path.join(glob.escape(os.path.dirname(path)), pattern))) if path else []
+def _lifetime_days(path: str) -> int:
+    """Returns the validity period of the first certificate in a file, in days; 0 if there is none."""
+    certificates = _certificates_in(path)
+    if not certificates:
+        return 0
+    seconds = certificates[0].not_after - certificates[0].not_before
+    return max(round(seconds / SECONDS_PER_DAY), 1)
+
+
+def _glob_beside(path: str, pattern: str) -> list[str]:
+    """Returns the paths that match a glob pattern in the directory of the file `path`; empty without a path."""
+    if not path:
+        return []
+    return sorted(glob.glob(os.path.join(glob.escape(os.path.dirname(path)), pattern)))
 
 
 def _is_accepted(pair: Pair, ca: str) -> bool:
-    if not _is_signed(pair[0], ca) or not os.path.isfile(pair[1]):
+    """Returns whether an etcd that trusts the file `ca` accepts this certificate file and key file from a client."""
+    certificate, key = pair
+    if not _is_signed(certificate, ca) or not os.path.isfile(key):
         return False
-    usages = _certificates(pair[0])[0].usages
-    return (usages is None or bool(usages & {CLIENT_AUTH, ANY_USAGE})) and is_usable(*pair, time.time())
+    usages = _certificates_in(certificate)[0].usages
+    allows_client_auth = usages is None or bool(usages & {CLIENT_AUTH, ANY_USAGE})
+    return allows_client_auth and is_usable(certificate, key, time.time())
 
 
-def _is_signed(certificate: str, ca: str, first_only: bool = False) -> bool:
-    chain = tuple(map(signed, _certificates(certificate)))
-    return bool(chain) and is_trusted(chain, map(signed, _certificates(ca)[: 1 if first_only else None]))
+def _is_signed(certificate_file: str, ca_file: str, first_only: bool = False) -> bool:
+    """Returns whether a certificate's chain leads to a CA in `ca_file` or, with `first_only`, to its first CA."""
+    chain = tuple(map(signed, _certificates_in(certificate_file)))
+    if not chain:
+        return False
+    cas = _certificates_in(ca_file)
+    if first_only:
+        cas = cas[:1]
+    return is_trusted(chain, map(signed, cas))
 
 
-def _certificates(path: str) -> t.Sequence[Certificate]:
-    return _parse(read_text(path))
+def _certificates_in(path: str) -> t.Sequence[Certificate]:
+    """Returns the certificates in a file; empty if it is missing, unreadable or invalid."""
+    return _parse_certificates(read_text(path))
 
 
-def _parse(text: str) -> t.Sequence[Certificate]:
+def _parse_certificates(text: str) -> t.Sequence[Certificate]:
     try:
         return read_certificates(text.encode())
     except InvalidCertificate:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Describes an instance that the role does not manage."""
+"""Describes an etcd instance that the role does not manage, such as one that another tool has deployed."""
 
 from __future__ import annotations
 
@@ -34,90 +34,142 @@ from .schedule import job_variables
 
 Data = t.Dict[str, t.Any]
 
+_ELF_MAGIC = "\x7fELF"
+
 
 def describe(
     instance: Instance, preferred_dir: str, credentials: t.Mapping[str, str], run: Runner, files: Files
 ) -> Data:
-    """See the return values of member_discovery_info. An instance with a problem has only its directories."""
+    """Returns the settings, credentials, files and unit details of an etcd that the role does not manage.
+
+    The return values of member_discovery_info document the keys. Client TLS files are looked for in `preferred_dir`
+    first. In the search for expired certificates, `credentials` replace those that were found.
+    """
     database = read_database(instance.data_dir)
     member_id = inspect_data_dir(instance.data_dir, instance.settings.get("wal-dir", "")).member_id
-    stored = [one for one in (database.members if database else None) or () if one.member_id == member_id]
+    own_records = []
+    if database and database.members:
+        own_records = [member for member in database.members if member.member_id == member_id]
     if instance.problem:
-        for member in stored:
-            recorded = {"name": member.name, "initial-advertise-peer-urls": ",".join(member.peer_urls)}
-            recorded["advertise-client-urls"] = ",".join(member.client_urls)
+        # The settings of such an instance have only its directories, so take its identity from the database.
+        for member in own_records:
+            recorded = {
+                "name": member.name,
+                "initial-advertise-peer-urls": ",".join(member.peer_urls),
+                "advertise-client-urls": ",".join(member.client_urls),
+            }
             instance.settings.update({name: value for name, value in recorded.items() if value})
-    settings, urls = instance.settings, urls_of(instance.settings)
-    password_file = os.path.join(os.path.dirname(settings.get(CONFIG_FILE, "")), PASSWORD_FILE)
+    settings = instance.settings
+    urls = urls_of(instance.settings)
     # A wrapper script might start the member when it is asked for its version.
-    binary = instance.binary if instance.unit and read_text(instance.binary, 4) == "\x7fELF" else ""
+    binary = _elf_binary(instance)
     version = supported_version(binary_version(run, binary)) if binary else None
-    known, unit = known_to(version), instance.unit or Unit("")
-    has_contents = instance.unit and not instance.problem
-    contents = contents_of(instance, unit, files, known if version else None) if has_contents else Contents()
+    known_flags = known_to(version)
+    unit = instance.unit or Unit("")
+    contents = Contents()
+    if instance.unit and not instance.problem:
+        contents = contents_of(instance, unit, files, known_flags if version else None)
     client = client_files(instance, preferred_dir)
     return {
         # etcd ignores the variables and keys of flags that its version lacks.
-        "settings": {name: value for name, value in settings.items() if name in known},
-        "peer_urls": _peer_urls(instance, list(stored[0].peer_urls) if stored else []),
+        "settings": {name: value for name, value in settings.items() if name in known_flags},
+        "peer_urls": _peer_urls(instance, list(own_records[0].peer_urls) if own_records else []),
         "binary": binary,
         "uid": instance.uid,
         "has_keys": has_stored_keys(instance.data_dir),
         "authentication": bool(database and database.auth_enabled),
-        "password_file": password_file if CONFIG_FILE in settings and read_text(password_file) else "",
+        "password_file": _password_file(settings),
         "client": client,
         "expired": expired_files(instance, {**client, **credentials}),
         "has_stale_ca": has_stale_ca(instance),
         "cas": {"ca": describe_ca(settings, ""), "peer-ca": describe_ca(settings, "peer-")},
-        "next_settings": {name: value for name, value in instance.next_settings.items() if name in known},
+        "next_settings": {name: value for name, value in instance.next_settings.items() if name in known_flags},
         "start_problem": instance.start_problem,
         "companions": list(instance.companions),
-        "shares_wal_parent": _has_neighbors(settings.get("wal-dir", "")),
+        "shares_wal_parent": _shares_wal_parent(settings.get("wal-dir", "")),
         "lacks_kubelet": instance.kind == STATIC_POD and not kubelet_runs(),
-        "api_servers": [
-            path for path, file in manifests().items() if is_api_server_of(read_text(file), urls["listen_client_urls"])
-        ],
-        "files": [unit.path, *(path for one in unit.environment_files for path in files.glob(one.lstrip("-")))]
-        if unit.path
-        else [],
+        "api_servers": _api_server_manifests(urls["listen_client_urls"]),
+        "files": _unit_files(unit, files),
         "directives": list(map(list, contents.directives)),
         "variables": dict(contents.variables),
         "losses": list(map(list, contents.losses)),
         "unused": list(contents.unused),
         "drop_ins": list(unit.drop_ins),
-        "drop_in_keys": sorted({one.key for one in drop_in_directives(unit)}),
+        "drop_in_keys": sorted({directive.key for directive in drop_in_directives(unit)}),
         "overriding_drop_ins": overriding_drop_ins(unit),
         "schedule": job_variables(unit.name),
         **_account(instance, unit),
     }
 
 
+def _elf_binary(instance: Instance) -> str:
+    """Returns the program of an instance that has a systemd unit; empty without a unit, or if it is not an ELF file."""
+    if instance.unit and read_text(instance.binary, len(_ELF_MAGIC)) == _ELF_MAGIC:
+        return instance.binary
+    return ""
+
+
+def _password_file(settings: t.Mapping[str, str]) -> str:
+    """Returns the path of a non-empty password file beside etcd's configuration file; empty if there is none."""
+    if CONFIG_FILE not in settings:
+        return ""
+    path = os.path.join(os.path.dirname(settings[CONFIG_FILE]), PASSWORD_FILE)
+    return path if read_text(path) else ""
+
+
+def _api_server_manifests(client_urls: t.Sequence[str]) -> list[str]:
+    """Returns the manifest paths of this host's Kubernetes API servers that use the etcd at these URLs."""
+    return [path for path, file in manifests().items() if is_api_server_of(read_text(file), client_urls)]
+
+
+def _unit_files(unit: Unit, files: Files) -> list[str]:
+    """Returns the paths of a unit's file and of its existing environment files; empty if the unit has no file."""
+    if not unit.path:
+        return []
+    paths = [unit.path]
+    for pattern in unit.environment_files:
+        paths += files.glob(pattern.lstrip("-"))
+    return paths
+
+
 def _peer_urls(instance: Instance, stored: list[str]) -> list[str]:
-    """etcd ignores the flag once it has data. The flag counts only if the host has lost the stored address."""
+    """Returns a member's effective peer URLs: those `stored` in its database, or else the configured ones."""
     configured = urls_of(instance.settings)["peer_urls"]
     with contextlib.suppress(OSError, ValueError):
-        if "initial-advertise-peer-urls" in instance.settings and _has_moved(stored):
+        # etcd ignores the flag once it has data. The flag counts only if the host has lost the stored address.
+        if "initial-advertise-peer-urls" in instance.settings and _has_lost_addresses(stored):
             return configured
     return stored or configured
 
 
-def _has_moved(urls: t.Sequence[str]) -> bool:
+def _has_lost_addresses(urls: t.Sequence[str]) -> bool:
+    """Returns whether every URL has an IP address, rather than a name, that is not assigned to this host."""
     hosts = [host_of(url).strip("[]") for url in urls]
-    return all((":" in host or host.replace(".", "").isdecimal()) and not is_local(host) for host in hosts)
+    for host in hosts:
+        is_ip_address = ":" in host or host.replace(".", "").isdecimal()
+        if not is_ip_address or is_local(host):
+            return False
+    return True
 
 
-def _has_neighbors(wal_dir: str) -> bool:
+def _shares_wal_parent(wal_dir: str) -> bool:
+    """Returns whether the parent of the WAL directory contains anything but that WAL, its copies and lost+found."""
     parent, name = os.path.split(wal_dir)
-    own = re.compile(rf"{re.escape(name)}([.]tmp|[.]new|-before-restore-.*)?|lost[+]found")
-    return os.path.isdir(parent) and not all(map(own.fullmatch, os.listdir(parent)))
+    own_entry = re.compile(rf"{re.escape(name)}([.]tmp|[.]new|-before-restore-.*)?|lost[+]found")
+    return os.path.isdir(parent) and not all(map(own_entry.fullmatch, os.listdir(parent)))
 
 
 def _account(instance: Instance, unit: Unit) -> Data:
-    """A launcher may have changed the user. A container may have users that the host lacks."""
-    is_switched = instance.unit and instance.uid and not instance.image
-    user, group = str(instance.uid) if is_switched else unit.user or "root", unit.group
+    """Returns the `user` and `group` that run an etcd instance, as names where the host knows them."""
+    user = unit.user or "root"
+    group = unit.group
+    # A launcher may have changed the user. A container may have users that the host lacks.
+    if instance.unit and instance.uid and not instance.image:
+        user = str(instance.uid)
     with contextlib.suppress(KeyError):
         account = pwd.getpwuid(int(user)) if user.isdecimal() else pwd.getpwnam(user)
-        user, group = account.pw_name, group or str(account.pw_gid)
-        group = grp.getgrgid(int(group)).gr_name if group.isdecimal() else group
+        user = account.pw_name
+        group = group or str(account.pw_gid)
+        if group.isdecimal():
+            group = grp.getgrgid(int(group)).gr_name
     return {"user": user, "group": group or user}

@@ -16,8 +16,8 @@ from ..._core.discovery.files import NotUnderstood
 _MAX_BYTES = 1024 * 1024
 
 
-def _read(path: str, size: int = _MAX_BYTES) -> str | None:
-    """None unless it is a regular file. Raises OSError."""
+def _read_regular_file(path: str, size: int = _MAX_BYTES) -> str | None:
+    """Returns the first `size` bytes of a file as text; None unless it is a regular file. Raises OSError."""
     try:
         if not stat.S_ISREG(os.stat(path).st_mode):
             return None
@@ -28,30 +28,38 @@ def _read(path: str, size: int = _MAX_BYTES) -> str | None:
 
 
 def read_text(path: str, size: int = _MAX_BYTES) -> str:
-    """The text of a regular file; empty if there is none or it is unreadable."""
+    """Returns the text of a regular file; empty if there is none or it is unreadable."""
     with contextlib.suppress(OSError):
-        return _read(path, size) or ""
+        return _read_regular_file(path, size) or ""
     return ""
 
 
 class HostFiles:
-    """The controller parses YAML. `unparsed` collects the texts that are not among its `documents` yet."""
+    """The access to this host's files with which discovery finds etcd's configuration.
+
+    Only the controller parses YAML. `documents` has its results by path, and `unparsed` collects the texts that it
+    still has to parse.
+    """
 
     def __init__(self, documents: t.Mapping[str, t.Any]) -> None:
         self._documents = documents
         self.unparsed: dict[str, str] = {}
 
     def read(self, path: str) -> str | None:
+        """Returns a file's text, or None if there is no such file. Raises NotUnderstood if it is unreadable."""
         try:
-            return _read(path)
+            return _read_regular_file(path)
         except OSError as error:
             raise NotUnderstood(f"{path} cannot be read: {error.strerror}") from error
 
     def script(self, path: str) -> str:
-        is_script = read_text(path, 2) == "#!" if not path.startswith(("/proc/", "/sys/")) else False
-        return read_text(path) if is_script else ""
+        """Returns the text of a file that starts with `#!`; empty for any other file."""
+        if path.startswith(("/proc/", "/sys/")) or read_text(path, 2) != "#!":
+            return ""
+        return read_text(path)
 
     def load(self, path: str) -> t.Any:
+        """Returns a YAML file as the controller has parsed it. If it has not, queues the text and returns None."""
         if path not in self._documents:
             self.unparsed[path] = read_text(path)
         return self._documents.get(path)
@@ -66,7 +74,7 @@ class HostFiles:
         return os.path.isfile(path) and bool(os.stat(path).st_mode & stat.S_IROTH)
 
     def owner_of(self, path: str) -> int:
-        """That of root if the file cannot be found."""
+        """Returns the UID of a file's owner, or that of root if the file cannot be found."""
         with contextlib.suppress(OSError):
             return os.stat(path).st_uid
         return 0

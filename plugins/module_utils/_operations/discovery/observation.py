@@ -22,23 +22,40 @@ from .processes import all_processes, etcd_processes, has_exited, with_container
 
 
 def observe_host(run: Runner, files: Files, service: str) -> Host:
-    """Raises OSError."""
+    """Returns the host's etcd processes, and the units, manifests and distributions that may run etcd.
+
+    The unit `service` is included even if it does not mention etcd. Raises OSError.
+    """
     neighbors = all_processes()
-    processes = etcd_processes(neighbors)
-    clients = [one for one in neighbors if processes and is_engine(one.command[0]) and service_of(one.group)]
-    services = [service_of(group) for group in (*(one.group for one in processes), *(one.group for one in clients))]
-    units = etcd_units(run, [*services, *([f"{service}.service"] if service else ())], files)
-    programs = [
-        *(one.command[0] for one in clients),
-        *(line.partition(" ")[0] for unit in units if unit.is_active for line in (unit.command, unit.stop_command)),
-    ]
-    processes = [with_container(process, programs, run) for process in processes]
+    servers = etcd_processes(neighbors)
+    engine_clients = []
+    if servers:
+        # A unit may run etcd through a container engine's command, such as `docker run`.
+        engine_clients = [
+            process for process in neighbors if is_engine(process.command[0]) and service_of(process.group)
+        ]
+
+    services = [service_of(server.group) for server in servers]
+    services += [service_of(client.group) for client in engine_clients]
+    if service:
+        services.append(f"{service}.service")
+    units = etcd_units(run, services, files)
+
+    programs = [client.command[0] for client in engine_clients]
+    for unit in units:
+        if unit.is_active:
+            programs += [command.partition(" ")[0] for command in (unit.command, unit.stop_command)]
+    servers = [with_container(server, programs, run) for server in servers]
     return Host(
         # A process that has exited meanwhile is unknown to systemd and to its engine, and would seem to have no unit.
-        processes=[one for one in processes if not has_exited(one.pid)],
+        processes=[server for server in servers if not has_exited(server.pid)],
         units=units,
         manifests={path: file for path, file in manifests().items() if may_run_etcd(read_text(file))},
-        embedded={name: is_in_use(one.data_dir) for name, one in DISTRIBUTIONS.items() if read_text(one.config_file)},
+        embedded={
+            name: is_in_use(distribution.data_dir)
+            for name, distribution in DISTRIBUTIONS.items()
+            if read_text(distribution.config_file)
+        },
         neighbors=neighbors,
         own_group=control_group(os.getpid()),
     )

@@ -19,38 +19,55 @@ _SETTLE_SECONDS = 1.0
 
 
 def detached_files(pid: int, data_dir: str, wal_dir: str) -> list[str]:
-    """The paths at which the next start would not find what the process writes to. Raises OSError."""
-    first = _detached(pid, data_dir, wal_dir)
-    if first:
-        time.sleep(_SETTLE_SECONDS)
-    return sorted(first and first & _detached(pid, data_dir, wal_dir))
+    """Returns the database and WAL paths at which the next start would not find the files that etcd has open.
+
+    A path counts only if a second look confirms it. Raises OSError.
+    """
+    suspects = _detached_now(pid, data_dir, wal_dir)
+    if not suspects:
+        return []
+    time.sleep(_SETTLE_SECONDS)
+    return sorted(suspects & _detached_now(pid, data_dir, wal_dir))
 
 
-def _detached(pid: int, data_dir: str, wal_dir: str) -> set[str]:
+def _detached_now(pid: int, data_dir: str, wal_dir: str) -> set[str]:
+    """Returns the database and WAL paths that do not lead to the files of that name that the process has open."""
     try:
-        held = read_proc(pid, lambda: _open_files(pid))
+        open_by_name = read_proc(pid, lambda: _open_data_files(pid))
     except FileNotFoundError:
         return set()
-    directories = {"db": os.path.join(data_dir, "member", "snap")}
-    paths = {os.path.join(directories.get(name, wal_directory(data_dir, wal_dir)), name): name for name in held}
-    return {path for path, name in paths.items() if not _is_one_of(path, held[name])}
+    detached = set()
+    for name, open_files in open_by_name.items():
+        if name == "db":
+            path = os.path.join(data_dir, "member", "snap", name)
+        else:
+            path = os.path.join(wal_directory(data_dir, wal_dir), name)
+        if not _is_one_of(path, open_files):
+            detached.add(path)
+    return detached
 
 
-def _open_files(pid: int) -> dict[str, list[os.stat_result]]:
-    """By file name. The previous database stays open until its last reader has finished."""
-    found: dict[str, list[os.stat_result]] = {}
-    for link in (f"/proc/{pid}/fd/{descriptor}" for descriptor in os.listdir(f"/proc/{pid}/fd")):
+def _open_data_files(pid: int) -> dict[str, list[os.stat_result]]:
+    """Returns the stat results of the database and WAL files that a process has open, by file name.
+
+    A name can have several, because the previous database stays open until its last reader has finished.
+    """
+    by_name: dict[str, list[os.stat_result]] = {}
+    for descriptor in os.listdir(f"/proc/{pid}/fd"):
+        link = f"/proc/{pid}/fd/{descriptor}"
         with contextlib.suppress(FileNotFoundError):
-            file, match = os.stat(link), _DATA_FILE.fullmatch(os.readlink(link))
+            file = os.stat(link)
+            match = _DATA_FILE.fullmatch(os.readlink(link))
             if match:
-                found.setdefault(match[1], []).append(file)
-    return found
+                by_name.setdefault(match[1], []).append(file)
+    return by_name
 
 
 def _is_one_of(path: str, files: list[os.stat_result]) -> bool:
+    """Returns whether the path leads to one of the files. That is assumed if the path cannot be examined."""
     try:
-        found = os.stat(path)
+        path_stat = os.stat(path)
     except OSError as error:
         # A file that cannot be read is not known to be gone.
         return not isinstance(error, (FileNotFoundError, NotADirectoryError))
-    return any(os.path.samestat(found, file) for file in files)
+    return any(os.path.samestat(path_stat, file) for file in files)

@@ -23,30 +23,35 @@ _ENGINE_SECONDS = "10"
 
 
 def all_processes() -> list[Neighbor]:
-    """Omits kernel threads, and processes that exit meanwhile."""
-    found = []
+    """Returns the host's processes, except kernel threads and those that exit meanwhile."""
+    processes = []
     for pid in map(int, filter(str.isdecimal, os.listdir("/proc"))):
         with contextlib.suppress(OSError):
             command = tuple(command_line(pid))
-            found += [Neighbor(pid, control_group(pid), command)] if command else []
-    return found
+            if command:
+                processes.append(Neighbor(pid, control_group(pid), command))
+    return processes
 
 
 def etcd_processes(processes: t.Iterable[Neighbor]) -> list[Process]:
-    """Omits processes that exit meanwhile, and the collection's own temporary ones."""
-    found = []
-    for one in (one for one in processes if is_server(one.command)):
+    """Returns the details of the etcd servers among the processes, except those that exit meanwhile."""
+    servers = []
+    for process in processes:
+        if not is_server(process.command):
+            continue
         try:
-            found.append(_process(one))
+            servers.append(_read_etcd_process(process))
         except (FileNotFoundError, ProcessLookupError):
             continue
         except OSError as error:
-            found.append(Process(one.pid, group=one.group, problem=f"its process cannot be read: {error.strerror}"))
-    return [one for one in found if one.launch.environment.get("HTTP_PROXY") != UNREACHABLE_URL]
+            problem = f"its process cannot be read: {error.strerror}"
+            servers.append(Process(process.pid, group=process.group, problem=problem))
+    # This proxy marks the collection's own temporary etcd processes.
+    return [server for server in servers if server.launch.environment.get("HTTP_PROXY") != UNREACHABLE_URL]
 
 
 def has_exited(pid: int) -> bool:
-    """A zombie has exited too. Raises OSError."""
+    """Returns whether a process is gone or a zombie. Raises OSError."""
     try:
         return not command_line(pid)
     except (FileNotFoundError, ProcessLookupError):
@@ -54,19 +59,27 @@ def has_exited(pid: int) -> bool:
 
 
 def with_container(process: Process, programs: t.Iterable[str], run: Runner) -> Process:
-    """Asks the engines among `programs`, which the host's units run, for the name and the image of the container."""
-    engines = {program.rpartition("/")[2] for program in programs if is_engine(program)}
-    for container_id in re.findall("[0-9a-f]{64}", process.group)[-1:]:
-        for engine in (one for one in ENGINES if one in engines):
-            inspect = ["container", "inspect", "--format={{.Name}} {{.Config.Image}}", container_id]
-            code, output, _errors = run(["timeout", _ENGINE_SECONDS, engine, *inspect])
-            if code == 0 and len(output.split()) == 2:
-                return process._replace(container=Container(container_id, *output.lstrip("/").split()))
+    """Returns the process with the ID, name and image of its container; unchanged if no container is found.
+
+    Asks only the container engines among `programs`, which are the programs that the host's units run.
+    """
+    used_engines = {program.rpartition("/")[2] for program in programs if is_engine(program)}
+    ids_in_cgroup = re.findall("[0-9a-f]{64}", process.group)
+    if not ids_in_cgroup:
+        return process
+    container_id = ids_in_cgroup[-1]
+    inspect = ["container", "inspect", "--format={{.Name}} {{.Config.Image}}", container_id]
+    for engine in ENGINES:
+        if engine not in used_engines:
+            continue
+        code, output, _errors = run(["timeout", _ENGINE_SECONDS, engine, *inspect])
+        if code == 0 and len(output.split()) == 2:
+            return process._replace(container=Container(container_id, *output.lstrip("/").split()))
     return process
 
 
 def database_holder(data_dir: str) -> int:
-    """The etcd process that has the database open, or 0."""
+    """Returns the PID of the etcd process that has the data directory's database open, or 0 if none has."""
     for pid in pids_of(is_server):
         with contextlib.suppress(OSError):
             if _has_open(pid, os.stat(os.path.join(data_dir, "member", "snap", "db"))):
@@ -85,17 +98,21 @@ def _has_open(pid: int, file: os.stat_result) -> bool:
     return read_proc(pid, search)
 
 
-def _process(found: Neighbor) -> Process:
-    pid = found.pid
+def _read_etcd_process(process: Neighbor) -> Process:
+    """Reads an etcd process's user, binary, arguments and environment from /proc. Raises OSError.
+
+    The data directory is set only if the process uses a configuration file.
+    """
+    pid = process.pid
     launch = launch_of(pid)
-    has_file = CONFIG_FILE in process_settings(launch.arguments, launch.environment)
-    database = open_data_dir(pid) if has_file else ""
+    has_config_file = CONFIG_FILE in process_settings(launch.arguments, launch.environment)
+    data_dir = open_data_dir(pid) if has_config_file else ""
     return Process(
         pid,
         uid=int(re.findall(r"(?m)^Uid:\s*(\d+)", proc_text(pid, "status"))[0]),
-        group=found.group,
+        group=process.group,
         binary=launch.host_path(former_path(pid, "exe")),
         launch=launch,
-        data_dir=database and launch.host_path(database),
+        data_dir=data_dir and launch.host_path(data_dir),
         shares_network=link_target(pid, "ns/net") == os.readlink("/proc/self/ns/net"),
     )

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds the units that have the names of the role's jobs, and reads their variables back."""
+"""Finds the units of the role's scheduled jobs, and derives the role variables that would reproduce them."""
 
 from __future__ import annotations
 
@@ -35,28 +35,34 @@ _VARIABLES = {
 
 
 def is_role_file(path: str) -> bool:
+    """Returns whether a file begins with the header that marks it as written by the role."""
     return read_text(path).startswith(ROLE_HEADER)
 
 
 def foreign_job_units(services: t.Iterable[str]) -> list[str]:
-    paths = (
-        f"{directory}/{service}-{job}.{kind}"
-        for service in sorted(services)
-        for job in KINDS
-        for directory in _DIRECTORIES
-        for kind in ("service", "timer")
-    )
+    """Returns the unit files that are named like the role's jobs for these services, but that it did not write."""
+    paths = []
+    for service in sorted(services):
+        for job in KINDS:
+            for directory in _DIRECTORIES:
+                paths += [f"{directory}/{service}-{job}.{kind}" for kind in ("service", "timer")]
     return [path for path in paths if read_text(path) and not is_role_file(path)]
 
 
 def job_variables(service: str) -> dict[str, t.Any]:
-    """The variables that reproduce the role's timers of a unit; empty if it has none."""
-    return {name: value for job in KINDS for name, value in _variables(service, job).items()}
+    """Returns the role variables that reproduce the timers that the role installed for a service; empty without any."""
+    variables = {}
+    for job in KINDS:
+        variables.update(_variables_of_job(service, job))
+    return variables
 
 
 def backup_settings(timer_file: str) -> BackupSettings | None:
-    """Reads what a backup timer protects, without its login and its command. Returns None if that is unreadable."""
-    config = _config(timer_file.rpartition(".")[0])
+    """Returns a backup timer's settings for encryption, offsite copies, test restores and retention.
+
+    Its login and its command are omitted. Returns None if the settings are unreadable.
+    """
+    config = _read_job_config(timer_file.rpartition(".")[0])
     if config is None:
         return None
     try:
@@ -71,14 +77,18 @@ def backup_settings(timer_file: str) -> BackupSettings | None:
         return None
 
 
-def _directive(path: str, key: str) -> str:
+def _read_directive(path: str, key: str) -> str:
+    """Returns the last value of a directive in a unit file; empty if it has none."""
     values = {directive.key: directive.value for directive in directives_of(read_text(path))}
     return values.get(key, "")
 
 
-def _config(unit: str) -> dict[str, t.Any] | None:
-    """Reads the settings file that a job's service names. `unit` is the path of its units without the suffix."""
-    path = _directive(f"{unit}.service", "ExecStart").rpartition(" ")[2]
+def _read_job_config(unit: str) -> dict[str, t.Any] | None:
+    """Returns the JSON settings file that a job's ExecStart names; None if it is missing or invalid.
+
+    `unit` is the path of the job's units without the suffix.
+    """
+    path = _read_directive(f"{unit}.service", "ExecStart").rpartition(" ")[2]
     try:
         config = json.loads(re.sub("(?m)^#.*", "", read_text(path)))
     except ValueError:
@@ -86,14 +96,19 @@ def _config(unit: str) -> dict[str, t.Any] | None:
     return config if isinstance(config, dict) else None
 
 
-def _variables(service: str, job: str) -> dict[str, t.Any]:
+def _variables_of_job(service: str, job: str) -> dict[str, t.Any]:
+    """Returns the role variables that reproduce one scheduled job; empty unless the role installed its timer."""
     unit = f"{_DIRECTORIES[0]}/{service}-{job}"
     if not is_role_file(f"{unit}.timer"):
         return {}
-    found = {} if job in (ARCHIVE, METRICS) else {KINDS[job].variable: _directive(f"{unit}.timer", "OnCalendar")}
-    config = _config(unit)
+    variables: dict[str, t.Any] = {}
+    if job not in (ARCHIVE, METRICS):
+        variables[KINDS[job].variable] = _read_directive(f"{unit}.timer", "OnCalendar")
+    config = _read_job_config(unit)
     if config is None:
-        # The job fails without it, so there are no options to keep.
-        return found
-    options = {name: config[key] for key, name in _VARIABLES[job].items() if key in config}
-    return {**found, **options, **({"backup_rehearse": bool(config.get("rehearse_with"))} if job == BACKUP else {})}
+        # The job fails without its settings file, so there are no options to keep.
+        return variables
+    variables.update({name: config[key] for key, name in _VARIABLES[job].items() if key in config})
+    if job == BACKUP:
+        variables["backup_rehearse"] = bool(config.get("rehearse_with"))
+    return variables

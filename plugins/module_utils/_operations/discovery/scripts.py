@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds the place of a unit's etcdctl script."""
+"""Chooses the path of the etcdctl wrapper script that the role installs for a member."""
 
 from __future__ import annotations
 
@@ -10,18 +10,26 @@ import os
 from ..._core.discovery.units import ROLE_HEADER
 
 DIRECTORY = "/usr/local/bin"
-_START = f"#!/bin/sh\n{ROLE_HEADER}".encode()
+_SCRIPT_HEADER = f"#!/bin/sh\n{ROLE_HEADER}".encode()
 
 
 def find_script(service: str, directory: str = DIRECTORY) -> str:
-    """The role's existing script, or else a free name. Empty if there is none, or if the directory is read-only."""
-    names = [*(["etcdctl.sh"] if service == "etcd" else []), f"etcdctl-{service}.sh"]
-    paths = [f"{directory}/{name}" for name in names if os.access(directory, os.W_OK)]
-    return next(iter((*filter(_is_own, paths), *(path for path in paths if not os.path.lexists(path)))), "")
+    """Returns the path for a service's etcdctl wrapper: that of the role's existing script, or else an unused one.
+
+    The result is empty if other files have all possible names, or if the directory is read-only.
+    """
+    if not os.access(directory, os.W_OK):
+        return ""
+    paths = [f"{directory}/etcdctl-{service}.sh"]
+    if service == "etcd":
+        paths.insert(0, f"{directory}/etcdctl.sh")
+    candidates = [path for path in paths if _is_role_script(path)]
+    candidates += [path for path in paths if not os.path.lexists(path)]
+    return candidates[0] if candidates else ""
 
 
-def _is_own(path: str) -> bool:
+def _is_role_script(path: str) -> bool:
     if os.path.islink(path) or not os.path.isfile(path) or not os.access(path, os.R_OK):
         return False
     with open(path, "rb") as file:
-        return file.read(len(_START)) == _START
+        return file.read(len(_SCRIPT_HEADER)) == _SCRIPT_HEADER
