@@ -21,14 +21,15 @@ _EXEC_FAILED = "203"
 
 
 def binary_fault(service: Service, failing_program: str) -> BinaryFault | None:
-    """Returns None without proof of a fault. `failing_program` is a path that has just failed to print its version.
+    """Returns why the program that a unit starts cannot be executed, or None without proof of a fault.
 
-    The file alone is no proof: a unit can have its own mounts, and the kernel can emulate another architecture.
+    `failing_program` is a path that has just failed to print its version. The file alone is no proof: a unit can have
+    its own mounts, and the kernel can emulate another architecture.
     """
-    started = re.match(r"\{ path=(/.*?) ; argv", service.shown("ExecStart"))
-    if not started:
+    exec_start = re.match(r"\{ path=(/.*?) ; argv", service.shown("ExecStart"))
+    if not exec_start:
         return None
-    path = started[1]
+    path = exec_start[1]
     kind, detail = _fault_of(path, service)
     has_failed = service.shown("ExecMainStatus") == _EXEC_FAILED
     # The kernel executes a truncated binary, which then crashes.
@@ -38,12 +39,15 @@ def binary_fault(service: Service, failing_program: str) -> BinaryFault | None:
 
 
 def _fault_of(path: str, service: Service) -> tuple[str, str]:
-    """Returns the kind and its detail. A fault of the content is first, because a reinstallation also sets the mode."""
+    """Returns the kind of fault that would keep a program from running, and a detail such as its size or mode.
+
+    The kind is DENIED if nothing more specific is found.
+    """
     try:
-        found = os.stat(path)
-        if not stat.S_ISREG(found.st_mode):
+        file_stat = os.stat(path)
+        if not stat.S_ISREG(file_stat.st_mode):
             return faults.DENIED, ""
-        program = _read(path)
+        program = _read_header(path)
         is_noexec = os.statvfs(path).f_flag & os.ST_NOEXEC
     except (FileNotFoundError, NotADirectoryError):
         return faults.MISSING, ""
@@ -51,20 +55,21 @@ def _fault_of(path: str, service: Service) -> tuple[str, str]:
         return faults.DENIED, ""
     if is_noexec:
         return faults.NOEXEC, _mount_point(path)
+    # A fault of the content comes before one of the mode, because a reinstallation also sets the mode.
     if program is None:
-        return faults.NO_PROGRAM, str(found.st_size)
-    if found.st_size < program.size:
-        return faults.TRUNCATED, str(found.st_size)
+        return faults.NO_PROGRAM, str(file_stat.st_size)
+    if file_stat.st_size < program.size:
+        return faults.TRUNCATED, str(file_stat.st_size)
     if program.machine and _own_machine() not in (0, program.machine):
         return faults.OTHER_MACHINE, os.uname().machine
     if program.interpreter and not os.path.exists(program.interpreter):
         return faults.NO_INTERPRETER, program.interpreter
-    if not _may_execute(found, service):
-        return faults.NO_PERMISSION, f"{stat.S_IMODE(found.st_mode):04o}"
+    if not _may_execute(file_stat, service):
+        return faults.NO_PERMISSION, f"{stat.S_IMODE(file_stat.st_mode):04o}"
     return faults.DENIED, ""
 
 
-def _read(path: str) -> Executable | None:
+def _read_header(path: str) -> Executable | None:
     with open(path, "rb") as file:
         return read_executable(file.read(HEAD_BYTES))
 
@@ -72,7 +77,7 @@ def _read(path: str) -> Executable | None:
 def _own_machine() -> int:
     """Returns the ELF machine of this Python, or 0 if it is unknown."""
     try:
-        return (_read(sys.executable) or Executable()).machine
+        return (_read_header(sys.executable) or Executable()).machine
     except OSError:
         return 0
 
@@ -86,16 +91,17 @@ def _mount_point(path: str) -> str:
     return max(above, key=len, default="/")
 
 
-def _may_execute(found: os.stat_result, service: Service) -> bool:
-    """Returns whether the mode allows it to the unit's user. For root and an unknown user, any execute bit does."""
+def _may_execute(file_stat: os.stat_result, service: Service) -> bool:
+    """Returns whether a file's mode lets the unit's user execute it. For root or an unknown user, any x bit does."""
     user = service.shown("User") or "0"
     try:
         account = pwd.getpwuid(int(user)) if user.isdecimal() else pwd.getpwnam(user)
     except KeyError:
         account = None
     if account is None or account.pw_uid == 0:
-        return bool(found.st_mode & (stat.S_IXUSR | stat.S_IXGRP | stat.S_IXOTH))
-    if account.pw_uid == found.st_uid:
-        return bool(found.st_mode & stat.S_IXUSR)
-    is_in_group = found.st_gid in os.getgrouplist(account.pw_name, account.pw_gid)
-    return bool(found.st_mode & (stat.S_IXGRP if is_in_group else stat.S_IXOTH))
+        return bool(file_stat.st_mode & (stat.S_IXUSR | stat.S_IXGRP | stat.S_IXOTH))
+    if account.pw_uid == file_stat.st_uid:
+        return bool(file_stat.st_mode & stat.S_IXUSR)
+    if file_stat.st_gid in os.getgrouplist(account.pw_name, account.pw_gid):
+        return bool(file_stat.st_mode & stat.S_IXGRP)
+    return bool(file_stat.st_mode & stat.S_IXOTH)

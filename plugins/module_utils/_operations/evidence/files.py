@@ -23,53 +23,64 @@ from .logs import time_text
 
 
 def certificate_files(keys: t.Mapping[str, str | None], clients_beside: str) -> list[CertificateFile]:
-    """`keys` is keyed by certificate file. Other tools keep their client certificates beside that of the server."""
-    directory = glob.escape(os.path.dirname(clients_beside))
-    clients = (path for name in CLIENT_CERTIFICATES if clients_beside for path in glob.glob(f"{directory}/{name}"))
-    others = (_certificate(path, "") for path in sorted(clients) if path not in keys)
-    return [
-        *(_certificate(path, key or "") for path, key in keys.items()),
-        *(one for one in others if one["not_after"]),
-    ]
+    """Returns the validity dates and problems of certificate files. `keys` maps each to its key file, or to None.
+
+    If `clients_beside` names a server certificate, the client certificates that other tools keep beside it are added.
+    """
+    client_paths = []
+    if clients_beside:
+        directory = glob.escape(os.path.dirname(clients_beside))
+        for pattern in CLIENT_CERTIFICATES:
+            client_paths += glob.glob(f"{directory}/{pattern}")
+    requested = [_describe_certificate(path, key or "") for path, key in keys.items()]
+    clients = [_describe_certificate(path, "") for path in sorted(client_paths) if path not in keys]
+    return requested + [client for client in clients if client["not_after"]]
 
 
-def _certificate(path: str, key: str) -> CertificateFile:
+def _describe_certificate(path: str, key: str) -> CertificateFile:
+    """Returns a certificate file's validity dates, and any problem in loading it with the optional `key` file."""
     try:
         chain = read_certificates(read_bytes(path))
     except (OSError, InvalidCertificate) as error:
         problem = str(getattr(error, "strerror", error))
         return {"path": path, "ca": False, "not_before": None, "not_after": None, "expires_at": 0, "problem": problem}
     is_ca = chain[0].is_ca and not key
-    # A bundle may keep a retired CA, or already have a future one.
-    one = max(chain, key=lambda ca: (ca.not_before <= time.time(), ca.not_after)) if is_ca else chain[0]
+    certificate = chain[0]
+    if is_ca:
+        # A bundle may keep a retired CA, or already have a future one.
+        certificate = max(chain, key=lambda ca: (ca.not_before <= time.time(), ca.not_after))
     return {
         "path": path,
         "ca": is_ca,
-        "not_before": time_text(one.not_before),
-        "not_after": time_text(one.not_after),
-        "expires_at": one.not_after,
+        "not_before": time_text(certificate.not_before),
+        "not_after": time_text(certificate.not_after),
+        "expires_at": certificate.not_after,
         "problem": pair_problem(path, key),
     }
 
 
 def last_change(data_dir: str, wal_dir: str) -> float:
-    """When the database or the WAL last changed, or was moved into place.
+    """Returns when the database or the WAL last changed, or was moved into place.
 
     Raises OSError if a file cannot be opened, which must not pass for damage.
     """
-    member, log = os.path.join(data_dir, "member"), wal_directory(data_dir, wal_dir)
+    member_dir = os.path.join(data_dir, "member")
+    wal_path = wal_directory(data_dir, wal_dir)
     times = [0.0]
-    for path in (os.path.join(member, "snap", "db"), *glob.glob(f"{glob.escape(log)}/*.wal")):
+    for path in (os.path.join(member_dir, "snap", "db"), *glob.glob(f"{glob.escape(wal_path)}/*.wal")):
         with contextlib.suppress(FileNotFoundError, NotADirectoryError), open(path, "rb") as file:
             times.append(os.fstat(file.fileno()).st_ctime)
-    for path in (data_dir, member, log):
+    for path in (data_dir, member_dir, wal_path):
         with contextlib.suppress(FileNotFoundError, NotADirectoryError), os.scandir(path):
             times.append(os.stat(path).st_ctime)
     return max(times)
 
 
 def last_write(data_dir: str, wal_dir: str) -> float:
-    """When the database or the WAL was last written, as by every run of etcd. A new owner or mode does not count."""
+    """Returns when the database or the WAL was last written, as by every run of etcd.
+
+    A new owner or mode does not count.
+    """
     times = [0.0]
     for path in (database_path(data_dir), *glob.glob(f"{glob.escape(wal_directory(data_dir, wal_dir))}/*.wal")):
         with contextlib.suppress(OSError):
@@ -79,18 +90,22 @@ def last_write(data_dir: str, wal_dir: str) -> float:
 
 
 def inaccessible(user: str, data_dir: str, wal_dir: str) -> list[str]:
-    """The directories in which only another user may write to something that etcd opens."""
+    """Returns those of the WAL and data directories that hold something that etcd opens, but `user` may not write.
+
+    The result is empty if the user is unknown or a file cannot be examined.
+    """
     patterns = {wal_dir: ("", "*.wal"), data_dir: ("", "member", "member/*/", "member/snap/db", "member/wal/*.wal")}
     with contextlib.suppress(KeyError, OSError):
         uid = int(user) if user.isdecimal() else pwd.getpwnam(user).pw_uid
-
-        def is_denied(found: os.stat_result) -> bool:
-            return uid not in (0, found.st_uid) and not found.st_mode & (stat.S_IWGRP | stat.S_IWOTH)
-
-        return [
-            directory
-            for directory, names in patterns.items()
-            if directory
-            if any(is_denied(os.stat(path)) for name in names for path in glob.glob(f"{glob.escape(directory)}/{name}"))
-        ]
+        return [path for path in patterns if path and _has_unwritable_entry(path, patterns[path], uid)]
     return []
+
+
+def _has_unwritable_entry(directory: str, patterns: t.Iterable[str], uid: int) -> bool:
+    """Returns whether a glob pattern in the directory matches something that only a user other than `uid` may write."""
+    for pattern in patterns:
+        for path in glob.glob(f"{glob.escape(directory)}/{pattern}"):
+            entry = os.stat(path)
+            if uid not in (0, entry.st_uid) and not entry.st_mode & (stat.S_IWGRP | stat.S_IWOTH):
+                return True
+    return False

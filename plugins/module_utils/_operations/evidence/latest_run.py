@@ -22,7 +22,11 @@ _JOURNAL_SECONDS = 0.2
 
 
 class LatestRun(t.NamedTuple):
-    """Only a settled process has complaints. `earlier_reason` is that of a failure that no longer counts."""
+    """What a member's log says about the latest run of its process.
+
+    `is_settled` means that the process has run too long to be part of a restart loop. Only then does it have
+    `complaints`, which are its recent warnings. `earlier_reason` is the cause of a failure that no longer counts.
+    """
 
     is_settled: bool = False
     complaints: t.Sequence[str] = ()
@@ -31,6 +35,7 @@ class LatestRun(t.NamedTuple):
 
 
 def of_stopped(run: Runner, request: t.Mapping[str, t.Any], service: Service, data_written: float) -> LatestRun:
+    """Returns the last failure in a stopped member's log, which may no longer count after a reboot or a later write."""
     failure = last_failure(logs.member_log(run, request))
     # In any other state, systemd itself shows that the unit has failed or is being started, whatever the clock says.
     if service.state == "inactive" and failure.is_superseded(process.boot_time(), data_written):
@@ -39,11 +44,15 @@ def of_stopped(run: Runner, request: t.Mapping[str, t.Any], service: Service, da
 
 
 def of_running(run: Runner, request: t.Mapping[str, t.Any], service: Service, age: float) -> LatestRun:
-    """`age` is 0 if the process is unknown. Only its outcome shows whether a retry fails too, so this waits for it."""
+    """Returns a running member's recent warnings or, if it is in a restart loop, its failure.
+
+    `age` is that of the process in seconds, or 0 if the process is unknown.
+    """
     if not age or age >= _SETTLED_SECONDS:
         return _of_settled(run, request, service, age)
     if not last_failure(logs.member_log(run, request)).reason:
         return LatestRun()
+    # Only its outcome shows whether a retry fails too, so wait for it.
     if process.survives(service.pid, _SETTLED_SECONDS - age):
         return _of_settled(run, request, service, _SETTLED_SECONDS)
     time.sleep(_JOURNAL_SECONDS)
@@ -51,6 +60,9 @@ def of_running(run: Runner, request: t.Mapping[str, t.Any], service: Service, ag
 
 
 def _of_settled(run: Runner, request: t.Mapping[str, t.Any], service: Service, age: float) -> LatestRun:
-    # A member that is still starting may have logged the reason only once.
-    seconds = age if service.state == "activating" else min(age or _RECENT_SECONDS, _RECENT_SECONDS)
+    """Returns the recent warnings of a member that is not in a restart loop, and has run for `age` seconds."""
+    seconds = min(age or _RECENT_SECONDS, _RECENT_SECONDS)
+    if service.state == "activating":
+        # A member that is still starting may have logged the reason only once.
+        seconds = age
     return LatestRun(is_settled=True, complaints=current_complaints(logs.member_log(run, request, seconds)))

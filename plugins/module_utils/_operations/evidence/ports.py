@@ -20,7 +20,11 @@ from ..service.preflight_ports import listeners
 
 
 def probe_peers(urls: t.Sequence[str], files: t.Mapping[str, str], seconds: float) -> list[Port]:
-    """With the peer certificate in `files`, so that etcd logs no rejected connection."""
+    """Connects to the peer URLs in parallel, and returns the connection or TLS error of each, if any.
+
+    `files` has the member's peer `certificate`, `key` and `ca_cert`, so that etcd logs no rejected connection. Without
+    them, only TCP is tested.
+    """
 
     def probe(url: str) -> Port:
         deadline = time.monotonic() + seconds
@@ -43,8 +47,8 @@ def probe_peers(urls: t.Sequence[str], files: t.Mapping[str, str], seconds: floa
             return {**port, "unreachable": describe_connect_error(error, address.port)}
         return port
 
-    found = in_parallel(urls, probe, seconds)
-    return [found[url] for url in urls if url in found]
+    results = in_parallel(urls, probe, seconds)
+    return [results[url] for url in urls if url in results]
 
 
 def _has_stopped_listening(address: Address, deadline: float) -> bool:
@@ -56,6 +60,8 @@ def _has_stopped_listening(address: Address, deadline: float) -> bool:
 
 
 def unresolved_names(urls: t.Iterable[str], seconds: float) -> dict[str, str]:
+    """Returns the error for each host name in the URLs that does not resolve within `seconds`."""
+
     def problem(name: str) -> str:
         try:
             resolve(name, 0, time.monotonic() + seconds)
@@ -63,28 +69,31 @@ def unresolved_names(urls: t.Iterable[str], seconds: float) -> dict[str, str]:
             return error_text(error)
         return ""
 
-    names = sorted({address.host for address in _endpoints(urls)})
+    names = sorted({address.host for address in _parse_endpoints(urls)})
     return {name: error for name, error in sorted(in_parallel(names, problem, seconds).items()) if error}
 
 
-def _endpoints(urls: t.Iterable[str]) -> t.Iterator[Address]:
+def _parse_endpoints(urls: t.Iterable[str]) -> t.Iterator[Address]:
+    """Yields the parsed form of each URL, and skips those that are not valid endpoints."""
     for url in urls:
         with contextlib.suppress(InvalidEndpoint):
             yield parse_endpoint(url)
 
 
-def _addresses(urls: t.Iterable[str]) -> t.Iterator[ListenAddress]:
-    return (ListenAddress(bind_ip(address.host) or "::", address.port) for address in _endpoints(urls))
+def _listen_addresses(urls: t.Iterable[str]) -> t.Iterator[ListenAddress]:
+    """Returns the IP address and port of each URL. A host name other than localhost counts as the wildcard address."""
+    return (ListenAddress(bind_ip(address.host) or "::", address.port) for address in _parse_endpoints(urls))
 
 
 def is_listening(urls: t.Iterable[str]) -> bool:
-    """On one of these ports, at any address."""
-    return any(any(listeners(one._replace(ip="::"))) for one in _addresses(urls))
+    """Returns whether a local socket listens on the port of one of the URLs, at any address."""
+    return any(any(listeners(address._replace(ip="::"))) for address in _listen_addresses(urls))
 
 
 def missing_addresses(urls: t.Iterable[str]) -> list[str]:
+    """Returns the IP addresses in the URLs that are not assigned to this host."""
     missing = set()
-    for address in _addresses(urls):
+    for address in _listen_addresses(urls):
         with contextlib.suppress(OSError):
             if not (address.is_wildcard or is_local(address.ip)):
                 missing.add(address.ip)

@@ -15,24 +15,28 @@ from ..discovery.host_files import read_text
 from ..host.proc import read_proc
 
 _POLL_SECONDS = 0.2
+# Field indexes in /proc/PID/stat, counted after the command name (proc_pid_stat(5)).
+_STATE = 0
+_START_TICKS = 19
 
 
 def state_and_age(pid: int) -> tuple[str, float]:
-    """The state and the age in seconds, from proc_pid_stat(5). The state is empty if there is no such process."""
+    """Returns a process's state letter and its age in seconds. The state is empty if there is no such process."""
     fields = read_text(f"/proc/{pid}/stat").rpartition(")")[2].split()
     if not fields:
         return "", 0.0
-    return fields[0], time.clock_gettime(time.CLOCK_BOOTTIME) - int(fields[19]) / os.sysconf("SC_CLK_TCK")
+    age = time.clock_gettime(time.CLOCK_BOOTTIME) - int(fields[_START_TICKS]) / os.sysconf("SC_CLK_TCK")
+    return fields[_STATE], age
 
 
 def boot_time() -> float:
-    """When the init process started, which is also right in a container. 0 if it is hidden."""
+    """Returns when PID 1 started, which is the boot time even in a container; 0 if that process is hidden."""
     state, age = state_and_age(1)
     return time.time() - age if state else 0.0
 
 
 def survives(pid: int, seconds: float) -> bool:
-    """Waits until the process has ended, for at most that long."""
+    """Waits up to `seconds` for a process to end, and returns whether it still exists."""
     deadline = time.monotonic() + seconds
     while state_and_age(pid)[0]:
         if time.monotonic() >= deadline:
@@ -42,8 +46,11 @@ def survives(pid: int, seconds: float) -> bool:
 
 
 def open_files(pid: int) -> OpenFiles | None:
-    """None if there is no such process, or no limit."""
+    """Returns the number of a process's open files and their limit; None if there is no such process, or no limit."""
     limit = re.search(r"^Max open files +(\d+)", read_text(f"/proc/{pid}/limits"), re.MULTILINE)
+    if not limit:
+        return None
     with contextlib.suppress(OSError):
-        return limit and {"count": len(read_proc(pid, lambda: os.listdir(f"/proc/{pid}/fd"))), "limit": int(limit[1])}
+        descriptors = read_proc(pid, lambda: os.listdir(f"/proc/{pid}/fd"))
+        return {"count": len(descriptors), "limit": int(limit[1])}
     return None
