@@ -16,7 +16,8 @@ from dataclasses import dataclass
 from ..._core.deploy.run_lease import Holder
 
 # Field indexes in /proc/<pid>/stat, counted after the command name (proc_pid_stat(5)).
-_STATE, _START = 0, 19
+_STATE = 0
+_START = 19
 _DEAD_STATES = ("Z", "X", "x")
 
 
@@ -27,7 +28,7 @@ class Processes:
     proc: str = "/proc"
 
     def pid_scope(self) -> tuple[str, str]:
-        """The boot ID and PID namespace in which process IDs are valid, or empty strings if unknown.
+        """Returns the boot ID and PID namespace in which process IDs are valid, or empty strings if unknown.
 
         If they are unknown, as on systems other than Linux, dead runs cannot be detected and their leases must expire.
         """
@@ -40,21 +41,22 @@ class Processes:
             return "", ""
 
     def start_time(self, process: int) -> str:
-        """The start time in clock ticks since boot, or "" if unknown."""
-        return self._stat(process)[_START] if self._stat(process) else ""
+        """Returns the start time of a process in clock ticks since boot; empty if it is unknown."""
+        return self._stat_fields(process)[_START] if self._stat_fields(process) else ""
 
     def is_dead(self, process: int, start: str) -> bool:
-        """Whether the process has exited, even if its PID has since been reused."""
+        """Returns whether the process has exited, even if its PID has since been reused."""
         try:
             os.kill(process, 0)
         except ProcessLookupError:
             return True
         except PermissionError:
             pass
-        fields = self._stat(process)
+        fields = self._stat_fields(process)
         return bool(fields) and (fields[_STATE] in _DEAD_STATES or fields[_START] != start)
 
-    def _stat(self, process: int) -> list[str]:
+    def _stat_fields(self, process: int) -> list[str]:
+        """Returns the fields of /proc/PID/stat that follow the command name; empty if the file cannot be read."""
         try:
             with open(f"{self.proc}/{process}/stat", encoding="utf-8", errors="replace") as file:
                 return file.read().rpartition(")")[2].split()
@@ -63,9 +65,9 @@ class Processes:
 
 
 def current_run(process: int, playbook: str, play: str, unique: str, processes: Processes | None = None) -> Holder:
-    """The lease holder for the run with this main process. All its plays share one run ID.
+    """Returns the identity under which the Ansible run with this main process holds leases on hosts.
 
-    `unique` tells runs apart where the start time of a process is unknown.
+    All its plays share one run ID. `unique` tells runs apart where the start time of a process is unknown.
     """
     processes = processes or Processes()
     boot_id, pid_namespace = processes.pid_scope()
@@ -86,14 +88,14 @@ def current_run(process: int, playbook: str, play: str, unique: str, processes: 
     )
 
 
-def is_dead_local_run(other: Holder, mine: Holder, processes: Processes | None = None) -> bool:
-    """Whether the other run was started on this controller and has exited."""
+def is_dead_local_run(other_run: Holder, this_run: Holder, processes: Processes | None = None) -> bool:
+    """Returns whether the other run was started on this controller and has exited."""
     processes = processes or Processes()
-    return mine.shares_controller_with(other) and processes.is_dead(other.process, other.process_start)
+    return this_run.shares_controller_with(other_run) and processes.is_dead(other_run.process, other_run.process_start)
 
 
 def _user(environment: t.Mapping[str, str]) -> str:
-    """The invoking user. Under sudo, this is the original user."""
+    """Returns the name of the user who started the run. Under sudo, this is the original user."""
     if environment.get("SUDO_USER"):
         return environment["SUDO_USER"]
     try:

@@ -43,7 +43,7 @@ class LeaseProblem(Exception):
 
 
 def now() -> Instant:
-    """The time since boot. This clock includes suspend time and cannot be set."""
+    """Returns the boot ID and the time since boot. This clock includes suspend time and cannot be set."""
     with open(_BOOT_ID, encoding="ascii") as file:
         return Instant(file.read().strip(), time.clock_gettime(time.CLOCK_BOOTTIME))
 
@@ -51,17 +51,18 @@ def now() -> Instant:
 def change(
     directory: str, name: str, decide: t.Callable[[Lease | None, Instant], Decision], check: bool = False
 ) -> Decision:
-    """Reads the lease and writes the result of `decide`, unless `check` is set. Raises LeaseProblem.
+    """Passes the stored lease, or None, and the time to `decide` under a lock, and returns its decision.
 
-    Returns a refusal, without calling `decide`, if the lease is unreadable or has a newer format.
+    A decision that is a lease is stored, unless `check` is set. Returns a refusal, without calling `decide`, if the
+    lease is unreadable or has a newer format. Raises LeaseProblem.
     """
     try:
         if check and not os.path.lexists(directory):
             return decide(None, now())
         with _locked(directory) as dir_fd:
-            decision = decide(_read(dir_fd, directory, name), now())
+            decision = decide(_read_lease(dir_fd, directory, name), now())
             if isinstance(decision, Lease) and not check:
-                _write(dir_fd, name, decision)
+                _write_lease(dir_fd, name, decision)
             return decision
     except Refused as refused:
         return refused.refusal
@@ -75,7 +76,7 @@ def change(
 @contextlib.contextmanager
 def _locked(directory: str) -> t.Iterator[int]:
     """Yields the file descriptor of the locked directory."""
-    dir_fd = _open(directory)
+    dir_fd = _open_private_directory(directory)
     try:
         _lock(dir_fd, directory)
         yield dir_fd
@@ -83,7 +84,8 @@ def _locked(directory: str) -> t.Iterator[int]:
         os.close(dir_fd)
 
 
-def _open(directory: str) -> int:
+def _open_private_directory(directory: str) -> int:
+    """Creates the directory if needed, and returns its descriptor. Raises LeaseProblem if others can write to it."""
     with contextlib.suppress(FileExistsError):
         os.mkdir(directory, 0o700)
     try:
@@ -92,12 +94,12 @@ def _open(directory: str) -> int:
         if error.errno in (errno.ELOOP, errno.ENOTDIR):
             raise LeaseProblem(f"{directory} is not a directory. Remove it, then run this again") from error
         raise
-    found = os.fstat(dir_fd)
-    if found.st_uid != os.geteuid() or found.st_mode & (stat.S_IWGRP | stat.S_IWOTH):
+    dir_stat = os.fstat(dir_fd)
+    if dir_stat.st_uid != os.geteuid() or dir_stat.st_mode & (stat.S_IWGRP | stat.S_IWOTH):
         os.close(dir_fd)
         raise LeaseProblem(
-            f"{directory} is writable by other users (owner {found.st_uid}, mode {stat.S_IMODE(found.st_mode):04o}). "
-            "Remove it, then run this again"
+            f"{directory} is writable by other users (owner {dir_stat.st_uid}, "
+            f"mode {stat.S_IMODE(dir_stat.st_mode):04o}). Remove it, then run this again"
         )
     return dir_fd
 
@@ -116,7 +118,8 @@ def _lock(dir_fd: int, directory: str) -> None:
             time.sleep(_POLL_SECONDS)
 
 
-def _read(dir_fd: int, directory: str, name: str) -> Lease | None:
+def _read_lease(dir_fd: int, directory: str, name: str) -> Lease | None:
+    """Returns the named lease in the open directory, or None if there is none. Raises Refused."""
     path = os.path.join(directory, name + _SUFFIX)
     try:
         descriptor = os.open(name + _SUFFIX, os.O_RDONLY | os.O_NOFOLLOW | os.O_CLOEXEC | os.O_NONBLOCK, dir_fd=dir_fd)
@@ -126,7 +129,8 @@ def _read(dir_fd: int, directory: str, name: str) -> Lease | None:
         return _FORMAT.decode(path, file.read(), lease_from_dict)
 
 
-def _write(dir_fd: int, name: str, lease: Lease) -> None:
+def _write_lease(dir_fd: int, name: str, lease: Lease) -> None:
+    """Replaces the named lease in the open directory atomically."""
     temporary = f".{name}{_SUFFIX}.new"
     with contextlib.suppress(FileNotFoundError):
         os.unlink(temporary, dir_fd=dir_fd)

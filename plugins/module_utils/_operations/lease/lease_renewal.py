@@ -19,14 +19,19 @@ _RENEWALS_PER_TTL = 6
 
 
 class LeaseRenewal:
-    """A context manager that renews the lease in a thread. Raises Refused on entry if the run does not hold it."""
+    """A context manager whose thread renews the lease that keeps other playbook runs off this host.
+
+    Raises Refused on entry if the run does not hold the lease.
+    """
 
     def __init__(self, directory: str, name: str, run_id: str) -> None:
-        self._directory, self._name, self._run_id = directory, name, run_id
+        self._directory = directory
+        self._name = name
+        self._run_id = run_id
         self._done = threading.Event()
 
     def __enter__(self) -> LeaseRenewal:
-        self._thread = threading.Thread(target=self._repeat, args=(self.require().ttl,), daemon=True)
+        self._thread = threading.Thread(target=self._renew_until_done, args=(self.require().ttl,), daemon=True)
         self._thread.start()
         return self
 
@@ -35,9 +40,9 @@ class LeaseRenewal:
         self._thread.join()
 
     def require(self) -> Lease:
-        """Renews the lease now. Raises Refused."""
+        """Renews the lease now, and returns it. Raises Refused if the run does not hold it or cannot renew it."""
         try:
-            decision = change(self._directory, self._name, self._decide)
+            decision = change(self._directory, self._name, self._renew_if_held)
         except LeaseProblem as problem:
             raise Refused(Refusal(LEASE_LOST, "the lease cannot be renewed", f"Cause: {problem}.")) from problem
         if isinstance(decision, Lease):
@@ -46,13 +51,14 @@ class LeaseRenewal:
         next_step = Advice("Take it first with quorum.etcd.etcd_host_lease.", "Run the playbook again.")
         raise Refused(decision or Refusal(LEASE_LOST, message, next_step))
 
-    def _decide(self, found: Lease | None, now: Instant) -> Decision:
-        lost = run_lease.check_still_held(found, self._run_id)
-        if lost or found is None or found.is_released:
-            return lost
-        return run_lease.renew(found, found.holder, found.ttl, now)
+    def _renew_if_held(self, lease: Lease | None, now: Instant) -> Decision:
+        """Returns the renewed lease if this run still holds it; otherwise a refusal or None."""
+        refusal = run_lease.check_still_held(lease, self._run_id)
+        if refusal or lease is None or lease.is_released:
+            return refusal
+        return run_lease.renew(lease, lease.holder, lease.ttl, now)
 
-    def _repeat(self, ttl: float) -> None:
+    def _renew_until_done(self, ttl: float) -> None:
         while not self._done.wait(ttl / _RENEWALS_PER_TTL):
             # The task calls require() before its next step, which reports a lasting problem.
             with contextlib.suppress(Refused):
