@@ -17,56 +17,59 @@ from .ca_key import missing_package, signing_problem
 
 _OTHERS = stat.S_IRWXO
 _GIT_TIMEOUT = 10
+# The exit codes of git check-ignore.
+_GIT_IGNORED = 0
+_GIT_NOT_IGNORED = 1
+_GIT_FAILED = 128
 
 
 def observe_ca_directory(
     path: str, certificates: t.Mapping[str, str], passphrase: str, decrypted: t.Mapping[str, str]
 ) -> CaDirectory:
-    """Reads the state of the directory. Raises OSError if it is unreadable.
+    """Returns the location, permissions and keys of the private CA's directory. Raises OSError if it is unreadable.
 
     `certificates` holds the CA certificates, and `decrypted` the keys that the controller has decrypted. Both are keyed
     by relative path without the suffix.
     """
-    unable = missing_package()
+    package_problem = missing_package()
     texts = {name: _read_key(_key_file(path, name)) for name in CA_PATHS if os.path.exists(_key_file(path, name))}
-    keys = {name: CaKey(_key_file(path, name), protection_of(text)) for name, text in texts.items()}
-    if not unable:
-        keys = {
-            name: CaKey(
-                key.path,
-                key.protection,
-                signing_problem(key, texts[name], decrypted.get(name), certificates.get(name, ""), passphrase),
-            )
-            for name, key in keys.items()
-        }
+    keys = {}
+    for name, text in texts.items():
+        key = CaKey(_key_file(path, name), protection_of(text))
+        if not package_problem:
+            problem = signing_problem(key, text, decrypted.get(name), certificates.get(name, ""), passphrase)
+            key = CaKey(key.path, key.protection, problem)
+        keys[name] = key
     exposed = _exposed_paths(path, keys.values())
-    foreign = tuple(one for one in exposed if os.geteuid() not in (0, os.stat(one).st_uid))
+    owned_by_others = tuple(entry for entry in exposed if os.geteuid() not in (0, os.stat(entry).st_uid))
     return CaDirectory(
         path,
         collection=_installed_collection(path),
         checkout=_git_checkout(path) if keys else "",
         is_writable=_is_writable(path),
-        exposed=tuple(one for one in exposed if one not in foreign),
-        foreign=foreign,
-        unable=unable,
+        exposed=tuple(entry for entry in exposed if entry not in owned_by_others),
+        foreign=owned_by_others,
+        unable=package_problem,
         keys=keys,
     )
 
 
 def access_to(path: str) -> dict[str, str | None]:
-    """Modes and group for new files: owner only, unless the directory is shared with its group but not with others."""
+    """Returns the modes for a new `directory` and a new `key` in the CA directory, and their `group`.
+
+    They allow only the owner, unless the CA directory is shared with its group but not with other users.
+    """
+    owner_only = {"directory": "0700", "key": "0600", "group": None}
     try:
-        found = os.stat(path)
+        directory = os.stat(path)
     except FileNotFoundError:
-        found = None
-    shared = found.st_mode & stat.S_IRWXG if found and not found.st_mode & _OTHERS else 0
-    if not found or not shared & stat.S_IRGRP:
-        return {"directory": "0700", "key": "0600", "group": None}
-    return {
-        "directory": f"{stat.S_IRWXU | shared | (found.st_mode & stat.S_ISGID):04o}",
-        "key": f"{0o600 | shared & ~stat.S_IXGRP:04o}",
-        "group": str(found.st_gid),
-    }
+        return owner_only
+    if directory.st_mode & _OTHERS or not directory.st_mode & stat.S_IRGRP:
+        return owner_only
+    group_bits = directory.st_mode & stat.S_IRWXG
+    directory_mode = stat.S_IRWXU | group_bits | (directory.st_mode & stat.S_ISGID)
+    key_mode = 0o600 | (group_bits & ~stat.S_IXGRP)
+    return {"directory": f"{directory_mode:04o}", "key": f"{key_mode:04o}", "group": str(directory.st_gid)}
 
 
 def _key_file(path: str, name: str) -> str:
@@ -74,7 +77,7 @@ def _key_file(path: str, name: str) -> str:
 
 
 def _read_key(file: str) -> str | None:
-    """Returns None if permission is denied."""
+    """Returns the text of a key file, or None if it is missing or permission is denied."""
     try:
         return text_of(file)
     except PermissionError:
@@ -82,14 +85,16 @@ def _read_key(file: str) -> str | None:
 
 
 def _exposed_paths(path: str, keys: t.Iterable[CaKey]) -> tuple[str, ...]:
-    """World-accessible plaintext keys, and world-accessible directories, to which other users could add CAs."""
+    """Returns the world-accessible plaintext keys, and such directories, to which other users could add CAs."""
     directories = sorted({os.path.dirname(_key_file(path, name)) for name in CA_PATHS})
-    plain = [key.path for key in keys if key.protection == PLAIN]
-    return tuple(one for one in [*filter(os.path.isdir, directories), *plain] if os.stat(one).st_mode & _OTHERS)
+    plaintext_keys = [key.path for key in keys if key.protection == PLAIN]
+    return tuple(
+        entry for entry in [*filter(os.path.isdir, directories), *plaintext_keys] if os.stat(entry).st_mode & _OTHERS
+    )
 
 
 def _ancestors(path: str) -> t.Iterator[str]:
-    """The directory and all its parents, with symlinks resolved."""
+    """Yields the directory and all its parents, with symlinks resolved."""
     current = os.path.realpath(path)
     yield current
     while os.path.dirname(current) != current:
@@ -98,7 +103,7 @@ def _ancestors(path: str) -> t.Iterator[str]:
 
 
 def _installed_collection(path: str) -> str:
-    """The root of the installed collection that contains the path, or "". A source checkout has no manifest."""
+    """Returns the root of the installed collection that contains the path, or "". A source checkout has no manifest."""
     for directory in _ancestors(path):
         is_collection = os.path.basename(os.path.dirname(os.path.dirname(directory))) == "ansible_collections"
         if is_collection and os.path.exists(os.path.join(directory, "MANIFEST.json")):
@@ -107,18 +112,21 @@ def _installed_collection(path: str) -> str:
 
 
 def _is_writable(path: str) -> bool:
+    """Returns whether this user can write to the directory, or create it if it is missing."""
     existing = next(directory for directory in _ancestors(path) if os.path.exists(directory))
     return os.path.isdir(existing) and os.access(existing, os.W_OK | os.X_OK)
 
 
 def _git_checkout(path: str) -> str:
-    """The git checkout that contains the directory, or "" if there is none or git ignores the keys."""
-    root = next((directory for directory in _ancestors(path) if os.path.exists(os.path.join(directory, ".git"))), "")
-    return "" if not root or _is_ignored(os.path.realpath(path)) else root
+    """Returns the git checkout that contains the CA directory; empty if there is none or git ignores the keys."""
+    for directory in _ancestors(path):
+        if os.path.exists(os.path.join(directory, ".git")):
+            return "" if _is_ignored(os.path.realpath(path)) else directory
+    return ""
 
 
 def _is_ignored(path: str) -> bool:
-    """Queries git, and falls back to the directory's own .gitignore if that fails."""
+    """Returns whether git ignores ca.key in the directory. If git fails, the directory's own .gitignore decides."""
     command = ["git", "-C", path, "check-ignore", "--quiet", "ca.key"]
     environment = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")}
     try:
@@ -132,7 +140,7 @@ def _is_ignored(path: str) -> bool:
             check=False,
         ).returncode
     except (OSError, subprocess.TimeoutExpired):
-        code = 128
-    if code in (0, 1):
-        return code == 0
+        code = _GIT_FAILED
+    if code in (_GIT_IGNORED, _GIT_NOT_IGNORED):
+        return code == _GIT_IGNORED
     return "*" in (text_of(os.path.join(path, ".gitignore")) or "").splitlines()

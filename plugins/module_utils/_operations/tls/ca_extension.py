@@ -16,24 +16,27 @@ from .ca_key import PACKAGE, missing_package, signing_problem
 
 
 class CannotExtend(Exception):
-    """The text gives the cause and the next step."""
+    """A certificate's validity cannot be extended. The message gives the cause and the next step."""
 
 
 def extend(path: str, data: bytes, key: CaKey, key_text: str, passphrase: str, not_after: float) -> str:
-    """The new contents of `path`, whose first certificate is the CA. Raises CannotExtend, InvalidCertificate."""
-    found = read_certificate(data)
-    if not found.declares_ca or found.subject != found.issuer:
+    """Returns the PEM content `data` with its first certificate, a root CA, signed again to expire at `not_after`.
+
+    `path` names the file in messages. Raises CannotExtend, InvalidCertificate.
+    """
+    ca = read_certificate(data)
+    if not ca.declares_ca or ca.subject != ca.issuer:
         raise CannotExtend(
             f"{path} is not a self-signed X.509 v3 CA. Have its issuer sign it again with the same key and subject, "
             "and replace the file."
         )
-    first, *others = certificates(data)
-    private_key = load_signing_key(key, key_text, encode([first]), passphrase)
-    return encode([sign_again(first, private_key, found.not_before, not_after), *others])
+    ca_block, *other_blocks = certificates(data)
+    private_key = load_signing_key(key, key_text, encode([ca_block]), passphrase)
+    return encode([sign_again(ca_block, private_key, ca.not_before, not_after), *other_blocks])
 
 
 def load_signing_key(key: CaKey, key_text: str, certificate: str, passphrase: str) -> t.Any:
-    """Raises CannotExtend."""
+    """Returns a CA's private key as a cryptography object. Raises CannotExtend if it cannot sign for `certificate`."""
     problem = missing_package() or signing_problem(key, key_text, None, certificate, passphrase)
     if problem:
         raise CannotExtend(problem)
@@ -43,27 +46,33 @@ def load_signing_key(key: CaKey, key_text: str, certificate: str, passphrase: st
 
 
 def has_signed(private_key: t.Any, certificate: Block) -> bool:
-    """Verifies the signature. The issuer's name proves nothing."""
-    found = importlib.import_module(f"{PACKAGE}.x509").load_der_x509_certificate(certificate.content)
+    """Returns whether the key made the certificate's signature. The issuer's name would prove nothing."""
+    parsed = importlib.import_module(f"{PACKAGE}.x509").load_der_x509_certificate(certificate.content)
     errors = importlib.import_module(f"{PACKAGE}.exceptions")
     try:
-        private_key.public_key().verify(found.signature, found.tbs_certificate_bytes, *_scheme(private_key, found))
+        private_key.public_key().verify(
+            parsed.signature, parsed.tbs_certificate_bytes, *_verify_arguments(private_key, parsed)
+        )
     except (errors.InvalidSignature, errors.UnsupportedAlgorithm, TypeError):
         return False
     return True
 
 
-def _scheme(key: t.Any, certificate: t.Any) -> tuple[t.Any, ...]:
-    """The further arguments of `verify` for ECDSA, RSA or EdDSA. RSA-PSS needs cryptography 41."""
-    asymmetric, digest = f"{PACKAGE}.hazmat.primitives.asymmetric", certificate.signature_hash_algorithm
+def _verify_arguments(key: t.Any, certificate: t.Any) -> tuple[t.Any, ...]:
+    """Returns the arguments after the signature and the data that `verify` needs for an ECDSA, RSA or EdDSA key."""
+    asymmetric = f"{PACKAGE}.hazmat.primitives.asymmetric"
+    digest = certificate.signature_hash_algorithm
     if hasattr(key, "curve"):
         return (importlib.import_module(f"{asymmetric}.ec").ECDSA(digest),)
+    # RSA-PSS needs cryptography 41.
     padding = getattr(certificate, "signature_algorithm_parameters", None)
-    return (padding or importlib.import_module(f"{asymmetric}.padding").PKCS1v15(), digest) if digest else ()
+    if not digest:
+        return ()  # EdDSA
+    return (padding or importlib.import_module(f"{asymmetric}.padding").PKCS1v15(), digest)
 
 
 def sign_again(certificate: Block, private_key: t.Any, not_before: float, not_after: float) -> Block:
-    """Keeps every other field. A certificate may identify its issuer by the serial number, and a CRL lists it."""
+    """Returns a copy of a certificate with a new validity period and signature. All other fields are kept."""
     x509 = importlib.import_module(f"{PACKAGE}.x509")
     serialization = importlib.import_module(f"{PACKAGE}.hazmat.primitives.serialization")
     hashes = importlib.import_module(f"{PACKAGE}.hazmat.primitives.hashes")
@@ -73,6 +82,7 @@ def sign_again(certificate: Block, private_key: t.Any, not_before: float, not_af
         .subject_name(old.subject)
         .issuer_name(old.issuer)
         .public_key(old.public_key())
+        # A certificate may identify its issuer by the serial number, and a CRL lists it.
         .serial_number(old.serial_number if old.serial_number > 0 else x509.random_serial_number())
         .not_valid_before(datetime.datetime.fromtimestamp(not_before, datetime.timezone.utc))
         .not_valid_after(datetime.datetime.fromtimestamp(not_after, datetime.timezone.utc))
@@ -80,5 +90,6 @@ def sign_again(certificate: Block, private_key: t.Any, not_before: float, not_af
     for extension in old.extensions:
         builder = builder.add_extension(extension.value, extension.critical)
     # Ed25519 takes no digest.
-    signed = builder.sign(private_key, hashes.SHA256() if old.signature_hash_algorithm else None)
+    digest = hashes.SHA256() if old.signature_hash_algorithm else None
+    signed = builder.sign(private_key, digest)
     return Block(CERTIFICATE, signed.public_bytes(serialization.Encoding.DER))

@@ -23,7 +23,7 @@ class UnusableKey(Exception):
 
 
 def missing_package() -> str:
-    """Installation instructions if the package cannot be imported, otherwise ""."""
+    """Returns installation instructions if the package cryptography cannot be imported; empty if it can."""
     try:
         importlib.import_module(f"{PACKAGE}.x509")
     except Exception:  # noqa: BLE001  # pylint: disable=broad-except  # a broken one cannot sign either
@@ -35,13 +35,15 @@ def missing_package() -> str:
 
 
 def signing_problem(key: CaKey, text: str | None, decrypted: str | None, certificate: str, passphrase: str) -> str:
-    """The reason why a key cannot sign for a certificate, or "".
+    """Returns why a CA's key cannot sign for its certificate; empty if it can.
 
     `text` is the content of the key file, and `decrypted` that content after ansible-vault decryption. `certificate` is
     PEM, or "" if none exists yet.
     """
+    if decrypted is not None:
+        text = decrypted
     try:
-        public = _derive_public_key(key, text if decrypted is None else decrypted, passphrase)
+        public = _derive_public_key(key, text, passphrase)
         if certificate and public != _certificate_public_key(key.path[: -len("key")] + "crt", certificate):
             raise UnusableKey(f"{key.path} does not match its CA certificate. Restore both from a backup.")
     except UnusableKey as problem:
@@ -50,6 +52,7 @@ def signing_problem(key: CaKey, text: str | None, decrypted: str | None, certifi
 
 
 def _derive_public_key(key: CaKey, text: str | None, passphrase: str) -> bytes:
+    """Returns the DER public key of the PEM private key in `text`. Raises UnusableKey if that cannot be loaded."""
     protection = protection_of(text)
     password = passphrase.encode("utf-8") if protection == PASSPHRASE else None
     _require_decryptable(key.path, (key.protection, protection), passphrase)
@@ -57,32 +60,37 @@ def _derive_public_key(key: CaKey, text: str | None, passphrase: str) -> bytes:
     try:
         private = serialization.load_pem_private_key((text or "").encode("utf-8"), password)
     except Exception as error:  # pylint: disable=broad-except  # the type varies by version
-        raise UnusableKey(
-            f"etcd_cluster_ca_passphrase is not the passphrase of {key.path}. Set it to the one that the key was "
-            "encrypted with."
-            if password
-            else f"{key.path} contains no private key in PEM format. Restore it from a backup."
-        ) from error
+        if password:
+            raise UnusableKey(
+                f"etcd_cluster_ca_passphrase is not the passphrase of {key.path}. Set it to the one that the key was "
+                "encrypted with."
+            ) from error
+        raise UnusableKey(f"{key.path} contains no private key in PEM format. Restore it from a backup.") from error
     return _to_der(private.public_key(), serialization)
 
 
 def _require_decryptable(file: str, protections: tuple[str, str], passphrase: str) -> None:
-    """Raises UnusableKey. `protections` describes the key before and after ansible-vault decryption."""
-    if protections[1] == UNREADABLE:
+    """Raises UnusableKey if a key file is unreadable, or encrypted in a way that this run cannot undo.
+
+    `protections` describes the key before and after ansible-vault decryption.
+    """
+    on_disk, after_vault = protections
+    if after_vault == UNREADABLE:
         raise UnusableKey(f"{file} cannot be read. Run this as a user with read access.")
-    if protections[1] == VAULT:
+    if after_vault == VAULT:
         raise UnusableKey(
             f"{file} is encrypted with ansible-vault, and this run cannot decrypt it. Provide the vault password, for "
             "example with --vault-password-file, and keep vaulted keys on the controller (etcd_cluster_ca_host "
             "localhost)."
         )
-    if protections == (VAULT, PASSPHRASE):
+    if on_disk == VAULT and after_vault == PASSPHRASE:
         raise UnusableKey(f"{file} is encrypted twice. Run ansible-vault decrypt on it; the passphrase is enough.")
-    if protections[1] == PASSPHRASE and not passphrase:
+    if after_vault == PASSPHRASE and not passphrase:
         raise UnusableKey(f"{file} is encrypted. Set etcd_cluster_ca_passphrase to its passphrase.")
 
 
 def _certificate_public_key(file: str, certificate: str) -> bytes:
+    """Returns the DER public key of a PEM certificate. Raises UnusableKey, naming `file`, if it is invalid."""
     serialization = importlib.import_module(f"{PACKAGE}.hazmat.primitives.serialization")
     x509 = importlib.import_module(f"{PACKAGE}.x509")
     try:
@@ -93,5 +101,6 @@ def _certificate_public_key(file: str, certificate: str) -> bytes:
 
 
 def _to_der(public: t.Any, serialization: t.Any) -> bytes:
-    encoding, form = serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo
+    encoding = serialization.Encoding.DER
+    form = serialization.PublicFormat.SubjectPublicKeyInfo
     return t.cast(bytes, public.public_bytes(encoding, form))

@@ -27,22 +27,26 @@ Files = t.Dict[t.Tuple[str, str], t.List[Block]]
 
 
 def read_unchanged(path: str, _kind: str) -> bytes:
+    """Returns a TLS file's bytes without converting their format. This is the default `Reader`."""
     return read_bytes(path)
 
 
 def find_problems(uses: t.Sequence[CertificateUse], now: float, read: Reader = read_unchanged) -> list[str]:
-    """The problems with these certificates at the time `now`; empty if etcd can use all of them."""
-    files, found = _read_files(uses, read)
+    """Returns the problems with these certificates at the time `now`; empty if etcd can use all of them."""
+    files, problems = _read_files(uses, read)
     for use in uses:
-        found.extend(_file_problems(use, files, now))
+        problems.extend(_file_problems(use, files, now))
     # Only a handshake verifies signatures. It runs last because OpenSSL's messages are less clear than those above.
-    return list(dict.fromkeys(found or _handshake_problems(uses, files)))
+    return list(dict.fromkeys(problems or _handshake_problems(uses, files)))
 
 
 def _read_files(uses: t.Sequence[CertificateUse], read: Reader) -> tuple[Files, list[str]]:
+    """Reads each certificate, CA bundle and key once. Returns their PEM blocks, and the read and format errors."""
     files: Files = {}
     problems = []
-    needed = (one for use in uses for one in ((use.certificate, CERTIFICATE), (use.ca_cert, BUNDLE), (use.key, KEY)))
+    needed = []
+    for use in uses:
+        needed += [(use.certificate, CERTIFICATE), (use.ca_cert, BUNDLE), (use.key, KEY)]
     for path, kind in dict.fromkeys(needed):
         try:
             data = read(path, kind)
@@ -58,12 +62,13 @@ def _read_files(uses: t.Sequence[CertificateUse], read: Reader) -> tuple[Files, 
 
 
 def _file_problems(use: CertificateUse, files: Files, now: float) -> t.Iterator[str]:
+    """Yields the problems of one certificate, its CA bundle and its key that show without a handshake."""
     chain = [read_der(block.content) for block in files.get((use.certificate, CERTIFICATE), ())]
     cas = [read_der(block.content) for block in files.get((use.ca_cert, BUNDLE), ())]
     if not chain:
         return
     if cas:
-        yield from problems_of(use, [issued(one) for one in chain], [issued(one) for one in cas], now)
+        yield from problems_of(use, [issued(certificate) for certificate in chain], [issued(ca) for ca in cas], now)
     unsupported = [
         *_defects(use.certificate, chain),
         *_defects(use.ca_cert, cas),
@@ -75,20 +80,23 @@ def _file_problems(use: CertificateUse, files: Files, now: float) -> t.Iterator[
 
 
 def _defects(path: str, certificates: t.Iterable[Certificate]) -> t.Iterator[str]:
-    """etcd parses every certificate of a chain and of a bundle."""
-    for one in filter(lambda one: one.defect, certificates):
-        yield (
-            f"{path} contains a certificate ({one.common_name or 'without a common name'}) with {one.defect}, which "
-            "current etcd versions reject: reissue it"
-        )
+    """Yields a message for each certificate in a file that etcd would fail to parse."""
+    # etcd parses every certificate of a chain and of a bundle.
+    for certificate in certificates:
+        if certificate.defect:
+            yield (
+                f"{path} contains a certificate ({certificate.common_name or 'without a common name'}) with "
+                f"{certificate.defect}, which current etcd versions reject: reissue it"
+            )
 
 
 def _algorithm_problems(
     use: CertificateUse, chain: t.Sequence[Certificate], cas: t.Sequence[Certificate]
 ) -> t.Iterator[str]:
+    """Yields a message for each key or signature algorithm in a chain or its CAs that etcd does not support."""
     leaf = chain[0]
     if leaf.unsupported_key:
-        yield _unsupported(f"the key of {use.certificate}", leaf.unsupported_key)
+        yield _unsupported_key_message(f"the key of {use.certificate}", leaf.unsupported_key)
     if leaf.unsupported_signature:
         yield (
             f"{use.certificate} is signed with {leaf.unsupported_signature}, which etcd does not support: have it "
@@ -97,18 +105,20 @@ def _algorithm_problems(
     for path, certificates in ((use.certificate, chain[1:]), (use.ca_cert, cas)):
         for ca in certificates:
             # etcd fails to parse an unknown curve even in a CA that it does not need.
-            is_fatal = ca.unsupported_key in (OTHER_CURVE, EXPLICIT_CURVE)
-            if is_fatal or (
-                ca.unsupported_key in ("RSA-PSS", "DSA", "Ed448") and signed(leaf).is_signed_by(signed(ca))
-            ):
-                yield _unsupported(f"a CA in {path} ({ca.common_name or 'without a common name'})", ca.unsupported_key)
+            has_unknown_curve = ca.unsupported_key in (OTHER_CURVE, EXPLICIT_CURVE)
+            is_unusable_as_issuer = ca.unsupported_key in ("RSA-PSS", "DSA", "Ed448")
+            if has_unknown_curve or (is_unusable_as_issuer and signed(leaf).is_signed_by(signed(ca))):
+                yield _unsupported_key_message(
+                    f"a CA in {path} ({ca.common_name or 'without a common name'})", ca.unsupported_key
+                )
 
 
-def _unsupported(subject: str, algorithm: str) -> str:
+def _unsupported_key_message(subject: str, algorithm: str) -> str:
     return f"{subject} uses {algorithm}, which etcd does not support: it needs {SUPPORTED_KEYS}"
 
 
 def _key_problems(use: CertificateUse, files: Files) -> t.Iterator[str]:
+    """Yields a message if a private key does not match its certificate, is too short or is unsupported."""
     key = files[use.key, KEY]
     try:
         load_identity(ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER), files[use.certificate, CERTIFICATE] + key)
@@ -122,14 +132,15 @@ def _key_problems(use: CertificateUse, files: Files) -> t.Iterator[str]:
         return
     algorithm = unsupported_private_key(key[0].content)
     if algorithm:
-        yield _unsupported(use.key, algorithm)
+        yield _unsupported_key_message(use.key, algorithm)
 
 
 def _handshake_problems(uses: t.Sequence[CertificateUse], files: Files) -> t.Iterator[str]:
+    """Tries each client certificate against a server certificate, and yields the first failure of each pair."""
     servers = [use for use in uses if SERVER_AUTH in use.usages]
-    for client in (use for use in uses if CLIENT_AUTH in use.usages):
-        # A server is also its own client, as etcd's JSON gateway and its peers are.
-        server = next((use for use in (client, *servers) if use in servers and use.ca_cert == client.ca_cert), None)
+    clients = [use for use in uses if CLIENT_AUTH in use.usages]
+    for client in clients:
+        server = _server_for(client, servers)
         if not server:
             continue
         for name in server.names or ("localhost",):
@@ -139,12 +150,24 @@ def _handshake_problems(uses: t.Sequence[CertificateUse], files: Files) -> t.Ite
                 break
 
 
+def _server_for(client: CertificateUse, servers: t.Sequence[CertificateUse]) -> CertificateUse | None:
+    """Returns a server certificate with the same CA bundle as the client certificate; None if there is none."""
+    if client in servers:
+        # A server is also its own client, as etcd's JSON gateway and its peers are.
+        return client
+    for server in servers:
+        if server.ca_cert == client.ca_cert:
+            return server
+    return None
+
+
 def _try_handshake(server: CertificateUse, client: CertificateUse, name: str, files: Files) -> str:
     """Runs a TLS handshake in memory against the server name `name`. Returns the error, or ""."""
-    to_server, to_client = ssl.MemoryBIO(), ssl.MemoryBIO()
-    client_context = _context(ssl.PROTOCOL_TLS_CLIENT, client, files)
+    to_server = ssl.MemoryBIO()
+    to_client = ssl.MemoryBIO()
+    client_context = _ssl_context(ssl.PROTOCOL_TLS_CLIENT, client, files)
     client_context.check_hostname = bool(server.names)
-    server_context = _context(ssl.PROTOCOL_TLS_SERVER, server, files)
+    server_context = _ssl_context(ssl.PROTOCOL_TLS_SERVER, server, files)
     server_context.verify_mode = ssl.CERT_REQUIRED
     pending = [
         client_context.wrap_bio(to_client, to_server, server_hostname=name),
@@ -163,7 +186,9 @@ def _try_handshake(server: CertificateUse, client: CertificateUse, name: str, fi
                     # Only etcd verifies client certificates, and it accepts one with the subject of its CA.
                     return "" if side.server_side else f"{server.certificate} {_SAME_SUBJECT}"
                 return f"{failure}: {getattr(error, 'verify_message', '') or error}"
-    return f"{failure}: it did not complete" if pending else ""
+    if pending:
+        return f"{failure}: it did not complete"
+    return ""
 
 
 _SAME_SUBJECT = (
@@ -173,7 +198,7 @@ _SAME_SUBJECT = (
 )
 
 
-def _context(protocol: t.Any, use: CertificateUse, files: Files) -> ssl.SSLContext:
+def _ssl_context(protocol: t.Any, use: CertificateUse, files: Files) -> ssl.SSLContext:
     context = ssl.SSLContext(protocol)
     load_identity(context, files[use.certificate, CERTIFICATE] + files[use.key, KEY])
     load_cas(context, files[use.ca_cert, BUNDLE])

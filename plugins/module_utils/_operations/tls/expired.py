@@ -19,44 +19,56 @@ from ..host.file_facts import read_bytes, signed
 from ..host.host_files import Access, Difference, File, ensure_files
 from .ca_extension import CannotExtend, has_signed, sign_again
 
-# Whatever renewed a short-lived certificate has stopped doing so.
-_MIN_DAYS, _MIN_CA_DAYS = 365, 3650
+# The shortest lifetimes after a renewal. Whatever renewed a short-lived certificate has stopped doing so.
+_MIN_DAYS = 365
+_MIN_CA_DAYS = 3650
 # The clock of a host may be behind.
 _BACKDATED_SECONDS = 600
 
 
 def renewed(text: str, private_key: t.Any, known_cas: t.Iterable[str], now: float) -> str:
-    """A valid copy of a CA among `known_cas` is reused, so that all hosts get the same one. Raises CannotExtend."""
-    old, block = read_certificate(text.encode()), certificates(text.encode())[0]
+    """Returns an expired PEM certificate with new dates, signed by its issuer's `private_key`. Raises CannotExtend.
+
+    A valid copy of a CA among `known_cas` is reused, so that all hosts get the same one.
+    """
+    old = read_certificate(text.encode())
+    block = certificates(text.encode())[0]
     if old.not_after > now:
         raise CannotExtend("It has not expired by the clock of the CA host. Correct the clocks.")
     if not has_signed(private_key, block):
         raise CannotExtend("That key has not signed it. Provide the right key, or correct etcd_cluster_ca_dir.")
     if old.is_ca and not old.declares_ca:
         raise CannotExtend("It is not an X.509 v3 CA.")
-    for known in (certificates(one.encode())[0] for one in known_cas):
-        copy = read_certificate(encode([known]).encode())
-        if copy.not_after > now and signed(copy).is_same_ca(signed(old)) and has_signed(private_key, known):
-            return encode([known])
-    lifetime = max(old.not_after - old.not_before, (_MIN_CA_DAYS if old.is_ca else _MIN_DAYS) * SECONDS_PER_DAY)
+    for ca_text in known_cas:
+        ca_block = certificates(ca_text.encode())[0]
+        known_ca = read_certificate(encode([ca_block]).encode())
+        if known_ca.not_after > now and signed(known_ca).is_same_ca(signed(old)) and has_signed(private_key, ca_block):
+            return encode([ca_block])
+    min_days = _MIN_CA_DAYS if old.is_ca else _MIN_DAYS
+    lifetime = max(old.not_after - old.not_before, min_days * SECONDS_PER_DAY)
     start = now - _BACKDATED_SECONDS
     return encode([sign_again(block, private_key, start, start + lifetime)])
 
 
 def install(path: str, renewals: t.Mapping[str, str], check: bool) -> list[Difference]:
-    """`renewals` maps old certificates to new ones. The rest of the file stays. Raises OSError, HostFileProblem."""
+    """Replaces certificates in a file, keeps a copy of the old file, and returns the changes of their validity.
+
+    `renewals` maps old PEM certificates to new ones. The rest of the file stays. With `check`, nothing is written.
+    Raises OSError, HostFileProblem.
+    """
     target = os.path.realpath(path)
-    before = after = read_bytes(target)
+    before = read_bytes(target)
+    after = before
     by_body = {"".join(old.split()): new for old, new in renewals.items()}
     differences = []
     for old, _ending in certificate_texts(before.decode("latin-1")):
         new = by_body.get("".join(old.split()))
         if new:
             after = after.replace(old.encode("latin-1"), new.strip().encode())
-            differences.append(Difference(path, _validity(old), _validity(new)))
+            differences.append(Difference(path, _validity_text(old), _validity_text(new)))
     if after != before and not check:
-        found = os.stat(target)
-        access = Access(str(found.st_uid), str(found.st_gid), stat.S_IMODE(found.st_mode))
+        file_stat = os.stat(target)
+        access = Access(str(file_stat.st_uid), str(file_stat.st_gid), stat.S_IMODE(file_stat.st_mode))
         ensure_files([], [File(target + BEFORE_RENEWAL, before, access), File(target, after, access)])
         # Discovery compares this time with the start of etcd.
         os.utime(target + BEFORE_RENEWAL)
@@ -64,5 +76,5 @@ def install(path: str, renewals: t.Mapping[str, str], check: bool) -> list[Diffe
     return differences
 
 
-def _validity(text: str) -> str:
+def _validity_text(text: str) -> str:
     return time.strftime("valid until %Y-%m-%d", time.gmtime(read_certificate(text.encode()).not_after))

@@ -15,14 +15,14 @@ if t.TYPE_CHECKING:
 
 
 def expiring_certificates(connection: Connection, cluster: Cluster, within_days: float) -> list[Expiring]:
-    """Checks the connection's own certificates and those that the members serve. `within_days` 0 disables the check."""
-    urls = [
-        (member.label, url)
-        for member in cluster.members
-        if cluster.status_of(member.member_id)
-        for url in member.client_urls
-        if url.startswith("https:")
-    ]
+    """Returns the certificates that expire within `within_days`, among the connection's and those that members serve.
+
+    A `within_days` of 0 disables the check.
+    """
+    urls = []
+    for member in cluster.members:
+        if cluster.status_of(member.member_id):
+            urls += [(member.label, url) for url in member.client_urls if url.startswith("https:")]
     if not within_days or not (urls or connection.ca_cert):
         return []
     # Imported lazily: most tasks use no TLS or do not check expiry.
@@ -30,9 +30,12 @@ def expiring_certificates(connection: Connection, cluster: Cluster, within_days:
     from .served_certificate import expiring_at  # pylint: disable=import-outside-toplevel
 
     now = time.time()
-    identity = (connection.client_cert or "", connection.client_key or "", connection.request_timeout)
-    files = [path for path in (connection.ca_cert, connection.client_cert) if path]
-    return [
-        *(one for path in files for one in expiring("this host", path, within_days, now)),
-        *(one for name, url in urls for one in expiring_at(name, url, within_days, now, *identity)),
-    ]
+    client_cert = connection.client_cert or ""
+    client_key = connection.client_key or ""
+    certificates = []
+    for path in (connection.ca_cert, client_cert):
+        if path:
+            certificates += expiring("this host", path, within_days, now)
+    for name, url in urls:
+        certificates += expiring_at(name, url, within_days, now, client_cert, client_key, connection.request_timeout)
+    return certificates

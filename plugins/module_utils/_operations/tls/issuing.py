@@ -23,6 +23,8 @@ _KEY_USAGES = (
 
 
 class Request(t.NamedTuple):
+    """The subject, alternative names, extended key usages and key type of a certificate to issue."""
+
     organization: str
     unit: str
     common_name: str
@@ -31,77 +33,101 @@ class Request(t.NamedTuple):
     key_type: str = ECDSA
 
 
-def _part(name: str) -> t.Any:
+def _cryptography(name: str) -> t.Any:
+    """Imports a submodule of the package cryptography, such as `x509`."""
     return importlib.import_module(f"{PACKAGE}.{name}")
 
 
 class Signer:
-    """A CA. `key_text` replaces the contents of the key file. Raises UnusableKey, OSError and ValueError."""
+    """A CA that issues certificates.
+
+    `key_text`, if given, is used instead of the key file's content. Raises UnusableKey, OSError and ValueError.
+    """
 
     def __init__(self, certificate_path: str, key_path: str, key_text: str | None, passphrase: str) -> None:
-        certificate = _read(certificate_path)
+        certificate = _read_text(certificate_path)
         self._key = _load_key(key_path, key_text, passphrase, certificate)
-        self._certificate = _part("x509").load_pem_x509_certificate(certificate.encode())
+        self._certificate = _cryptography("x509").load_pem_x509_certificate(certificate.encode())
 
     def issue(self, request: Request, days: float) -> tuple[str, str]:
-        """A new key and its certificate, in PEM format."""
+        """Returns a new key and its certificate, in PEM format."""
         key = _new_key(request.key_type)
         builder = _builder(_subject(request), key, days).issuer_name(self._certificate.subject)
-        return _key_text(key, ""), _sign(builder, [(self._identifier(), False), *_extensions(request)], self._key)
+        key_pem = _key_to_pem(key, passphrase="")
+        extensions = [(self._authority_key_identifier(), False), *_extensions(request)]
+        return key_pem, _sign(builder, extensions, self._key)
 
-    def _identifier(self) -> t.Any:
-        """Old and new CAs have the same subject. Later plans identify the issuer by this extension."""
-        x509 = _part("x509")
+    def _authority_key_identifier(self) -> t.Any:
+        """Returns the authorityKeyIdentifier extension for the certificates that this CA issues.
+
+        Old and new CAs have the same subject, so later runs identify the issuer by this extension.
+        """
+        x509 = _cryptography("x509")
         try:
-            own = self._certificate.extensions.get_extension_for_class(x509.SubjectKeyIdentifier).value
+            key_id = self._certificate.extensions.get_extension_for_class(x509.SubjectKeyIdentifier).value
         except x509.ExtensionNotFound:
             return x509.AuthorityKeyIdentifier.from_issuer_public_key(self._certificate.public_key())
-        return x509.AuthorityKeyIdentifier.from_issuer_subject_key_identifier(own)
+        return x509.AuthorityKeyIdentifier.from_issuer_subject_key_identifier(key_id)
 
 
 def new_ca_key(passphrase: str) -> str:
-    return _key_text(_new_key(ECDSA), passphrase)
+    """Returns a new ECDSA key in PEM format, encrypted unless the passphrase is empty."""
+    return _key_to_pem(_new_key(ECDSA), passphrase)
 
 
 def encrypted_key(path: str, passphrase: str) -> str:
-    return _key_text(_load_key(path, None, passphrase), passphrase)
+    """Returns the key in a file in PEM format, encrypted with the passphrase."""
+    return _key_to_pem(_load_key(path, None, passphrase), passphrase)
 
 
 def ca_certificate(key_path: str, passphrase: str, organization: str, common_name: str, days: int) -> str:
-    """A self-signed certificate for an existing key."""
-    key, subject = _load_key(key_path, None, passphrase), _subject(Request(organization, "", common_name, (), ()))
-    extensions = (_part("x509").BasicConstraints(ca=True, path_length=None), _key_usage("key_cert_sign", "crl_sign"))
-    return _sign(_builder(subject, key, days).issuer_name(subject), [(one, True) for one in extensions], key)
+    """Returns a self-signed CA certificate for an existing key, in PEM format."""
+    key = _load_key(key_path, None, passphrase)
+    subject = _subject(Request(organization, "", common_name, (), ()))
+    extensions = (
+        _cryptography("x509").BasicConstraints(ca=True, path_length=None),
+        _key_usage("key_cert_sign", "crl_sign"),
+    )
+    critical_extensions = [(extension, True) for extension in extensions]
+    return _sign(_builder(subject, key, days).issuer_name(subject), critical_extensions, key)
 
 
 def _new_key(key_type: str) -> t.Any:
     if key_type == RSA:
-        return _part("hazmat.primitives.asymmetric.rsa").generate_private_key(public_exponent=65537, key_size=2048)
-    curves = _part("hazmat.primitives.asymmetric.ec")
+        return _cryptography("hazmat.primitives.asymmetric.rsa").generate_private_key(
+            public_exponent=65537, key_size=2048
+        )
+    curves = _cryptography("hazmat.primitives.asymmetric.ec")
     return curves.generate_private_key(curves.SECP256R1())
 
 
 def _load_key(path: str, text: str | None, passphrase: str, certificate: str = "") -> t.Any:
-    text = text or _read(path)
+    """Loads a private key from `text`, or else from `path`. Raises UnusableKey if it cannot sign for `certificate`."""
+    text = text or _read_text(path)
     protection = protection_of(text)
     problem = missing_package() or signing_problem(CaKey(path, protection), text, None, certificate, passphrase)
     if problem:
         raise UnusableKey(problem)
     password = passphrase.encode() if protection == PASSPHRASE else None
-    return _part("hazmat.primitives.serialization").load_pem_private_key(text.encode(), password)
+    return _cryptography("hazmat.primitives.serialization").load_pem_private_key(text.encode(), password)
 
 
-def _key_text(key: t.Any, passphrase: str) -> str:
-    serialization = _part("hazmat.primitives.serialization")
-    form, encryption = serialization.PrivateFormat.TraditionalOpenSSL, serialization.NoEncryption()
+def _key_to_pem(key: t.Any, passphrase: str) -> str:
+    """Returns a private key in PEM format, encrypted unless the passphrase is empty."""
+    serialization = _cryptography("hazmat.primitives.serialization")
+    form = serialization.PrivateFormat.TraditionalOpenSSL
+    encryption = serialization.NoEncryption()
     if passphrase:
         # The traditional format has a weak key derivation function.
-        form, encryption = serialization.PrivateFormat.PKCS8, serialization.BestAvailableEncryption(passphrase.encode())
+        form = serialization.PrivateFormat.PKCS8
+        encryption = serialization.BestAvailableEncryption(passphrase.encode())
     return str(key.private_bytes(serialization.Encoding.PEM, form, encryption).decode())
 
 
 def _builder(subject: t.Any, key: t.Any, days: float) -> t.Any:
-    x509, now = _part("x509"), datetime.datetime.now(datetime.timezone.utc)
+    """Returns a certificate builder for the subject and key that is valid for `days`, and has no issuer yet."""
+    x509 = _cryptography("x509")
+    now = datetime.datetime.now(datetime.timezone.utc)
     return (
         x509.CertificateBuilder()
         .subject_name(subject)
@@ -114,24 +140,27 @@ def _builder(subject: t.Any, key: t.Any, days: float) -> t.Any:
 
 
 def _sign(builder: t.Any, extensions: t.Iterable[tuple[t.Any, bool]], key: t.Any) -> str:
+    """Adds the extensions to a certificate builder, signs it with the key, and returns the certificate as PEM."""
     for extension, critical in extensions:
         builder = builder.add_extension(extension, critical)
     # Ed25519 and Ed448 have no key size, and take no digest.
-    digest = _part("hazmat.primitives.hashes").SHA256() if hasattr(key, "key_size") else None
-    return str(builder.sign(key, digest).public_bytes(_part("hazmat.primitives.serialization").Encoding.PEM).decode())
+    digest = _cryptography("hazmat.primitives.hashes").SHA256() if hasattr(key, "key_size") else None
+    return str(
+        builder.sign(key, digest).public_bytes(_cryptography("hazmat.primitives.serialization").Encoding.PEM).decode()
+    )
 
 
 def _key_usage(*allowed: str) -> t.Any:
-    return _part("x509").KeyUsage(**{name: name in allowed for name in _KEY_USAGES.split()})
+    return _cryptography("x509").KeyUsage(**{name: name in allowed for name in _KEY_USAGES.split()})
 
 
-def _read(path: str) -> str:
+def _read_text(path: str) -> str:
     with open(path, encoding="utf-8", errors="ignore") as file:
         return file.read()
 
 
 def _subject(request: Request) -> t.Any:
-    x509 = _part("x509")
+    x509 = _cryptography("x509")
     fields = {
         x509.NameOID.ORGANIZATION_NAME: request.organization,
         x509.NameOID.ORGANIZATIONAL_UNIT_NAME: request.unit,
@@ -141,8 +170,8 @@ def _subject(request: Request) -> t.Any:
 
 
 def _extensions(request: Request) -> t.Iterator[tuple[t.Any, bool]]:
-    """Each with whether it is critical."""
-    x509 = _part("x509")
+    """Yields the X.509 extensions for a requested certificate, each with whether it is critical."""
+    x509 = _cryptography("x509")
     purposes = {"serverAuth": x509.ExtendedKeyUsageOID.SERVER_AUTH, "clientAuth": x509.ExtendedKeyUsageOID.CLIENT_AUTH}
     yield _key_usage("digital_signature", "key_encipherment"), True
     yield x509.ExtendedKeyUsage([purposes[usage] for usage in request.usages]), False
@@ -152,6 +181,8 @@ def _extensions(request: Request) -> t.Iterator[tuple[t.Any, bool]]:
 
 def _alt_name(name: str) -> t.Any:
     try:
-        return _part("x509").IPAddress(ipaddress.ip_address(name))
+        return _cryptography("x509").IPAddress(ipaddress.ip_address(name))
     except ValueError:
-        return _part("x509").DNSName(name if name.isascii() else name.encode("idna").decode())
+        if not name.isascii():
+            name = name.encode("idna").decode()
+        return _cryptography("x509").DNSName(name)

@@ -47,22 +47,23 @@ class CertificateCheck:
 def verify_certificates(
     checks: t.Iterable[CertificateCheck], request_timeout: float, wait_timeout: float, clock: Clock = time
 ) -> tuple[HandshakeResult, ...]:
-    """Verifies every URL and returns the handshake results.
+    """Verifies that each certificate is served or accepted at its URLs, and returns the handshake results.
 
     A handshake can fail while a certificate and key are being replaced, so failures are retried for `wait_timeout`
     seconds in total. Raises InvalidEndpoint, or EtcdError for the first URL that does not serve or accept the
     certificate.
     """
     deadline = clock.monotonic() + wait_timeout
-    return tuple(
-        _wait_until_verified(check, url, certificate, request_timeout, deadline, clock)
-        for check in checks
-        for certificate in (_read_leaf(check.certificate),)
-        for url in dict.fromkeys((*check.served_at, *check.accepted_by))
-    )
+    results = []
+    for check in checks:
+        certificate = _read_leaf(check.certificate)
+        for url in dict.fromkeys((*check.served_at, *check.accepted_by)):
+            results.append(_wait_until_verified(check, url, certificate, request_timeout, deadline, clock))
+    return tuple(results)
 
 
 def _read_leaf(path: str) -> Certificate:
+    """Returns the first certificate in a PEM file. Raises EtcdError."""
     try:
         return read_der(contents(read_bytes(path), CERTIFICATE)[0].content)
     except (OSError, PemError) as error:
@@ -75,10 +76,14 @@ def _read_leaf(path: str) -> Certificate:
 def _wait_until_verified(
     check: CertificateCheck, url: str, certificate: Certificate, request_timeout: float, deadline: float, clock: Clock
 ) -> HandshakeResult:
+    """Repeats a handshake until the URL accepts the certificate, and serves it if `check` requires that.
+
+    Returns the successful handshake. Raises EtcdError at the deadline.
+    """
     fingerprint = certificate.fingerprint if url in check.served_at else ""
     while True:
         served = _handshake(check, url, certificate, request_timeout)
-        problem = _problem(served, check.certificate, fingerprint)
+        problem = _handshake_problem(served, check.certificate, fingerprint)
         if not problem:
             return served
         if clock.monotonic() >= deadline:
@@ -87,7 +92,9 @@ def _wait_until_verified(
 
 
 def _handshake(check: CertificateCheck, url: str, certificate: Certificate, timeout: float) -> HandshakeResult:
-    """etcd accepts a peer only from an address that its certificate names (client/pkg/transport/listener_tls.go).
+    """Makes a TLS handshake with a URL, presenting the certificate as a client, and returns the result.
+
+    etcd accepts a peer only from an address that its certificate names (client/pkg/transport/listener_tls.go).
 
     Towards another member the kernel chooses the source address, as it does for etcd. A member never connects to
     itself, so the kernel's choice must not fail that handshake: a local address that the certificate names is first
@@ -103,9 +110,9 @@ def _handshake(check: CertificateCheck, url: str, certificate: Certificate, time
 
 
 def _own_listener(target: Address, listen_urls: t.Iterable[str], resolved: str) -> str:
-    """Where this host listens for a URL whose host resolves to an address; empty if that belongs to another host.
+    """Returns the address at which the local etcd serves `target`; empty if `target` is on another host.
 
-    Debian maps a host's own name to 127.0.1.1, while other members resolve it to the address that etcd listens on.
+    `resolved` is the IP address to which the target's host name resolves here.
     """
     if not is_local(resolved):
         return ""
@@ -115,11 +122,18 @@ def _own_listener(target: Address, listen_urls: t.Iterable[str], resolved: str) 
             listener = parse_endpoint(url)
             if listener.port == target.port and ":" not in listener.host:
                 hosts.append(listener.host)
+    # Debian maps a host's own name to 127.0.1.1, while other members resolve it to the address that etcd listens on.
     is_alias = resolved.startswith("127.") and resolved != target.host
-    return hosts[0] if is_alias and hosts and resolved not in hosts else resolved
+    if is_alias and hosts and resolved not in hosts:
+        return hosts[0]
+    return resolved
 
 
-def _problem(served: HandshakeResult, path: str, fingerprint: str) -> str:
+def _handshake_problem(served: HandshakeResult, path: str, fingerprint: str) -> str:
+    """Returns what was wrong with a handshake that presented the certificate at `path`; empty if nothing was.
+
+    If `fingerprint` is set, the server's own certificate must have it.
+    """
     if served.is_unreachable:
         return f"{served.url} cannot be reached: {served.problem}"
     if served.untrusted:
@@ -136,12 +150,14 @@ def _problem(served: HandshakeResult, path: str, fingerprint: str) -> str:
 def expiring_at(
     name: str, url: str, within_days: float, now: float, client_cert: str, client_key: str, request_timeout: float
 ) -> list[Expiring]:
-    """The certificate that a member serves at a URL, if it expires within `within_days` of `now`."""
+    """Returns the certificate that a member serves at a URL, if it expires within `within_days` of `now`."""
     served = probe_tls(url, client_cert, client_key, request_timeout)
     if served.certificate is None:
         return []
     days = days_left(issued(served.certificate), now)
-    return [Expiring(name, f"served at {url}", days)] if days < within_days else []
+    if days < within_days:
+        return [Expiring(name, f"served at {url}", days)]
+    return []
 
 
 _NEXT_STEP = "Check that member's log (journalctl --unit etcd) and its configured TLS files, then run this again."
