@@ -28,7 +28,7 @@ from ..state import versions
 from ..state.model import Cluster, Status
 from ..state.quorum import quorum_of
 from ..state.versions import Minor, format_minor
-from .downgrade_checks import CANCEL_ADVICE, DowngradeChecks, label_with_version, minor_of_member
+from .downgrade_checks import CANCEL_ADVICE, DowngradeChecks, first_refusal, label_with_version, minor_of_member
 
 _TARGET = re.compile(r"(\d+)\.(\d+)(\.\d+)?")
 
@@ -54,16 +54,19 @@ def invalid_target(target: str) -> Refusal:
 
 
 def check_preconditions(cluster: Cluster, minor: Minor, release: str = "") -> Refusal | None:
-    """Checks that a downgrade to this minor version can start or continue."""
+    """Returns the first reason why a downgrade to `minor` cannot start or continue, or None.
+
+    `release` is the target as messages show it.
+    """
     checks = DowngradeChecks(cluster, minor, release or format_minor(minor))
-    return check_changeable(cluster) or next(
-        (refusal for refusal in (check() for check in (*checks.version_checks(), *checks.member_checks())) if refusal),
-        None,
-    )
+    return check_changeable(cluster) or first_refusal((*checks.version_checks(), *checks.member_checks()))
 
 
 def check_storage_upgraded(cluster: Cluster, minor: Minor) -> Refusal | None:
-    """After an upgrade or a cancellation, etcd rejects every target for the seconds it takes to raise its versions."""
+    """Refuses to enable a downgrade while a member's storage version differs from the version that it runs.
+
+    After an upgrade or a cancellation, etcd rejects every target for the seconds it takes to raise its versions.
+    """
     newer = newer_than(cluster, minor)
     behind = [status for status in newer if minor_of(status.storage_version) != minor_of(status.version)]
     if not behind:
@@ -78,7 +81,7 @@ def check_storage_upgraded(cluster: Cluster, minor: Minor) -> Refusal | None:
 
 
 def check_storage_downgraded(cluster: Cluster, minor: Minor) -> Refusal | None:
-    """Checks that the older binary can read every member's data after the downgrade was enabled."""
+    """Refuses to continue an enabled downgrade until the older binary can read every member's data."""
     if is_storage_downgraded(cluster, minor):
         return None
     return Refusal(
@@ -103,7 +106,7 @@ def cancelled_by_another(cluster: Cluster, minor: Minor) -> Refusal:
 
 
 def cancellation_failed(cluster: Cluster) -> Refusal:
-    """The refusal for a cancellation that had no effect."""
+    """Returns the refusal for a downgrade that is still in progress after etcd acknowledged its cancellation."""
     reporters = [_label(cluster, status) for status in cluster.statuses if status.downgrade_target]
     source = f" (reported by {', '.join(reporters)})" if reporters else ""
     return Refusal(
@@ -115,15 +118,15 @@ def cancellation_failed(cluster: Cluster) -> Refusal:
 
 
 def check_complete(cluster: Cluster, minor: Minor) -> Refusal | None:
-    """Checks that the members report the downgrade as complete."""
+    """Returns a refusal until every member runs `minor` and reports the downgrade as complete."""
     return _check_all_downgraded(cluster, minor) or _check_target_cleared(cluster, minor)
 
 
 def _check_all_downgraded(cluster: Cluster, minor: Minor) -> Refusal | None:
-    others = [member for member in cluster.members if minor_of_member(cluster, member) != minor]
-    if not others:
+    not_downgraded = [member for member in cluster.members if minor_of_member(cluster, member) != minor]
+    if not not_downgraded:
         return None
-    names = ", ".join(label_with_version(cluster, member) for member in others)
+    names = ", ".join(label_with_version(cluster, member) for member in not_downgraded)
     return Refusal(
         codes.CLUSTER_UNSETTLED,
         f"the downgrade to {format_minor(minor)} is not complete: {names} does not run {format_minor(minor)}",
@@ -133,16 +136,19 @@ def _check_all_downgraded(cluster: Cluster, minor: Minor) -> Refusal | None:
 
 
 def _check_target_cleared(cluster: Cluster, minor: Minor) -> Refusal | None:
+    """Returns a refusal while a member reports a downgrade target, or a storage version other than `minor`."""
     pending = [
         status
         for status in cluster.statuses
         if status.downgrade_target or minor_of(status.storage_version or format_minor(minor)) != minor
     ]
-    return awaiting_completion(cluster, minor, _describe_storage(cluster, pending)) if pending else None
+    if not pending:
+        return None
+    return awaiting_completion(cluster, minor, _describe_storage(cluster, pending))
 
 
 def awaiting_completion(cluster: Cluster, minor: Minor, why: str) -> Refusal:
-    """The refusal while every member runs the older version but the leader has not completed the downgrade."""
+    """Returns the refusal for a downgrade that the leader has not completed, although every member runs `minor`."""
     return Refusal(
         codes.CLUSTER_UNSETTLED,
         f"every member runs {format_minor(minor)}, but etcd has not completed the downgrade yet: {why}",
@@ -165,11 +171,15 @@ def refused_by_etcd(cluster: Cluster, minor: Minor, server_error: str) -> Refusa
 
 
 def _describe_storage(cluster: Cluster, statuses: t.Sequence[Status]) -> str:
-    return ", ".join(
-        f"{_label(cluster, status)} runs {status.version} with storage version {status.storage_version or 'unknown'}"
-        + (f" and downgrade target {status.downgrade_target}" if status.downgrade_target else "")
-        for status in statuses
-    )
+    """Returns these members' etcd versions, storage versions and downgrade targets, as part of a message."""
+    descriptions = []
+    for status in statuses:
+        storage_version = status.storage_version or "unknown"
+        description = f"{_label(cluster, status)} runs {status.version} with storage version {storage_version}"
+        if status.downgrade_target:
+            description += f" and downgrade target {status.downgrade_target}"
+        descriptions.append(description)
+    return ", ".join(descriptions)
 
 
 def _label(cluster: Cluster, status: Status) -> str:
@@ -181,24 +191,25 @@ def _label(cluster: Cluster, status: Status) -> str:
 
 
 def enabled(cluster: Cluster, minor: Minor) -> Cluster:
-    """The cluster once it is ready for the older binaries."""
+    """Returns the predicted cluster state once a downgrade to `minor` is enabled and the storage is lowered."""
     version = f"{format_minor(minor)}.0"
     newer = newer_than(cluster, minor)
-    return replace(
-        cluster,
-        statuses=tuple(
-            replace(status, storage_version=version, downgrade_target=version) if status in newer else status
-            for status in cluster.statuses
-        ),
-    )
+    statuses = []
+    for status in cluster.statuses:
+        if status in newer:
+            statuses.append(replace(status, storage_version=version, downgrade_target=version))
+        else:
+            statuses.append(status)
+    return replace(cluster, statuses=tuple(statuses))
 
 
 def cancelled(cluster: Cluster) -> Cluster:
+    """Returns the predicted cluster state once its downgrade is canceled."""
     return replace(cluster, statuses=tuple(replace(status, downgrade_target="") for status in cluster.statuses))
 
 
 def outcome_text(cluster: Cluster) -> str:
-    """Describes the cluster after a cancellation, and the possible next steps."""
+    """Describes the members' versions after a downgrade was canceled, with the next steps if they differ."""
     lines = diff_text(cluster)
     minors = sorted({minor_of(status.version) for status in cluster.statuses})
     if len(minors) < 2:
@@ -211,7 +222,7 @@ def outcome_text(cluster: Cluster) -> str:
 
 
 def diff_text(cluster: Cluster) -> str:
-    """The etcd versions, storage versions and downgrade target, for diffs."""
+    """Returns the etcd versions, storage versions and downgrade target, for diffs."""
     lines = [
         f"{_label(cluster, status)}: etcd {status.version}, storage version {status.storage_version or '-'}"
         for status in cluster.statuses

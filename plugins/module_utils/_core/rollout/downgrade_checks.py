@@ -35,52 +35,59 @@ class DowngradeChecks:
     release: str
 
     def version_checks(self) -> tuple[Check, ...]:
-        """The checks whose result does not change by waiting."""
+        """Returns the checks of the target version, whose results do not change by waiting."""
         return (self._check_direction, self._check_supported, self._check_version_step, self._check_other_downgrade)
 
     def member_checks(self) -> tuple[Check, ...]:
+        """Returns the checks that every member is a started, healthy voter with a known version."""
         return (self._check_no_learner, self._check_voters_started, self._check_health, self._check_versions_known)
 
     def _check_direction(self) -> Refusal | None:
+        """Refuses the downgrade if a member runs an older minor version than the target."""
         older = [member for member in self.cluster.members if self._minor_of(member) < self.minor]
-        return would_upgrade(self.cluster, older, self.release) if older else None
+        if not older:
+            return None
+        return would_upgrade(self.cluster, older, self.release)
 
     def _check_supported(self) -> Refusal | None:
-        before = [member for member in self._newer_members() if self._minor_of(member) < FIRST_DOWNGRADABLE]
-        if not before:
+        """Refuses to downgrade members whose etcd version is too old to support downgrades."""
+        too_old = [member for member in self._newer_members() if self._minor_of(member) < FIRST_DOWNGRADABLE]
+        if not too_old:
             return None
         return Refusal(
             codes.VERSION_UNSUPPORTED,
-            f"cannot downgrade {self._describe(before)} to {self.release}: etcd supports downgrades only from "
-            f"{format_minor(FIRST_DOWNGRADABLE)} or newer",
+            f"cannot downgrade {self._labels_with_versions(too_old)} to {self.release}: etcd supports downgrades "
+            f"only from {format_minor(FIRST_DOWNGRADABLE)} or newer",
             "If a member still runs the older version, reinstall that binary on the others manually (see "
             "docs/guides/upgrade.md). Otherwise restore the snapshot from before the upgrade.",
         )
 
     def _check_version_step(self) -> Refusal | None:
+        """Refuses a downgrade by more than one minor version."""
         newer = {member: self._minor_of(member) for member in self._newer_members()}
-        far = [member for member, minor in newer.items() if minor != (self.minor[0], self.minor[1] + 1)]
-        if not far:
+        too_new = [member for member, minor in newer.items() if minor != (self.minor[0], self.minor[1] + 1)]
+        if not too_new:
             return None
         highest = max(newer.values())
         return Refusal(
             codes.VERSION_UNSUPPORTED,
-            f"cannot downgrade to {self.release}: {self._describe(far)} would skip a minor version, which etcd "
-            "does not support",
+            f"cannot downgrade to {self.release}: {self._labels_with_versions(too_new)} would skip a minor version, "
+            "which etcd does not support",
             f"Downgrade every member to the newest {highest[0]}.{highest[1] - 1} first.",
         )
 
     def _check_other_downgrade(self) -> Refusal | None:
-        others = [
+        """Refuses while a downgrade to another version is in progress."""
+        conflicting = [
             status
             for status in self.cluster.statuses
             if status.downgrade_target and not is_downgrading_to(status, self.minor)
         ]
-        if not others:
+        if not conflicting:
             return None
         return Refusal(
             codes.DOWNGRADE_IN_PROGRESS,
-            f"cannot downgrade to {self.release}: a downgrade to {others[0].downgrade_target} is in progress",
+            f"cannot downgrade to {self.release}: a downgrade to {conflicting[0].downgrade_target} is in progress",
             advise("Complete that downgrade ({}), or {}.", terms.COMPLETE_DOWNGRADE, CANCEL_ADVICE),
             before=quorum_of(self.cluster),
         )
@@ -102,26 +109,34 @@ class DowngradeChecks:
         return no_unstarted_voter(self.cluster, Step(DOWNGRADE, name="the cluster"))
 
     def _check_health(self) -> Refusal | None:
-        """This refusal is retried, because a member that has just started needs time to become healthy."""
+        """Refuses the downgrade while any member is unhealthy."""
         health = [(member, unhealthy_reason(self.cluster, member)) for member in self.cluster.members]
-        reasons = "; ".join(f"{member.label} {reason}" for member, reason in health if reason)
-        if not reasons:
+        unhealthy = [member for member, reason in health if reason]
+        if not unhealthy:
             return None
+        reasons = "; ".join(f"{member.label} {reason}" for member, reason in health if reason)
         quorum = quorum_of(self.cluster)
+        # A refusal with this code is retried, because a member that has just started needs time to become healthy.
         return Refusal(
             codes.CLUSTER_UNSETTLED,
             f"cannot downgrade to {self.release}: {reasons}; {quorum.healthy} of {quorum.voters} voting members are "
             f"healthy, and etcd needs all {quorum.voters} to lower the storage version and complete the downgrade",
-            snapshot_remedy(self.cluster, self.cluster.members)
-            or endpoints_remedy(self.cluster, self.cluster.members)
-            or advise(
-                "Bring the member back ({}) or remove it ({}), then run this again.",
-                terms.START,
-                terms.removal(next(member for member, reason in health if reason)),
-            )
-            + self._cancel_advice(),
+            self._health_advice(unhealthy[0]),
             before=quorum,
         )
+
+    def _health_advice(self, unhealthy_member: Member) -> Text:
+        """Returns the next step for a downgrade that an unhealthy member blocks."""
+        members = self.cluster.members
+        specific_remedy = snapshot_remedy(self.cluster, members) or endpoints_remedy(self.cluster, members)
+        if specific_remedy:
+            return specific_remedy
+        advice = advise(
+            "Bring the member back ({}) or remove it ({}), then run this again.",
+            terms.START,
+            terms.removal(unhealthy_member),
+        )
+        return advice + self._cancel_advice()
 
     def _check_versions_known(self) -> Refusal | None:
         unknown = [member for member in self.cluster.members if version_of(self.cluster, member) is None]
@@ -129,29 +144,38 @@ class DowngradeChecks:
             return None
         return Refusal(
             codes.VERSION_UNSUPPORTED,
-            f"cannot determine the etcd version of {self._describe(unknown)}",
+            f"cannot determine the etcd version of {self._labels_with_versions(unknown)}",
             "Check which service listens on the client URLs.",
         )
 
     def _cancel_advice(self) -> Text:
-        return (
-            advise(" The downgrade is in progress, so you can also {}.", CANCEL_ADVICE)
-            if has_downgrade_target(self.cluster)
-            else ""
-        )
+        """Returns a sentence that offers to cancel the downgrade; empty if none is in progress."""
+        if not has_downgrade_target(self.cluster):
+            return ""
+        return advise(" The downgrade is in progress, so you can also {}.", CANCEL_ADVICE)
 
     def _minor_of(self, member: Member) -> Minor:
-        """Defaults to the target if the member's version is unknown."""
+        """Returns the minor version that a member runs, or the downgrade's target if that is unknown."""
         return minor_of_member(self.cluster, member, self.minor)
 
     def _newer_members(self) -> list[Member]:
         return [member for member in self.cluster.members if self._minor_of(member) > self.minor]
 
-    def _describe(self, members: t.Sequence[Member]) -> str:
+    def _labels_with_versions(self, members: t.Sequence[Member]) -> str:
         return ", ".join(sorted(label_with_version(self.cluster, member) for member in members))
 
 
+def first_refusal(checks: t.Iterable[Check]) -> Refusal | None:
+    """Runs the checks in order until one refuses, and returns its refusal; None if all pass."""
+    for check in checks:
+        refusal = check()
+        if refusal:
+            return refusal
+    return None
+
+
 def would_upgrade(cluster: Cluster, members: t.Sequence[Member], release: str) -> Refusal:
+    """Returns the refusal for a downgrade target that is newer than the version of these members."""
     names = ", ".join(sorted(label_with_version(cluster, member) for member in members))
     return Refusal(
         codes.VERSION_UNSUPPORTED,

@@ -13,7 +13,6 @@ from ..deploy.deployment import Deployment, Verdict
 from ..deploy.move import DOWNGRADE, Move
 from ..deploy.storage_version import is_storage_downgraded
 from ..member.plan_warnings import promotion_warnings
-from ..member.rolling import gate
 from ..refusals import refusal as codes
 from ..refusals.preconditions import check_changeable
 from ..refusals.refusal import Check, Refusal, run_checks
@@ -24,7 +23,7 @@ from ..state.steps import ENABLE_DOWNGRADE
 from ..state.versions import Minor, Version, format_minor
 from . import rolling
 from .downgrade import invalid_target
-from .downgrade_checks import DowngradeChecks, runs_version, version_of, would_upgrade
+from .downgrade_checks import DowngradeChecks, first_refusal, runs_version, version_of, would_upgrade
 
 _VERSION = re.compile(r"\d+\.\d+\.\d+")
 # The refusal codes that may be accepted in a downgrade.
@@ -50,6 +49,8 @@ def downgrade(cluster: Cluster | None, hosts: t.Sequence[Host], release: str, ac
 
 @dataclass(frozen=True)
 class _Downgrade:
+    """The planner of a rolling downgrade. `target` is the parsed form of `release`."""
+
     cluster: Cluster
     hosts: t.Sequence[Host]
     release: str
@@ -60,9 +61,10 @@ class _Downgrade:
         return self.target[:2]
 
     def plan(self, accept: t.Container[str]) -> Verdict:
+        """Returns the downgrade's actions and warnings, or the first refusal that `accept` does not override."""
         checks = DowngradeChecks(self.cluster, self.minor, self.release)
         pending = self._pending_members()
-        refusal = check_changeable(self.cluster) or _first_refusal((self._check_direction, *checks.version_checks()))
+        refusal = check_changeable(self.cluster) or first_refusal((self._check_direction, *checks.version_checks()))
         if refusal:
             return refusal
         if not pending:
@@ -73,55 +75,61 @@ class _Downgrade:
         )
         if isinstance(warnings, Refusal):
             return warnings
-        steps = tuple(Move(DOWNGRADE, member.member_id, member.name, member.peer_urls) for member in pending)
+        member_moves = tuple(Move(DOWNGRADE, member.member_id, member.name, member.peer_urls) for member in pending)
         return Deployment(
-            moves=(*self._enable_moves(), *steps),
+            moves=(*self._enable_moves(), *member_moves),
             release=self.release,
-            warnings=(*warnings, *promotion_warnings((self.release,)), *self._advice()),
+            warnings=(*warnings, *promotion_warnings((self.release,)), *self._old_wal_warnings()),
         )
 
     def _pending_members(self) -> tuple[Member, ...]:
-        others = [member for member in self.cluster.members if not runs_version(self.cluster, member, self.release)]
-        return rolling.leader_last(self.cluster, others)
+        """Returns the members that do not report the target version, the leader last."""
+        pending = [member for member in self.cluster.members if not runs_version(self.cluster, member, self.release)]
+        return rolling.leader_last(self.cluster, pending)
 
     def _enable_moves(self) -> tuple[Move, ...]:
-        """Empty within a minor version, or if the storage version is already lowered."""
+        """Returns the action that enables the downgrade; none within a minor version, or if the storage is lowered."""
         if is_storage_downgraded(self.cluster, self.minor):
             return ()
         return (Move(ENABLE_DOWNGRADE),)
 
     def _check_direction(self) -> Refusal | None:
+        """Refuses the downgrade if a member is known to run an older release than the target."""
         older = [
             member for member in self.cluster.members if (version_of(self.cluster, member) or self.target) < self.target
         ]
-        return would_upgrade(self.cluster, older, self.release) if older else None
+        if not older:
+            return None
+        return would_upgrade(self.cluster, older, self.release)
 
     def _check_known_bugs(self) -> Refusal | None:
-        broken = [rule for rule in versions.CRITICAL_BUGS if rule.affects(self.target)]
-        if not broken:
+        """Refuses a target release that has a known critical bug."""
+        bugs = [bug for bug in versions.CRITICAL_BUGS if bug.affects(self.target)]
+        if not bugs:
             return None
-        fixed = max(rule.fixed[self.minor] or 0 for rule in broken)
+        fixed_patch = max(bug.fixed[self.minor] or 0 for bug in bugs)
         return Refusal(
             codes.VERSION_BUG,
-            f"cannot downgrade to {self.release}: on this version {'; '.join(rule.summary for rule in broken)}",
-            f"Downgrade to {format_minor(self.minor)}.{fixed} or newer.",
+            f"cannot downgrade to {self.release}: on this version {'; '.join(bug.summary for bug in bugs)}",
+            f"Downgrade to {format_minor(self.minor)}.{fixed_patch} or newer.",
         )
 
-    def _advice(self) -> tuple[str, ...]:
-        old = versions.affected(versions.DOWNGRADE_SCANS_OLD_WAL, self.cluster.versions) if self._enable_moves() else ()
-        if not old:
+    def _old_wal_warnings(self) -> tuple[str, ...]:
+        """Returns a warning if obsolete WAL entries may keep the members from lowering their storage version."""
+        if not self._enable_moves():
             return ()
-        warning = f"On etcd {', '.join(old)} {versions.DOWNGRADE_SCANS_OLD_WAL.summary} (etcd PR 22201)"
-        return (f"{warning}; if it does not, upgrade to {versions.DOWNGRADE_SCANS_OLD_WAL.fixed_versions} first.",)
+        bug = versions.DOWNGRADE_SCANS_OLD_WAL
+        affected_releases = versions.affected(bug, self.cluster.versions)
+        if not affected_releases:
+            return ()
+        warning = f"On etcd {', '.join(affected_releases)} {bug.summary} (etcd PR 22201)"
+        return (f"{warning}; if it does not, upgrade to {bug.fixed_versions} first.",)
 
     def _host_checks(self, pending: tuple[Member, ...], accept: t.Container[str]) -> tuple[Check, ...]:
+        """Returns the checks that each pending member can be stopped, and that the hosts match the members."""
         return (
-            lambda: next(filter(None, (gate.may_stop(self.cluster, member) for member in pending)), None),
+            lambda: rolling.check_each_may_stop(self.cluster, pending),
             lambda: rolling.check_hosts_match_members(
                 self.cluster, self.hosts, pending, f"downgrade to {self.release}", accept
             ),
         )
-
-
-def _first_refusal(checks: t.Iterable[Check]) -> Refusal | None:
-    return next((refusal for refusal in (check() for check in checks) if refusal), None)

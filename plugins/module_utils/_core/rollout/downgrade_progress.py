@@ -15,17 +15,18 @@ if t.TYPE_CHECKING:
 
 
 def has_downgrade_target(cluster: Cluster, minor: Minor | None = None) -> bool:
-    """Whether a member (3.6 or newer) reports a downgrade in progress, optionally to the given minor version."""
-    return any(
-        minor is None or is_downgrading_to(status, minor) for status in cluster.statuses if status.downgrade_target
-    )
+    """Returns whether a member (3.6 or newer) reports a downgrade in progress: to `minor`, if that is given."""
+    downgrading = [status for status in cluster.statuses if status.downgrade_target]
+    if minor is None:
+        return bool(downgrading)
+    return any(is_downgrading_to(status, minor) for status in downgrading)
 
 
 def reports_downgrade_status(cluster: Cluster) -> bool:
-    """Whether any member reports its downgrade status. Members before 3.6 do not."""
+    """Returns whether any member reports its downgrade status. Members before 3.6 do not."""
     return any(minor_of(status.version) >= FIRST_DOWNGRADABLE for status in cluster.statuses)
 
 
 def lowest_minor(cluster: Cluster) -> Minor:
-    """The oldest minor version among the responding members, of which there is always at least one."""
+    """Returns the oldest minor version among the responding members, of which there is always at least one."""
     return min(minor_of(status.version) for status in cluster.statuses)

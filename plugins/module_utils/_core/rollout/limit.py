@@ -24,23 +24,32 @@ _REASONS = {
 
 
 def needs_all_hosts(reason: str) -> Refusal:
+    """Returns the refusal for a change that cannot be made with --limit."""
     next_step = Advice("Run this again without limit.", "Run the playbook without --limit.")
     return Refusal(NEEDS_ALL_HOSTS, f"this change needs hosts outside the limit: {reason}", next_step, final=True)
 
 
 def limited(verdict: Verdict, names: t.Container[str]) -> Verdict:
-    """Defers the restarts and upgrades of the other members. The plan was checked with them."""
+    """Returns a plan with only the named members' actions, or a refusal if it needs the other hosts.
+
+    The restarts and upgrades of the other members are deferred. The plan's safety checks have included them.
+    """
     if isinstance(verdict, Refusal):
         return verdict
-    for reason in filter(None, (_obstacle(verdict, move, names) for move in verdict.moves)):
-        return needs_all_hosts(reason)
+    for move in verdict.moves:
+        reason = _why_needs_all_hosts(verdict, move, names)
+        if reason:
+            return needs_all_hosts(reason)
     deferred = tuple(sorted(move.name for move in verdict.moves if move.name not in names))
     return replace(verdict, moves=tuple(move for move in verdict.moves if move.name in names), deferred=deferred)
 
 
-def _obstacle(deployment: Deployment, move: Move, names: t.Container[str]) -> str:
+def _why_needs_all_hosts(deployment: Deployment, move: Move, names: t.Container[str]) -> str:
+    """Returns why a planned action rules out a run on only the named members; empty if it does not."""
     if move.action in (RESTART, UPGRADE) or (move.action == TAKE_SNAPSHOT and move.name in names):
         return ""
     if move.action == START and move.name in deployment.starts:
-        return "" if move.name in names else f"{move.name} is down and must be started first"
+        if move.name in names:
+            return ""
+        return f"{move.name} is down and must be started first"
     return _REASONS.get(move.action, "the membership changes, which affects every member").format(move.name)

@@ -24,26 +24,33 @@ _IDLE_SECONDS = 5.0
 
 
 def relevant(settings: Settings) -> dict[str, str]:
-    """The settings that these rules read. None of them is a secret."""
+    """Returns only the URL and directory settings, which decide whether a rollback is safe. None of them is secret."""
     return {name: settings[name] for name in (*_LISTENERS, *_LISTENERS.values(), *_DIRECTORIES) if name in settings}
 
 
 def is_isolated(log: t.Iterable[str], idle_seconds: float) -> bool:
-    """Whether a member that is not ready is cut off from the cluster, and not loading data or catching up.
+    """Returns whether a member that is not ready is cut off from the cluster, and not loading data or catching up.
 
     `idle_seconds` is the time since it last wrote its database or an incoming snapshot.
     """
-    return idle_seconds >= _IDLE_SECONDS and any(text in line for line in log for text in _CANNOT_PUBLISH)
+    return idle_seconds >= _IDLE_SECONDS and any(map(_is_publish_failure, log))
+
+
+def _is_publish_failure(log_line: str) -> bool:
+    return any(text in log_line for text in _CANNOT_PUBLISH)
 
 
 def works_with_change(cluster: Cluster, member_id: int) -> bool:
-    """Whether an unhealthy member only lags behind the leader, or has lost its vote. A rollback helps with neither."""
-    found = (diagnosis(cluster, member) for member in cluster.members if member.member_id == member_id)
-    return any(one is not None and one.kind in (LAGGING, VOTE_LOST) for one in found)
+    """Returns whether an unhealthy member only lags behind the leader or has lost its vote. No rollback helps then."""
+    problems = (diagnosis(cluster, member) for member in cluster.members if member.member_id == member_id)
+    return any(problem is not None and problem.kind in (LAGGING, VOTE_LOST) for problem in problems)
 
 
 def urls_to_verify(before: Settings, after: Settings) -> list[list[str]]:
-    """The advertised URLs of each listener that changed. etcd reports ready even if nothing listens there."""
+    """Returns the advertised peer URLs and the advertised client URLs, each only if they or their listener changed.
+
+    They need a test, because etcd reports that it is ready even if nothing listens there.
+    """
     return [
         after[advertised].split(",")
         for advertised, listen in _LISTENERS.items()
@@ -52,7 +59,7 @@ def urls_to_verify(before: Settings, after: Settings) -> list[list[str]]:
 
 
 def identity_obstacle(before: Settings, after: Settings, registered: t.Sequence[str]) -> str:
-    """Why the previous settings no longer fit the member; empty if they do.
+    """Returns why a member cannot go back from the settings `after` to those `before`; empty if it can.
 
     `registered` are its peer URLs in the member list; empty if they are unknown.
     """
@@ -60,15 +67,15 @@ def identity_obstacle(before: Settings, after: Settings, registered: t.Sequence[
         return ""
     if any(before.get(name, "").rstrip("/") != after.get(name, "").rstrip("/") for name in _DIRECTORIES):
         return "the previous settings name another data or WAL directory"
-    old, new = (comparable(settings.get(_PEER_URLS, "").split(",")) for settings in (before, after))
-    if old not in (new, comparable(tuple(registered))):
+    old_urls, new_urls = (comparable(settings.get(_PEER_URLS, "").split(",")) for settings in (before, after))
+    if old_urls not in (new_urls, comparable(tuple(registered))):
         return "the peer URLs have changed, and the cluster may no longer have the previous ones"
     return ""
 
 
 def storage_obstacle(previous_release: str, data_versions: t.Iterable[str]) -> str:
-    """Why the previous binary cannot run on data with these storage and cluster versions; empty if it can."""
-    data = max(map(minor_of, data_versions), default=UNKNOWN)
-    if UNKNOWN < minor_of(previous_release) < data:
-        return f"the data was migrated to etcd {format_minor(data)}, which etcd {previous_release} cannot read"
+    """Returns why the previous binary cannot run on data with these storage and cluster versions; empty if it can."""
+    data_minor = max(map(minor_of, data_versions), default=UNKNOWN)
+    if UNKNOWN < minor_of(previous_release) < data_minor:
+        return f"the data was migrated to etcd {format_minor(data_minor)}, which etcd {previous_release} cannot read"
     return ""

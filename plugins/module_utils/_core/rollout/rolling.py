@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The member order and the inventory check shared by rolling upgrades and downgrades."""
+"""The member order and the checks shared by rolling upgrades and downgrades."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ import typing as t
 from dataclasses import replace
 
 from ..deploy.deployment import deploy
+from ..member.rolling import gate
 from ..refusals import refusal as codes
 from ..refusals.quorum import labels
 from ..refusals.refusal import Refusal
@@ -22,6 +23,15 @@ def leader_last(cluster: Cluster, members: t.Iterable[Member]) -> tuple[Member, 
     return tuple(sorted(members, key=lambda member: (member.member_id == cluster.leader_id, member.name)))
 
 
+def check_each_may_stop(cluster: Cluster, members: t.Iterable[Member]) -> Refusal | None:
+    """Refuses if the cluster would lose quorum while any single one of these members is stopped."""
+    for member in members:
+        refusal = gate.may_stop(cluster, member)
+        if refusal:
+            return refusal
+    return None
+
+
 def check_hosts_match_members(
     cluster: Cluster, hosts: t.Sequence[Host], pending: t.Sequence[Member], attempt: str, accept: t.Container[str]
 ) -> Refusal | None:
@@ -30,14 +40,18 @@ def check_hosts_match_members(
     `attempt` follows "cannot" in the message, for example `upgrade to 3.5.30`. No member joins here, so the versions of
     the binaries are ignored.
     """
-    found = deploy(cluster, [replace(host, outdated=(), release="") for host in hosts], Overrides())
-    if isinstance(found, Refusal):
-        # An accepted code would let a deployment reconcile the group, but the group still differs.
-        return _group_differs(cluster, attempt, [found.message]) if found.is_accepted(accept) else found
+    # Whatever a deployment would change is a difference between the hosts and the members.
+    deployment = deploy(cluster, [replace(host, outdated=(), release="") for host in hosts], Overrides())
+    if isinstance(deployment, Refusal):
+        if deployment.is_accepted(accept):
+            # An accepted code would let a deployment reconcile the group, but the group still differs.
+            return _group_differs(cluster, attempt, [deployment.message])
+        return deployment
     by_name = {host.name: host for host in hosts}
-    first_moves = {move.name: move.action for move in reversed(found.moves)}
+    first_moves = {move.name: move.action for move in reversed(deployment.moves)}
     mismatches = [_DIFFERENCES.get(action, action + " {}").format(name) for name, action in sorted(first_moves.items())]
-    mismatches += [f"no host in the group for {labels(found.unlisted)}"] if found.unlisted else []
+    if deployment.unlisted:
+        mismatches.append(f"no host in the group for {labels(deployment.unlisted)}")
     mismatches += [
         f"the service on {member.name} does not run the etcd process that responds as {member.name}"
         for member in pending

@@ -70,9 +70,12 @@ def upgrade(
 
 @dataclass(frozen=True)
 class _Upgrade:
+    """The planner of a rolling upgrade."""
+
     request: UpgradeRequest
 
     def plan(self, accept: t.Container[str]) -> Verdict:
+        """Returns the upgrade's actions and warnings, or the first refusal that `accept` does not override."""
         request = self.request
         refusal = check_changeable(request.cluster) or self._check_direction()
         if refusal:
@@ -80,32 +83,36 @@ class _Upgrade:
         pending = self._pending_members()
         if not pending:
             return Deployment(release=request.release)
-        found = self._findings(pending, accept)
+        findings = self._findings(pending, accept)
         warnings = run_checks(self._checks(pending, accept), accept)
         if isinstance(warnings, Refusal):
-            return warnings._replace(findings=found)
+            return warnings._replace(findings=findings)
         snapshots = upgrade_checks.required_snapshots(request, pending)
         return Deployment(
             moves=(
-                *(_move(TAKE_SNAPSHOT, one.member) for one in snapshots),
+                *(_move(TAKE_SNAPSHOT, snapshot.member) for snapshot in snapshots),
                 *(_move(UPGRADE, member) for member in pending),
             ),
             release=request.release,
-            warnings=(*warnings, *promotion_warnings((request.release,)), *self._advice(pending)),
+            warnings=(*warnings, *promotion_warnings((request.release,)), *self._version_advice(pending)),
             snapshots=snapshots,
-            findings=found,
+            findings=findings,
         )
 
     def _pending_members(self) -> tuple[Member, ...]:
-        """The members that do not report the target version, the leader last."""
+        """Returns the members that do not report the target version, the leader last."""
         cluster = self.request.cluster
         return rolling.leader_last(
             cluster, (member for member in cluster.members if not self.request.runs_target(member))
         )
 
     def _checks(self, pending: tuple[Member, ...], accept: t.Container[str]) -> tuple[Check, ...]:
-        """Permanent problems come first. File checks come last, after the hosts have been matched to the members."""
-        cluster, request = self.request.cluster, self.request
+        """Returns the checks to run before the `pending` members are upgraded, in order.
+
+        Permanent problems come first. File checks come last, after the hosts have been matched to the members.
+        """
+        cluster = self.request.cluster
+        request = self.request
         step = Step(UPGRADE, pending[0].member_id, pending[0].name)
         return (
             lambda: pending_changes.no_downgrade(cluster, step),
@@ -114,7 +121,7 @@ class _Upgrade:
             lambda: upgrade_checks.run_check(request, upgrade_checks.NEW_ENOUGH, pending),
             self._check_known_bugs,
             *pending_changes.pending_join_checks(cluster, step),
-            lambda: next(filter(None, (gate.may_stop(cluster, member) for member in pending)), None),
+            lambda: rolling.check_each_may_stop(cluster, pending),
             lambda: gate.all_healthy(cluster, cluster.members),
             lambda: upgrade_checks.run_check(request, upgrade_checks.KNOWN_VERSION, pending),
             lambda: self._check_hosts(pending, accept),
@@ -127,8 +134,9 @@ class _Upgrade:
         )
 
     def _findings(self, pending: tuple[Member, ...], accept: t.Container[str]) -> tuple[CheckResult, ...]:
-        """The check table rows for the cluster and for each pending member."""
-        cluster, request = self.request.cluster, self.request
+        """Returns the rows of the pre-upgrade report: each check's result for the cluster and each pending member."""
+        cluster = self.request.cluster
+        request = self.request
         step = Step(UPGRADE, pending[0].member_id, pending[0].name)
         cluster_checks: tuple[tuple[str, Check], ...] = (
             ("no downgrade is on", lambda: pending_changes.no_downgrade(cluster, step)),
@@ -142,7 +150,7 @@ class _Upgrade:
         )
 
     def _check_joins(self, step: Step, accept: t.Container[str]) -> Refusal | None:
-        """Returns the first refusal for a joining member that is not accepted."""
+        """Refuses while a member is joining the cluster, unless `accept` overrides that refusal."""
         verdict = run_checks(pending_changes.pending_join_checks(self.request.cluster, step), accept)
         return verdict if isinstance(verdict, Refusal) else None
 
@@ -154,17 +162,18 @@ class _Upgrade:
     # Versions
 
     def _check_direction(self) -> Refusal | None:
+        """Refuses the upgrade if a member is known to run a newer release than the target."""
         request = self.request
-        higher = [
+        newer = [
             member
             for member in request.cluster.members
             if (request.version_of(member) or request.target) > request.target
         ]
-        if not higher:
+        if not newer:
             return None
         return request.refused(
             codes.VERSION_UNSUPPORTED,
-            f"{request.listed(higher)} would be downgraded",
+            f"{request.listed(newer)} would be downgraded",
             advise(
                 "Set {} to a version at least as new as every member's, or downgrade ({}). See "
                 "docs/guides/downgrade.md.",
@@ -174,27 +183,29 @@ class _Upgrade:
         )
 
     def _check_known_bugs(self) -> Refusal | None:
+        """Refuses a target release that has a known critical bug."""
         request = self.request
-        broken = [rule for rule in versions.CRITICAL_BUGS if rule.affects(request.target)]
-        if not broken:
+        bugs = [bug for bug in versions.CRITICAL_BUGS if bug.affects(request.target)]
+        if not bugs:
             return None
-        fixed = max(rule.fixed[request.minor] or 0 for rule in broken)
+        fixed_patch = max(bug.fixed[request.minor] or 0 for bug in bugs)
         return request.refused(
             codes.VERSION_BUG,
-            f"on this version {'; '.join(rule.summary for rule in broken)}",
-            f"Upgrade to {versions.format_minor(request.minor)}.{fixed} or newer.",
+            f"on this version {'; '.join(bug.summary for bug in bugs)}",
+            f"Upgrade to {versions.format_minor(request.minor)}.{fixed_patch} or newer.",
         )
 
-    def _advice(self, pending: tuple[Member, ...]) -> tuple[str, ...]:
+    def _version_advice(self, pending: tuple[Member, ...]) -> tuple[str, ...]:
         return (*self._current_version_advice(pending), *self._target_version_advice())
 
     def _current_version_advice(self, pending: tuple[Member, ...]) -> tuple[str, ...]:
+        """Returns a warning if members run an older patch release than etcd advises before this minor upgrade."""
         request = self.request
-        first = versions.parse(request.crossing.first)
+        advised_version = versions.parse(request.crossing.first)
         too_old = [
             member
             for member in request.changing_minor(pending)
-            if first and (request.version_of(member) or first) < first
+            if advised_version and (request.version_of(member) or advised_version) < advised_version
         ]
         if not too_old:
             return ()
@@ -203,14 +214,13 @@ class _Upgrade:
         )
 
     def _target_version_advice(self) -> tuple[str, ...]:
+        """Returns warnings if the target is older than the recommended patch release, or is untested."""
         request = self.request
-        better = versions.RECOMMENDED_VERSIONS.get(request.minor)
-        advised = (
-            (f"Prefer {better.release} or newer to {request.release}: {better.reason}.",)
-            if better and request.target < (versions.parse(better.release) or request.target)
-            else ()
-        )
-        return (*advised, *untested_warnings((request.release,)))
+        warnings = []
+        recommended = versions.RECOMMENDED_VERSIONS.get(request.minor)
+        if recommended and request.target < (versions.parse(recommended.release) or request.target):
+            warnings.append(f"Prefer {recommended.release} or newer to {request.release}: {recommended.reason}.")
+        return (*warnings, *untested_warnings((request.release,)))
 
 
 def _move(action: str, member: Member) -> Move:
