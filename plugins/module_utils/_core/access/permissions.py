@@ -10,18 +10,22 @@ import typing as t
 from ..state.model import Permission
 
 READWRITE = "readwrite"
-TEXT, HEX = "text", "hex"
+TEXT = "text"
+HEX = "hex"
 # As a range end, this means no upper limit. It is also the lowest key, because keys cannot be empty.
 _ZERO = b"\0"
 
 
 class InvalidPermission(ValueError):
-    """The message continues a sentence that starts with the entry's position."""
+    """An invalid entry in a role's list of permissions.
+
+    The message continues a sentence that starts with the entry's position.
+    """
 
 
 def parse_permission(entry: t.Mapping[str, t.Any]) -> Permission:
-    """Raises InvalidPermission."""
-    key, prefix, range_end = (_decoded(entry, name) for name in ("key", "prefix", "range_end"))
+    """Converts an entry with `key`, `prefix`, or `key` and `range_end` to a key range. Raises InvalidPermission."""
+    key, prefix, range_end = (_field_bytes(entry, name) for name in ("key", "prefix", "range_end"))
     if prefix is not None and key is None and range_end is None:
         return Permission(*_prefix_range(prefix), entry["access"])
     if prefix is not None or key is None:
@@ -33,12 +37,15 @@ def parse_permission(entry: t.Mapping[str, t.Any]) -> Permission:
     return Permission(key, range_end or b"", entry["access"])
 
 
-def _decoded(entry: t.Mapping[str, t.Any], name: str) -> bytes | None:
+def _field_bytes(entry: t.Mapping[str, t.Any], name: str) -> bytes | None:
+    """Returns a field of a permission entry as bytes, in the entry's `encoding`; None if the field is not set."""
     value: str | None = entry.get(name)
     if value is None:
         return None
     try:
-        return bytes.fromhex(value) if entry.get("encoding") == HEX else value.encode()
+        if entry.get("encoding") == HEX:
+            return bytes.fromhex(value)
+        return value.encode()
     except ValueError:
         raise InvalidPermission(
             f"has an invalid {name}: use UTF-8 text, or pairs of digits with encoding: hex"
@@ -46,27 +53,36 @@ def _decoded(entry: t.Mapping[str, t.Any], name: str) -> bytes | None:
 
 
 def _prefix_range(prefix: bytes) -> tuple[bytes, bytes]:
-    """The range that etcdctl grants for a prefix (etcd client/v3/op.go, getPrefix)."""
+    """Returns the key and range end that etcdctl grants for a prefix (etcd client/v3/op.go, getPrefix)."""
     stem = prefix.rstrip(b"\xff")
-    return prefix or _ZERO, stem[:-1] + bytes((stem[-1] + 1,)) if stem else _ZERO
+    if not stem:
+        # No byte can be incremented, so the range has no upper limit.
+        return prefix or _ZERO, _ZERO
+    return prefix, stem[:-1] + bytes((stem[-1] + 1,))
 
 
 def merged(permissions: t.Iterable[Permission]) -> tuple[Permission, ...]:
-    """One entry for each range, sorted. Access adds up, as it does in etcd."""
+    """Returns one permission for each key range, sorted. Read and write access add up, as they do in etcd."""
     access: dict[tuple[bytes, bytes], str] = {}
-    for one in permissions:
-        access[one.span] = one.access if access.get(one.span, one.access) == one.access else READWRITE
+    for permission in permissions:
+        if permission.span not in access:
+            access[permission.span] = permission.access
+        elif access[permission.span] != permission.access:
+            access[permission.span] = READWRITE
     return tuple(Permission(*span, access[span]) for span in sorted(access))
 
 
 def permission_data(permission: Permission) -> dict[str, str]:
-    """The inverse of parse_permission."""
+    """Returns a permission in the form that users write: as a prefix if possible, and in hex unless it is UTF-8."""
     key, range_end = permission.span
-    prefix = next((one for one in (b"", key) if _prefix_range(one) == permission.span), None)
-    if prefix is not None:
-        fields = {"prefix": prefix}
+    if permission.span == _prefix_range(b""):
+        fields = {"prefix": b""}
+    elif permission.span == _prefix_range(key):
+        fields = {"prefix": key}
+    elif range_end:
+        fields = {"key": key, "range_end": range_end}
     else:
-        fields = {"key": key, "range_end": range_end} if range_end else {"key": key}
+        fields = {"key": key}
     try:
         data = {name: value.decode() for name, value in fields.items()}
     except UnicodeDecodeError:

@@ -17,7 +17,7 @@ ROOT = "root"
 
 
 class AccessStep(t.NamedTuple):
-    """One request, with the role or the permission that it grants or revokes."""
+    """One etcd request that changes a user or a role, with the role or permission that it grants or revokes."""
 
     action: str
     role: str = ""
@@ -33,4 +33,5 @@ class AccessPlan(t.NamedTuple):
 
 
 def lockout(message: str, next_step: str) -> Refusal:
+    """Returns the refusal for a change of a user or role that could lock clients or administrators out."""
     return Refusal(codes.WOULD_LOCK_OUT_CLIENTS, message, next_step, binding=True)

@@ -22,7 +22,7 @@ REVOKE_PERMISSION = "revoke_permission"
 
 
 class RoleGoal(t.NamedTuple):
-    """`permissions` is None to leave them unchanged."""
+    """The desired state of an etcd role. `permissions` is None to leave them unchanged."""
 
     name: str
     is_present: bool = True
@@ -39,34 +39,45 @@ class Role(t.NamedTuple):
 
 
 def plan_role(state: Role, goal: RoleGoal) -> AccessPlan | Refusal:
-    """Grants come before revocations, so that a client keeps the keys that both the old and the new list cover."""
+    """Returns the steps that bring an etcd role to its desired state, or a refusal to delete the role root."""
     if not goal.is_present:
         if goal.name == ROOT and state.is_auth_enabled:
             return lockout(
                 "cannot delete the role root: every administrator needs it while authentication is enabled",
                 "Revoke it from individual users with quorum.etcd.etcd_user instead.",
             )
-        return AccessPlan((AccessStep(DELETE_ROLE),) if state.exists else ())
-    current = {one.span: one for one in merged(state.permissions)}
-    wanted = {one.span: one for one in expected_role(state, goal).permissions}
-    added = [one for span, one in wanted.items() if span not in current]
-    steps = [] if state.exists else [AccessStep(ADD_ROLE)]
-    steps += [AccessStep(GRANT_PERMISSION, permission=one) for one in added]
-    keys = [one.key for one in (*state.permissions, *added)]
-    for span, one in wanted.items():
-        if current.get(span, one) == one:
-            continue
-        # etcd updates only the first entry with a key. For another, it adds a duplicate, and the old access remains
-        # (server/auth/store.go, RoleGrantPermission).
-        if one.access != READWRITE and keys.count(one.key) > 1:
-            steps.append(AccessStep(REVOKE_PERMISSION, permission=one))
-        steps.append(AccessStep(GRANT_PERMISSION, permission=one))
-    steps += [AccessStep(REVOKE_PERMISSION, permission=one) for span, one in current.items() if span not in wanted]
+        if not state.exists:
+            return AccessPlan()
+        return AccessPlan((AccessStep(DELETE_ROLE),))
+    steps = _permission_steps(state, goal)
+    if not state.exists:
+        steps.insert(0, AccessStep(ADD_ROLE))
     return AccessPlan(tuple(steps))
 
 
+def _permission_steps(state: Role, goal: RoleGoal) -> list[AccessStep]:
+    """Returns the grants and revocations that give a role its desired permissions."""
+    current = {permission.span: permission for permission in merged(state.permissions)}
+    wanted = {permission.span: permission for permission in expected_role(state, goal).permissions}
+    added = [wanted[span] for span in wanted if span not in current]
+    changed = [wanted[span] for span in wanted if span in current and current[span] != wanted[span]]
+    removed = [current[span] for span in current if span not in wanted]
+
+    # Grants come before revocations, so that a client keeps the keys that both the old and the new list cover.
+    steps = [AccessStep(GRANT_PERMISSION, permission=permission) for permission in added]
+    start_keys = [permission.key for permission in (*state.permissions, *added)]
+    for permission in changed:
+        # etcd updates only the first entry with a key. For another, it adds a duplicate, and the old access remains
+        # (server/auth/store.go, RoleGrantPermission).
+        if permission.access != READWRITE and start_keys.count(permission.key) > 1:
+            steps.append(AccessStep(REVOKE_PERMISSION, permission=permission))
+        steps.append(AccessStep(GRANT_PERMISSION, permission=permission))
+    steps += [AccessStep(REVOKE_PERMISSION, permission=permission) for permission in removed]
+    return steps
+
+
 def expected_role(state: Role, goal: RoleGoal) -> Role:
-    """The state after all steps."""
+    """Returns the state that a role will have once `goal` is applied."""
     if not goal.is_present:
         return state._replace(exists=False, permissions=())
     kept = state.permissions if goal.append or goal.permissions is None else ()
@@ -74,8 +85,8 @@ def expected_role(state: Role, goal: RoleGoal) -> Role:
 
 
 def role_text(name: str, state: Role) -> str:
-    """One side of a diff."""
+    """Returns a role and its permissions as one side of a diff; empty if the role does not exist."""
     if not state.exists:
         return ""
-    entries = (json.dumps(permission_data(one), ensure_ascii=False) for one in merged(state.permissions))
+    entries = (json.dumps(permission_data(permission), ensure_ascii=False) for permission in merged(state.permissions))
     return f"role: {name}\n" + "".join(f"permission: {entry}\n" for entry in entries)

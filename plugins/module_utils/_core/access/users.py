@@ -26,12 +26,18 @@ SET_PASSWORD = "set_password"
 REFRESH_PASSWORD = "refresh_password"
 
 # The stored password, compared with the goal's.
-UNKNOWN, MATCHES, DIFFERS, NONE = "unknown", "matches", "differs", "none"
+UNKNOWN = "unknown"
+MATCHES = "matches"
+DIFFERS = "differs"
+NONE = "none"
 
 
 @dataclass(frozen=True)
 class UserGoal:
-    """`roles` is None to leave them unchanged. Without `updates_password`, an existing user keeps its login method."""
+    """The desired state of an etcd user.
+
+    `roles` is None to leave them unchanged. Without `updates_password`, an existing user keeps its login method.
+    """
 
     name: str
     is_present: bool = True
@@ -43,7 +49,7 @@ class UserGoal:
 
     @property
     def manages_password(self) -> bool:
-        """Whether the password of an existing user matters."""
+        """Whether the task sets or removes the password of a user that already exists."""
         return self.is_present and self.updates_password and (self.no_password or self.password is not None)
 
 
@@ -63,50 +69,64 @@ class User(t.NamedTuple):
 
 
 def plan_user(state: User, goal: UserGoal, check_mode: bool = False) -> AccessPlan | Refusal:
-    """In check mode, a missing user or role is only a warning, because an earlier task may create it."""
+    """Returns the steps that bring an etcd user to its desired state, or a refusal.
+
+    In check mode, a missing user or role is only a warning, because an earlier task may create it.
+    """
     refusal = _check_lockout(state, goal)
     if refusal is not None:
         return refusal
     if not goal.is_present:
-        return AccessPlan((AccessStep(DELETE_USER),) if state.exists else ())
-    missing = [one for one in (_check_user_exists(state, goal), _check_roles_exist(state, goal)) if one is not None]
+        if not state.exists:
+            return AccessPlan()
+        return AccessPlan((AccessStep(DELETE_USER),))
+    existence_results = (_check_user_exists(state, goal), _check_roles_exist(state, goal))
+    not_found = [result for result in existence_results if result is not None]
     refusal = _check_version(state, goal) or _check_roles_survive(state, goal)
     if refusal is not None:
         return refusal
-    if missing and not check_mode:
-        return missing[0]
+    if not_found and not check_mode:
+        return not_found[0]
     warnings = (
-        f"A real run is refused ({one.code}) unless an earlier task fixes this: {one.message}." for one in missing
+        f"A real run is refused ({problem.code}) unless an earlier task fixes this: {problem.message}."
+        for problem in not_found
     )
-    return AccessPlan(_steps(state, goal), tuple(warnings))
+    return AccessPlan(_user_steps(state, goal), tuple(warnings))
 
 
-def _steps(state: User, goal: UserGoal) -> tuple[AccessStep, ...]:
-    """The password comes last, because changing that of the account in use ends its login."""
-    wanted = expected_user(state, goal).roles
-    grants = [AccessStep(GRANT_ROLE, role) for role in wanted]
+def _user_steps(state: User, goal: UserGoal) -> tuple[AccessStep, ...]:
+    """Returns the requests that create or recreate a user, or that change its roles and password."""
+    wanted_roles = expected_user(state, goal).roles
+    grants = [AccessStep(GRANT_ROLE, role) for role in wanted_roles]
     if not state.exists:
         return (AccessStep(ADD_USER), *grants)
     if _must_recreate(state, goal):
         return (AccessStep(DELETE_USER), AccessStep(ADD_USER), *grants)
     steps = [step for step in grants if step.role not in state.roles]
-    steps += [AccessStep(REVOKE_ROLE, role) for role in state.roles if role not in wanted]
+    steps += [AccessStep(REVOKE_ROLE, role) for role in state.roles if role not in wanted_roles]
+    # The password comes last, because changing that of the account in use ends its login.
     if goal.manages_password and not goal.no_password and state.password != MATCHES:
         steps.append(AccessStep(SET_PASSWORD if state.password == DIFFERS else REFRESH_PASSWORD))
     return tuple(steps)
 
 
 def _must_recreate(state: User, goal: UserGoal) -> bool:
-    return goal.manages_password and state.password != UNKNOWN and goal.no_password != (state.password == NONE)
+    """Returns whether a user gains or loses its password, for which it must be deleted and added again."""
+    if not goal.manages_password or state.password == UNKNOWN:
+        return False
+    has_no_password = state.password == NONE
+    return goal.no_password != has_no_password
 
 
 def _check_lockout(state: User, goal: UserGoal) -> Refusal | None:
+    """Refuses to delete, recreate or demote root or the logged-in user while authentication is enabled."""
     if not (state.is_auth_enabled and (state.is_in_use or goal.name == ROOT)):
         return None
     if not goal.is_present:
         attempt = f"delete the user {goal.name}"
     elif _must_recreate(state, goal):
-        attempt = f"recreate the user {goal.name} {'without' if goal.no_password else 'with'} a password"
+        preposition = "without" if goal.no_password else "with"
+        attempt = f"recreate the user {goal.name} {preposition} a password"
     elif ROOT in state.roles and ROOT not in expected_user(state, goal).roles:
         attempt = f"revoke the role root from the user {goal.name}"
     else:
@@ -123,6 +143,7 @@ def _check_lockout(state: User, goal: UserGoal) -> Refusal | None:
 
 
 def _check_user_exists(state: User, goal: UserGoal) -> Refusal | None:
+    """Refuses to create a user if the task gives neither a password nor `no_password`."""
     if state.exists or goal.no_password or goal.password is not None:
         return None
     return Refusal(
@@ -133,7 +154,7 @@ def _check_user_exists(state: User, goal: UserGoal) -> Refusal | None:
 
 
 def _check_roles_exist(state: User, goal: UserGoal) -> Refusal | None:
-    """The role root needs no definition."""
+    """Refuses to grant roles that do not exist. The role root needs no definition."""
     missing = sorted(set(goal.roles or ()) - {ROOT, *state.defined_roles})
     if not missing:
         return None
@@ -145,6 +166,7 @@ def _check_roles_exist(state: User, goal: UserGoal) -> Refusal | None:
 
 
 def _check_version(state: User, goal: UserGoal) -> Refusal | None:
+    """Refuses a user without a password if any member runs etcd 3.3."""
     if state.supports_no_password or not goal.no_password:
         return None
     return Refusal(
@@ -155,19 +177,23 @@ def _check_version(state: User, goal: UserGoal) -> Refusal | None:
 
 
 def _check_roles_survive(state: User, goal: UserGoal) -> Refusal | None:
-    """After an interruption between the deletion and the grants, only the task knows the roles."""
+    """Refuses to recreate a user that keeps roles that the task does not list.
+
+    After an interruption between the deletion and the grants, only the task knows the roles.
+    """
     unlisted = [role for role in expected_user(state, goal).roles if role not in (goal.roles or ())]
     if not (unlisted and _must_recreate(state, goal)):
         return None
+    attempt = "remove the password of" if goal.no_password else "add a password to"
     return lockout(
-        f"cannot {'remove the password of' if goal.no_password else 'add a password to'} the user {goal.name}: it must "
-        f"be recreated, and an interruption would lose the roles that the task does not list ({', '.join(unlisted)})",
+        f"cannot {attempt} the user {goal.name}: it must be recreated, and an interruption would lose the roles that "
+        f"the task does not list ({', '.join(unlisted)})",
         "List all of the user's roles in roles.",
     )
 
 
 def expected_user(state: User, goal: UserGoal) -> User:
-    """The state after all steps."""
+    """Returns the state that a user will have once `goal` is applied."""
     if not goal.is_present:
         return state._replace(exists=False, roles=(), password=UNKNOWN)
     kept = state.roles if goal.append or goal.roles is None else ()
@@ -178,7 +204,7 @@ def expected_user(state: User, goal: UserGoal) -> User:
 
 
 def user_text(name: str, state: User) -> str:
-    """One side of a diff."""
+    """Returns a user, its password status and its roles as one side of a diff; empty if the user does not exist."""
     if not state.exists:
         return ""
     password = {MATCHES: "password: as specified\n", DIFFERS: "password: another\n", NONE: "password: none\n"}
