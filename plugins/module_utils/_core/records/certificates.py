@@ -12,7 +12,7 @@ from .hosts import HostData
 
 
 class Ca(t.TypedDict):
-    """The dictionaries are by the name of the CA."""
+    """The state of the private CAs, as etcd_ca_info returns it. The dictionaries are keyed by the name of the CA."""
 
     exists: bool
     stage: str
@@ -55,5 +55,7 @@ class CertificatePlanData(t.TypedDict):
 
 
 class Issued(t.TypedDict):
+    """The new certificates and private keys that member_certificates returns."""
+
     certificates: list[str]
     private_keys: list[str]

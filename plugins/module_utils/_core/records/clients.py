@@ -9,6 +9,8 @@ import typing as t
 
 
 class ClientData(t.TypedDict):
+    """A parsed entry of etcd_cluster_clients: an application that connects to etcd."""
+
     name: str
     type: str
     hosts: list[str]
@@ -22,13 +24,15 @@ class ClientData(t.TypedDict):
 
 
 class TargetData(ClientData):
-    """One client on one of its hosts."""
+    """One client application on one of its hosts."""
 
     host: str
     label: str
 
 
 class Update(TargetData):
+    """A pending update of a client application's files on one host."""
+
     # The index of its new certificate among the issued ones.
     issued: int | None
     interrupted: bool
@@ -47,7 +51,10 @@ class ProcessData(t.TypedDict):
 
 
 class ClientState(t.TypedDict, total=False):
-    """After a failure, it has only `msg` and perhaps `unreachable`. The updates that follow have only `skipped`."""
+    """The state of a client application's files and processes on one host, as client_files returns it.
+
+    After a failure, it has only `msg` and perhaps `unreachable`. The updates that follow have only `skipped`.
+    """
 
     skipped: bool
     unreachable: bool

@@ -22,6 +22,8 @@ class MemberData(MemberIdentity):
 
 
 class MoveData(t.TypedDict):
+    """One action in the plan for a cluster, and the member that it concerns."""
+
     action: str
     member: MemberIdentity
 
@@ -61,6 +63,8 @@ class Membership(t.TypedDict):
 
 
 class StatusData(Membership):
+    """The members and health of a cluster, as etcd_cluster_info returns them."""
+
     healthy: bool
     has_quorum: bool
     concerns: list[Concern]
@@ -69,11 +73,15 @@ class StatusData(Membership):
 
 
 class Added(Membership):
+    """The result of etcd_member for a new member, with the environment variables for its first start."""
+
     member: MemberData
     environment: dict[str, str]
 
 
 class PlanData(Membership):
+    """The actions that bring a cluster to its desired state, as etcd_cluster_plan returns them."""
+
     healthy: bool
     text: str
     initial_cluster: str
@@ -94,16 +102,18 @@ class PlanData(Membership):
 
 
 class OutcomeData(t.TypedDict):
-    """A result of which the rules read only whether it is that of a change."""
+    """A task result of which the role reads only `changed`."""
 
     changed: bool
 
 
 class Maintained(OutcomeData):
+    """The result of etcd_alarm, with the actions that it has completed."""
+
     done: list[str]
 
 
 class Enabled(OutcomeData, total=False):
-    """The result of etcd_authentication, if the step had work."""
+    """The result of etcd_authentication. `password_changed` is missing if the role's task had nothing to do."""
 
     password_changed: bool

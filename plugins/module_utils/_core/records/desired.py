@@ -28,6 +28,8 @@ class KeyPair(t.TypedDict):
 
 
 class Mode(t.TypedDict):
+    """The role's entry point in this run, and what it may change on a host."""
+
     entry_point: str
     # Unlike ansible_check_mode, it follows the keyword `check_mode`.
     check_mode: bool
@@ -108,7 +110,7 @@ class BackupOptions(t.TypedDict):
 
 
 class JobData(t.TypedDict):
-    """A timer and its service."""
+    """A scheduled job, such as a backup: its systemd timer and service."""
 
     name: str
     title: str
@@ -117,11 +119,11 @@ class JobData(t.TypedDict):
     calendar: str
     # The seconds between two runs. Unless it is 0, `calendar` only describes that.
     interval: int
-    # It runs only while the member's unit does, and at a different time on each host.
+    # Whether the job runs only while the member's unit does, and at a different time on each host.
     works_on_member: bool
     user: str
     group: str
-    # It has the status file.
+    # The directory of the job's status file.
     directory: str
     writable: list[str]
     unit_file: str
@@ -133,6 +135,8 @@ class JobData(t.TypedDict):
 
 
 class Desired(Mode, Paths, Storage, Tls, Network, InstallationData):
+    """The complete desired state of a host, derived from its role variables."""
+
     settings: Data
     lease_ttl: int
     jobs: dict[str, JobData]

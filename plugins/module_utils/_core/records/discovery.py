@@ -20,11 +20,15 @@ class SupervisorData(t.TypedDict):
 
 
 class Bundle(t.TypedDict):
+    """A file of PEM certificates on a host."""
+
     path: str
     text: str
 
 
 class FoundCa(Bundle):
+    """A CA bundle that a discovered member trusts, with facts about the member's own certificate."""
+
     key: str
     days: int
     certificate_days: int
@@ -33,7 +37,7 @@ class FoundCa(Bundle):
 
 
 class ExpiredFile(Bundle):
-    """`text` is the expired certificate alone."""
+    """A file with an expired certificate. `text` is that certificate alone."""
 
     date: str
     is_ca: bool
@@ -44,7 +48,7 @@ class ExpiredFile(Bundle):
 
 
 class InstanceData(t.TypedDict, total=False):
-    """Empty if there is none."""
+    """An etcd instance that was discovered on a host. The dictionary is empty if there is none."""
 
     supervisor: SupervisorData
     distribution: str
@@ -58,10 +62,10 @@ class InstanceData(t.TypedDict, total=False):
     unit_binary: str
     binary_paths: list[str]
     started_by: list[str]
-    # Each has a file, a variable, and its value or None if the file unsets it.
+    # The overridden variables. Each entry has a file, a variable, and its value or None if the file unsets it.
     overrides: list[tuple[str, str, str | None]]
     trusted: dict[str, Bundle]
-    # Also if another tool has overwritten the unit since.
+    # Whether the role started the process, even if another tool has overwritten the unit since.
     started_by_role: bool
     # Empty unless the role manages the unit.
     config_dir: str
@@ -98,7 +102,7 @@ class InstanceData(t.TypedDict, total=False):
 
 
 class System(t.TypedDict, total=False):
-    """Empty for an unreachable host."""
+    """A host's architecture and Linux distribution. The dictionary is empty for an unreachable host."""
 
     architecture: str
     name: str
@@ -107,12 +111,14 @@ class System(t.TypedDict, total=False):
 
 
 class LastRun(t.TypedDict):
+    """The playbook run that last took the lease that keeps other runs off a host, and whether it still holds it."""
+
     run_id: str
     held: bool
 
 
 class Discovery(t.TypedDict, total=False):
-    """Empty for an unreachable host."""
+    """The etcd instances and host facts that member_discovery_info returns; empty for an unreachable host."""
 
     instances: list[InstanceData]
     unknown: list[InstanceData]

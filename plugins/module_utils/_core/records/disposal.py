@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a run knows about the data that it discards."""
+"""The types that describe members' data before a playbook deletes it or sets it aside."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import typing as t
 
 
 class StoredData(t.TypedDict):
-    """The result of member_data. There are no `directories` if the host has no data."""
+    """The etcd data on a host, as member_data returns it. `directories` is empty if the host has no data."""
 
     directories: list[str]
     cluster_id: str | None
@@ -20,7 +20,7 @@ class StoredData(t.TypedDict):
     compacted_revision: int | None
     raft_index: int | None
     authentication: bool | None
-    # Of the database file, in seconds since the epoch.
+    # The modification time of the database file, in seconds since the epoch.
     modified: float | None
     size: int | None
     v2_keys: list[str] | None
@@ -28,18 +28,21 @@ class StoredData(t.TypedDict):
 
 
 class Digests(t.TypedDict):
-    """`digests` is keyed by revision. `damage` says why the keys cannot be read."""
+    """The digests of a database's keys, by revision. `damage` says why the keys cannot be read."""
 
     digests: dict[str, str]
     damage: str
 
 
 class Disposal(t.TypedDict):
-    """The dictionaries are keyed by inventory hostname."""
+    """The plan for the data that a run discards: what each host has, what happens to it, and its backup.
+
+    The dictionaries are keyed by inventory hostname.
+    """
 
     found: dict[str, StoredData]
     fates: dict[str, str]
-    # For the directories that are set aside.
+    # The suffix for the names of the directories that are set aside.
     suffix: str
     takes_backup: bool
     # The host whose data directory is backed up. Empty if a running member sends the snapshot.

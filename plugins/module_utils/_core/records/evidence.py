@@ -16,7 +16,7 @@ class Crash(t.TypedDict):
 
 
 class Port(t.TypedDict):
-    """Both problems are empty if the peer URL works."""
+    """The result of a connection to a peer URL. `unreachable` and `tls_error` are empty if it works."""
 
     url: str
     unreachable: str
@@ -44,7 +44,10 @@ class OpenFiles(t.TypedDict):
 
 
 class BinaryFault(t.TypedDict):
-    """`kind` is from state/binary_faults.py. `detail` is the size, architecture, interpreter, mode or mount point."""
+    """The reason why a unit's program cannot be executed.
+
+    `kind` is from state/binary_faults.py. `detail` is the size, architecture, interpreter, mode or mount point.
+    """
 
     path: str
     kind: str
@@ -52,6 +55,8 @@ class BinaryFault(t.TypedDict):
 
 
 class EvidenceData(t.TypedDict):
+    """The facts about a member's process, log, data, ports and certificates from which failures are diagnosed."""
+
     pid: int
     frozen: bool
     listening: bool

@@ -21,8 +21,10 @@ class DataDirData(t.TypedDict):
 
 
 class Past(t.TypedDict):
+    """The traces of an earlier deployment on a host: its directories, and whether they hold data."""
+
     unfinished: bool
-    # As the settings file has them.
+    # The directories that the installed settings file names.
     data_dir: str | None
     wal_dir: str | None
     holds_data: bool
@@ -32,7 +34,7 @@ class Past(t.TypedDict):
 
 
 class HostData(t.TypedDict):
-    """The form that etcd_cluster_plan takes."""
+    """A host's member name, URLs, data and service state, in the form that etcd_cluster_plan takes as input."""
 
     name: str
     peer_urls: list[str]
@@ -59,7 +61,7 @@ class ServiceData(t.TypedDict):
     dependents_recorded: bool
     marks: dict[str, str]
     unchanged_since_start: bool
-    # Only if the unit has a file.
+    # The unit's hardening directives. Present only if the unit has a file.
     hardening: list[str]
 
 
@@ -82,6 +84,8 @@ class Trust(t.TypedDict):
 
 
 class Installed(t.TypedDict):
+    """Whether the service's user and group exist, and the installed packages that are not on hold."""
+
     user: bool
     group: bool
     not_held: list[str]
@@ -108,7 +112,7 @@ class BackupSettings(t.TypedDict):
 
 
 class Timer(t.TypedDict):
-    # Only the backup timer has them, if they can be read.
+    # Only the backup timer has settings, and only if they can be read.
     settings: BackupSettings
     active: bool
     enabled: bool
@@ -126,10 +130,12 @@ class Invocation(t.TypedDict):
 
 
 class Inputs(t.TypedDict):
+    """The role variables that earlier runs have set, and the files that those runs loaded."""
+
     variables: list[str]
-    # Those whose value has replaced the inventory's, each with the number of its definitions there.
+    # The variables whose value has replaced the inventory's, each with the number of its definitions there.
     overrides: dict[str, int]
-    # Each has loaded all of the variables.
+    # The invocations that have each loaded all of the variables.
     invocations: list[Invocation]
 
 
@@ -138,6 +144,8 @@ class _LaterFields(t.TypedDict, total=False):
 
 
 class HistoryRecord(_LaterFields):
+    """The content of a host's history file, which identifies its cluster and CAs, and those that they replaced."""
+
     name: str
     cluster_id: str
     replaced_ids: list[str]
@@ -158,6 +166,8 @@ class HostHistory(t.TypedDict):
 
 
 class Observed(t.TypedDict):
+    """The state of a host, as etcd_host_info returns it."""
+
     host: HostData
     history: HostHistory
     service: ServiceData
@@ -181,6 +191,8 @@ class Observed(t.TypedDict):
 
 
 class ChangeData(t.TypedDict):
+    """The staged and changed files of a member, as member_change returns them."""
+
     changed: bool
     pending: bool
     staged: dict[str, str]

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The results of a search in the WAL, and of a key restore. None has a value."""
+"""The results of a search in the WAL, and of a key restore. None of them contains the value of a key."""
 
 from __future__ import annotations
 
@@ -16,7 +16,10 @@ class KeyCount(t.TypedDict):
 
 
 class DeletionData(t.TypedDict):
-    """A group of deletions. `until` is the entry before it, or None if it began before the backup."""
+    """A group of related key deletions in the WAL.
+
+    `until` is the index of the entry before the group, or None if the group began before the backup.
+    """
 
     until: int | None
     last_index: int
@@ -24,7 +27,7 @@ class DeletionData(t.TypedDict):
     # Namespaces and definitions, or a range that the patterns only approximate.
     target: str
     user: str
-    # An estimate.
+    # The estimated number of deleted keys.
     key_count: int
     # The keys that were written after `until`, and those that still exist, marked for deletion.
     newer: KeyCount
@@ -35,7 +38,7 @@ class DeletionData(t.TypedDict):
 
 
 class HiddenData(t.TypedDict):
-    """The groups that are not listed. `patterns` select the most notable ones."""
+    """A summary of the groups of deletions that a WAL search does not list. `patterns` select the most notable."""
 
     group_count: int
     key_count: int
@@ -51,7 +54,10 @@ class WriteData(t.TypedDict):
 
 
 class SearchData(t.TypedDict):
-    """`writes` has the first and the last of the writes to the selected keys."""
+    """The deletions and writes that a search has found in the WAL.
+
+    `writes` has the first and the last of the writes to the selected keys.
+    """
 
     deletions: list[DeletionData]
     hidden: HiddenData
@@ -64,7 +70,7 @@ class SearchData(t.TypedDict):
 
 
 class OwnedData(t.TypedDict):
-    """The planned Kubernetes objects below one `--etcd-prefix` that may have owners."""
+    """The Kubernetes objects to restore below one `--etcd-prefix` that may have owner references."""
 
     keys: KeyCount
     # The holder of kube-controller-manager's lease in the cluster and in the source. An unknown one is "".
@@ -72,12 +78,12 @@ class OwnedData(t.TypedDict):
     source_holder: str
 
 
-# By the outcomes in keys/restore.py. Those without a key are omitted.
+# The keys of a restore, by the outcomes in keys/restore.py. Outcomes without a key are omitted.
 Outcomes = t.Dict[str, KeyCount]
 
 
 class KeyPlan(t.TypedDict):
-    """`file` has the planned writes."""
+    """The plan for restoring individual keys. `file` has the planned writes."""
 
     outcomes: Outcomes
     file: HostFile

@@ -13,7 +13,10 @@ from .discovery import Data, InstanceData, LastRun, System
 
 
 class Variables(t.TypedDict):
-    """One that is invalid, or has no default, is missing unless the entry point requires it."""
+    """A host's parsed role variables, without the prefix `etcd_cluster_`.
+
+    A variable that is invalid, or has no default, is missing unless the entry point requires it.
+    """
 
     group: str
     name: str
@@ -138,7 +141,7 @@ class HostFacts(t.TypedDict):
 
 
 class Interfaces(t.TypedDict):
-    """The fields of a HostNetwork."""
+    """A host's network interfaces and known addresses, from which a HostNetwork is constructed."""
 
     interfaces: t.Mapping[str, t.Any] | None
     login: str
@@ -146,6 +149,8 @@ class Interfaces(t.TypedDict):
 
 
 class Addressing(t.TypedDict):
+    """The facts from which the role chooses a member's address if the inventory does not set one."""
+
     host: Interfaces
     kept: str
     selected: str
@@ -155,6 +160,8 @@ class Addressing(t.TypedDict):
 
 
 class Adopted(t.TypedDict):
+    """The value of a role variable for an adopted member, and whether it equals the role's default."""
+
     value: t.Any
     is_default: bool
 
@@ -167,6 +174,8 @@ class CommandLine(t.TypedDict):
 
 
 class Options(Variables, HostFacts):
+    """A host's role variables, discovered facts and desired state, as the action role_options returns them."""
+
     desired: Desired
     # Identifies one use of the role in a play.
     role_id: str
@@ -178,7 +187,7 @@ class Options(Variables, HostFacts):
     explicit: list[str]
     # Whether the user has written etcd_cluster_backup_recipients as a literal [].
     requests_plaintext: bool
-    # The fields of a Sources.
+    # Where the run's variables come from, as the fields of a Sources.
     sources: Data
     command_line: CommandLine
     other_data: list[str]

@@ -29,7 +29,7 @@ class BackupData(t.TypedDict):
 
 
 class HostFile(t.TypedDict):
-    """A temporary one was made by this run, and is deleted when the run ends."""
+    """A file on a host. If `is_temporary`, this run has created it, and deletes it at the end."""
 
     host: str
     path: str
@@ -37,7 +37,7 @@ class HostFile(t.TypedDict):
 
 
 class ContentsData(t.TypedDict):
-    """What was read in the snapshot to restore, and where it is."""
+    """The facts that were read from the snapshot to restore, and the location of its file."""
 
     time: str
     # The time of the file.
@@ -51,12 +51,12 @@ class ContentsData(t.TypedDict):
     # The file on the controller, which may be temporary or an archive. It is empty while only a host has the snapshot.
     file: str
     on_host: HostFile | None
-    # For the plan.
+    # Text to show in the plan.
     notes: str
 
 
 class ReplayOrigin(t.TypedDict):
-    """The checksum of the backup that was replayed, and the value of etcd_cluster_restore_until."""
+    """The inputs of a WAL replay: the checksum of the backup, and the value of etcd_cluster_restore_until."""
 
     sha256: str
     until: str
@@ -91,7 +91,7 @@ class FoundFile(t.TypedDict):
 
 
 class Listing(t.TypedDict):
-    """The result of member_backups. `problem` says why the directory cannot be read."""
+    """The backups in a directory, as member_backups returns them. `problem` says why the directory cannot be read."""
 
     backups: list[ListedBackup]
     problem: str
@@ -113,7 +113,11 @@ class LogData(t.TypedDict):
 
 
 class MomentData(t.TypedDict):
-    """The last entry before a time. Those up to `next_index` were acknowledged after `uncertain_since`."""
+    """The position of a point in time in the archived WAL.
+
+    `index` is the last entry before that time. The entries up to `next_index` were acknowledged after
+    `uncertain_since`.
+    """
 
     index: int
     next_index: int
@@ -121,7 +125,10 @@ class MomentData(t.TypedDict):
 
 
 class ArchiveData(t.TypedDict):
-    """The increments that continue a backup. Without any, `last_index` is that of the backup, and the times are 0."""
+    """A summary of the increments (files of archived WAL entries) that continue a backup.
+
+    Without any, `last_index` is that of the backup, and the times are 0.
+    """
 
     # The checksum of the bundle.
     sha256: str
@@ -141,7 +148,7 @@ class ArchiveData(t.TypedDict):
 
 
 class Bundle(t.TypedDict):
-    """The temporary file with an archive's increments. `file` is its path on the controller, or empty."""
+    """A temporary file with the archived WAL entries to replay. `file` is its path on the controller, or empty."""
 
     archive: ArchiveData
     file: str
@@ -149,7 +156,7 @@ class Bundle(t.TypedDict):
 
 
 class SavedReplay(t.TypedDict):
-    """The result of a replay in a backup directory. The file at `path` may have been deleted."""
+    """A snapshot that a WAL replay has produced in a backup directory. The file at `path` may have been deleted."""
 
     path: str
     sha256: str
@@ -157,7 +164,7 @@ class SavedReplay(t.TypedDict):
 
 
 class RestoreRecord(t.TypedDict):
-    """The ID of a restored cluster, the checksum of its snapshot, and the origin of that if it was replayed."""
+    """A past restore: the new cluster's ID, its snapshot's checksum, and the inputs of the WAL replay, if any."""
 
     cluster_id: str
     sha256: str
@@ -165,7 +172,10 @@ class RestoreRecord(t.TypedDict):
 
 
 class EarlierRestores(t.TypedDict):
-    """What restores have left on a host. `initial_revision` is that of the last one."""
+    """The records and replayed snapshots that restores have left on a host.
+
+    `initial_revision` is that of the last restore.
+    """
 
     records: list[RestoreRecord]
     saved: list[SavedReplay]
@@ -178,7 +188,7 @@ class Logs(t.TypedDict):
 
 
 class ReplayData(t.TypedDict):
-    """`host` keeps the result."""
+    """A completed replay of WAL entries onto a backup. `host` keeps the resulting snapshot."""
 
     host: str
     origin: ReplayOrigin
@@ -191,7 +201,7 @@ class SourceData(t.TypedDict):
     host: str
     is_encrypted: bool
     has_increments: bool
-    # Only while the replay waits for etcd to be installed.
+    # Set only while the replay waits for etcd to be installed.
     bundle: Bundle | None
     replay: ReplayData | None
 
@@ -201,6 +211,8 @@ class StoredMemberData(t.TypedDict):
 
 
 class Restored(t.TypedDict):
+    """The identity and revision of a restored data directory, as etcd_snapshot_restore returns them."""
+
     cluster_id: str
     member: StoredMemberData
     members: list[StoredMemberData]
@@ -233,6 +245,8 @@ class DataDirInfo(t.TypedDict):
 
 
 class RecoveryData(t.TypedDict):
+    """The plan for a cluster that has lost quorum, as etcd_recovery_plan returns it."""
+
     action: str
     survivor: str
     database_only: bool

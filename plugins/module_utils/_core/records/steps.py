@@ -16,7 +16,7 @@ from .options import Variables
 
 
 class Scheduled(OutcomeData):
-    """The jobs that were installed or removed."""
+    """The scheduled jobs, such as backups, whose timers a task has installed or removed."""
 
     jobs: list[str]
     # For an installation, the change to each job.
@@ -40,8 +40,10 @@ class DifferenceData(t.TypedDict):
 
 
 class Comparison(t.TypedDict):
+    """The differences between the inventory and the actual state."""
+
     differences: list[DifferenceData]
-    # Why they may be incomplete.
+    # Why the differences may be incomplete.
     unknown: str
     # What must be done before a playbook can remove them, and the codes that it needs accepted.
     obstacle: str
@@ -49,7 +51,7 @@ class Comparison(t.TypedDict):
 
 
 class Firewall(t.TypedDict):
-    # Those that were closed.
+    # The ports that were closed.
     ports: list[str]
 
 
@@ -67,7 +69,7 @@ class Checked(_Protections):
 
 
 class Conditions(t.TypedDict):
-    """The conditions of the tasks that follow a plan. They are the same on all hosts."""
+    """The flags that decide which of the role's tasks run after planning. They are the same on all hosts."""
 
     has_work: bool
     has_quorum: bool
@@ -92,6 +94,8 @@ class _Verified(t.TypedDict, total=False):
 
 
 class HistoryData(_Verified):
+    """The changes that this run has applied, and the task results that its summaries have already reported."""
+
     # Pairs of an action and a member.
     applied: list[list[str]]
     # The digests of the results that a summary has covered.
@@ -110,7 +114,7 @@ class _Details(t.TypedDict, total=False):
 
 
 class Turn(_Details):
-    """A move as the role makes it. `name` and `host` are empty unless it concerns one member."""
+    """One planned action, as an item of the role's task loop. `name` and `host` are empty unless it has one member."""
 
     action: str
     file: str
@@ -135,7 +139,7 @@ class Wiped(t.TypedDict):
 
 
 class Retired(t.TypedDict):
-    """The secrets and timers on the host of a removed member. `host` is empty if it could not be cleaned."""
+    """The cleanup of the secrets and timers on a removed member's host. `host` is empty if it could not be cleaned."""
 
     host: str
     deleted: list[str]
@@ -159,7 +163,10 @@ class Migration(StatusData):
 
 
 class CaImport(Bundle):
-    """`host` and `key` locate a key that the CA directory does not have yet."""
+    """A CA of an adopted cluster, to be imported into the role's CA directory.
+
+    `host` and `key` locate a key that the CA directory does not have yet.
+    """
 
     name: str
     host: str
@@ -180,7 +187,7 @@ class ClientStates(OutcomeData):
 
 
 class SummaryData(t.TypedDict, total=False):
-    """A preview has only `next_steps`."""
+    """The summary that a playbook shows at its end. A preview has only `next_steps`."""
 
     name: str
     playbook: str
