@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reasons to stop a run that concern the clients, and the findings of `check` about them."""
+"""Safety checks for the managed clients, and the findings about them that the `check` playbook reports."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from ...config.client_config import PATRONI
 from ...records.clients import ClientState, ProcessData, TargetData
 from ...refusals import refusal as codes
 from ...refusals import terms
-from ...refusals.advice import PLAYBOOK, advise
+from ...refusals.advice import PLAYBOOK, Text, advise
 from ...refusals.failure import CLIENT_FAILED, Failure
 from ...refusals.refusal import Refusal
 from ...state.finding import Finding
@@ -38,27 +38,41 @@ _WITHOUT_CLIENTS = "To run without the clients, add -e etcd_cluster_clients=[]."
 
 
 def _has_failed(result: ClientState) -> bool:
+    """Returns whether client_files gave no result for a client, for any reason but an unreachable host."""
     return "installed" not in result and not result.get("unreachable")
 
 
-def _lock_out(run: Run, message: str, next_step: str) -> t.Iterator[Refusal]:
+def _refuse_lockout(run: Run, message: str, next_step: str) -> t.Iterator[Refusal]:
+    """Yields a refusal to lock out clients, unless the user has accepted that risk."""
     if codes.WOULD_LOCK_OUT_CLIENTS not in run.options["accept"]:
         advice = advise("{} To continue anyway, use {}.", next_step, terms.accept(codes.WOULD_LOCK_OUT_CLIENTS))
         yield Refusal(codes.WOULD_LOCK_OUT_CLIENTS, message, advice)
 
 
 def _client_failure(lines: t.Sequence[str]) -> Failure | None:
+    """Returns a failure with these lines as its message, or None if there are no lines."""
+    if not lines:
+        return None
     step = f"Fix the cause, and run the playbook again. {_WITHOUT_CLIENTS}"
-    return Failure(CLIENT_FAILED, "\n".join(lines).rstrip("."), step) if lines else None
+    return Failure(CLIENT_FAILED, "\n".join(lines).rstrip("."), step)
+
+
+def _labels_with_outdated_files(run: Run) -> set[str]:
+    return {target["label"] for target, state in inspected(run) if state.get("changed_paths")}
 
 
 def inspected_clients(run: Run) -> Failure | None:
-    """`check` reports these failures as findings."""
-    failed = [(target, state) for target, state in inspected(run) if _has_failed(state) and not run.operation.compares]
-    return _client_failure([f"Cannot update the client {target['label']}: {state['msg']}" for target, state in failed])
+    """Returns a failure that names each reachable client whose inspection failed, or None if the run can continue."""
+    lines = []
+    for target, state in inspected(run):
+        # `check` reports these failures as findings.
+        if _has_failed(state) and not run.operation.compares:
+            lines.append(f"Cannot update the client {target['label']}: {state['msg']}")
+    return _client_failure(lines)
 
 
 def client_preflight(run: Run) -> t.Iterator[Refusal]:
+    """Refuses a plan that would leave a client without a usable certificate, CA or endpoint."""
     unsigned = ", ".join(f"{label} ({reason})" for label, reason in unsigned_clients(run).items())
     # A rotation signs them with its new CAs.
     if unsigned and run.desired["renew"] != ROTATE_CA:
@@ -67,114 +81,145 @@ def client_preflight(run: Run) -> t.Iterator[Refusal]:
     # The role replaces the certificates of a private CA itself.
     rejected = [target["label"] for target, state in inspected(run) if state.get("loses_trust")]
     if rejected and not run.desired["private_ca"]:
-        yield from _lock_out(
+        yield from _refuse_lockout(
             run,
             f"the new CA bundle lacks the CA that signed the certificate of {', '.join(rejected)}",
             "Keep that CA in etcd_cluster_ca_cert until these clients have new certificates.",
         )
     if run.certificate_plan["switches_ca"]:
         yield from reachable_clients(run)
-    yield from _closing_endpoints(run)
+    yield from _check_closing_endpoints(run)
 
 
-def _closing_endpoints(run: Run) -> t.Iterator[Refusal]:
-    """Refuses what a handover cannot resolve. Check mode has no handover, so it predicts the result."""
-    change, missed, found = transition(run), unreachable_clients(run), endangered(run)
-    closes = f"this run would close {', '.join(change.closing)}"
-    if missed and change.affects_all:
-        yield from _lock_out(
+def _check_closing_endpoints(run: Run) -> t.Iterator[Refusal]:
+    """Refuses to close client URLs if the run cannot first move the clients to URLs that stay open."""
+    url_change = transition(run)
+    unreachable = unreachable_clients(run)
+    at_risk = endangered(run)
+    closing_text = f"this run would close {', '.join(url_change.closing)}"
+    if unreachable and url_change.affects_all:
+        yield from _refuse_lockout(
             run,
-            f"{closes}, and cannot reach {', '.join(missed)}, which may have no other endpoint",
+            f"{closing_text}, and cannot reach {', '.join(unreachable)}, which may have no other endpoint",
             "Run the playbook again when the host is back, or remove it from etcd_cluster_clients.",
         )
-    # Members that replace all others are delivered, and verified, before each removal.
-    if found and not change.lasting and not any(move["action"] == "remove" for move in run.plan["sequence"]):
-        yield from _lock_out(
+    # If new members replace all others, the clients get the new endpoints, and are verified, before each removal.
+    if at_risk and not url_change.lasting and not any(move["action"] == "remove" for move in run.plan["sequence"]):
+        yield from _refuse_lockout(
             run,
-            f"{closes} before the new endpoints work, which would lock out {describe(found)}",
+            f"{closing_text} before the new endpoints work, which would lock out {describe(at_risk)}",
             "Serve the old and the new client URLs in one run, and remove the old ones in a second. Or stop these "
             "clients for the run.",
         )
-    elif change.lasting and run.desired["read_only"]:
-        pending = {target["label"] for target, state in inspected(run) if state.get("changed_paths")}
-        reloaded = [one for one in found if one[0]["label"] in pending and _may_restart(*one)]
-        step = "The real run delivers the files that it lacks before it refuses." if pending else ""
-        yield from _needs_restart(run, [one for one in found if one not in reloaded], step)
+    elif url_change.lasting and run.desired["read_only"]:
+        # Check mode updates no client, so it predicts which processes the update would restart.
+        pending = _labels_with_outdated_files(run)
+        not_restarted = []
+        for target, process in at_risk:
+            if target["label"] not in pending or not _update_may_restart(target, process):
+                not_restarted.append((target, process))
+        note = ""
+        if pending:
+            note = "The real run delivers the files that it lacks before it refuses."
+        yield from _require_restart(run, not_restarted, note)
 
 
-def _may_restart(target: TargetData, process: ProcessData) -> bool:
+def _update_may_restart(target: TargetData, process: ProcessData) -> bool:
+    """Returns whether updating the client's files may also restart this process with the new endpoints."""
     return bool(target["reload_command"] or target["manifest"]) and process["type"] != PATRONI
 
 
-def _needs_restart(run: Run, found: Found, first: str = "") -> t.Iterator[Refusal]:
-    if found:
-        yield from _lock_out(
+def _require_restart(run: Run, processes: Found, note: str = "") -> t.Iterator[Refusal]:
+    """Refuses to close the last endpoint of these client processes, if there are any. `note` precedes the advice."""
+    if processes:
+        yield from _refuse_lockout(
             run,
-            f"this run would close the last endpoint that {describe(found)} is known to have",
-            f"{first} {how_to_restart(found)} Then run the playbook again.".lstrip(),
+            f"this run would close the last endpoint that {describe(processes)} is known to have",
+            f"{note} {how_to_restart(processes)} Then run the playbook again.".lstrip(),
         )
 
 
 def connected_clients(run: Run) -> t.Iterator[Refusal]:
-    """Verifies an update: before endpoints close, every process has one that remains. Afterwards, none is cut off."""
+    """Refuses to continue if, after the clients were updated, a client process has no endpoint that stays open.
+
+    A process whose endpoints are unknown counts only while endpoints are about to close.
+    """
     if run.handover:
-        if transition(run).affects_all:
-            for label in unreachable_clients(run):
-                yield from _lock_out(run, f"{label} became unreachable", "Run the playbook again when it is back.")
-        for target, state in (one for one in inspected(run) if one[1].get("tls_problem")):
-            yield from _lock_out(
-                run,
-                f"{target['label']} cannot connect to the endpoints that remain: {state['tls_problem']}",
-                f"Check its network, and client.crt and client.key in {target['dest']}. Then run the playbook again.",
-            )
+        yield from _check_handover(run)
     remaining = remaining_urls(run)
-    found = without_endpoint(run, inspected(run), remaining) if remaining else []
-    cut_off = [one for one in found if one[1]["endpoints"]]
+    at_risk = []
+    if remaining:
+        at_risk = without_endpoint(run, inspected(run), remaining)
+    cut_off = [(target, process) for target, process in at_risk if process["endpoints"]]
     if is_draining(run):
-        yield from _needs_restart(run, found)
+        yield from _require_restart(run, at_risk)
     elif cut_off:
-        yield from _lock_out(
+        yield from _refuse_lockout(
             run,
             f"the members are up to date, but serve none of the endpoints of {describe(cut_off)}",
             f"{how_to_restart(cut_off)} Then run quorum.etcd.deploy.",
         )
 
 
+def _check_handover(run: Run) -> t.Iterator[Refusal]:
+    """Refuses to close endpoints if a client may not have received the remaining ones, or cannot connect to them."""
+    if transition(run).affects_all:
+        for label in unreachable_clients(run):
+            yield from _refuse_lockout(run, f"{label} became unreachable", "Run the playbook again when it is back.")
+    for target, state in inspected(run):
+        if state.get("tls_problem"):
+            yield from _refuse_lockout(
+                run,
+                f"{target['label']} cannot connect to the endpoints that remain: {state['tls_problem']}",
+                f"Check its network, and client.crt and client.key in {target['dest']}. Then run the playbook again.",
+            )
+
+
 def unattended_clients(run: Run) -> t.Iterator[Refusal]:
-    """A new etcd version also gets the inventory's client URLs, in playbooks that do not update the clients."""
-    if has_clients(run) and not run.desired["manages_certificates"] and run.host in run.reachable:
-        closing = transition(run).closing if "settings" in changed_parts(run) else []
-        if closing:
-            message = f"this run would close {', '.join(closing)}, which the managed clients may still use"
-            yield from _lock_out(run, message, "Run quorum.etcd.deploy first, which verifies the clients.")
+    """Refuses to close client URLs in a playbook that does not update the clients.
+
+    A version change can do that, because the new etcd version starts with the inventory's client URLs.
+    """
+    if not has_clients(run) or run.desired["manages_certificates"] or run.host not in run.reachable:
+        return
+    if "settings" not in changed_parts(run):
+        return
+    closing = transition(run).closing
+    if closing:
+        message = f"this run would close {', '.join(closing)}, which the managed clients may still use"
+        yield from _refuse_lockout(run, message, "Run quorum.etcd.deploy first, which verifies the clients.")
 
 
 def reachable_clients(run: Run) -> t.Iterator[Refusal]:
-    """Guards a stage of a CA rotation. The step before it has updated every client that it could reach."""
-    missed = unreachable_clients(run)
-    if missed and run.ca["stage"] != TAKING_OVER:
-        yield from _lock_out(
+    """Refuses the next stage of a CA rotation if a client is unreachable, or still runs without the new CA.
+
+    The preceding step has updated the files of every client that it could reach.
+    """
+    unreachable = unreachable_clients(run)
+    if unreachable and run.ca["stage"] != TAKING_OVER:
+        yield from _refuse_lockout(
             run,
-            f"the next stage of the CA rotation would lock out {', '.join(missed)}, which cannot be reached",
+            f"the next stage of the CA rotation would lock out {', '.join(unreachable)}, which cannot be reached",
             "The current stage is safe to stay in. Run the playbook again when the host is back, or remove it from "
             "etcd_cluster_clients.",
         )
-    found = with_old_ca(inspected(run))
-    if found and (run.ca["stage"] == TRUSTED or run.certificate_plan["switches_ca"]):
-        yield from _lock_out(
+    not_restarted = with_old_ca(inspected(run))
+    if not_restarted and (run.ca["stage"] == TRUSTED or run.certificate_plan["switches_ca"]):
+        yield from _refuse_lockout(
             run,
-            f"{describe(found)} has not been restarted since it got the new CA",
-            f"{how_to_restart(found)} Then run the playbook again.",
+            f"{describe(not_restarted)} has not been restarted since it got the new CA",
+            f"{how_to_restart(not_restarted)} Then run the playbook again.",
         )
 
 
 def updated_clients(run: Run) -> Failure | None:
-    """A host that was lost during its update may have a client that is down."""
+    """Returns a failure that names each client whose update failed, or None if no update failed."""
     if not run.client_results:
         return None
     lines = []
     for target, result in zip(client_updates(run), run.client_results["results"]):
         if result.get("unreachable"):
+            # The interrupted update may have left the client down.
             lines.append(f"{target['host']} became unreachable while {target['name']} was updated.")
         elif _has_failed(result) and not result.get("skipped"):
             lines.append(f"Cannot update the client {target['label']}: {result['msg']}")
@@ -182,9 +227,9 @@ def updated_clients(run: Run) -> Failure | None:
 
 
 def client_notes(run: Run) -> str:
-    """What an update of the clients has left undone."""
+    """Returns one line for each thing that the user must still do after the clients were updated."""
     notes = [f"{label} is unreachable. Run quorum.etcd.deploy when it is back." for label in unreachable_clients(run)]
-    notes += [one.text(PLAYBOOK) for one in _outdated_processes(run)]
+    notes += [finding.text(PLAYBOOK) for finding in _outdated_process_findings(run)]
     if not run.desired["private_ca"]:
         notes += [
             f"Install a new certificate for {target['label']} as client.crt and client.key in {target['dest']}: "
@@ -201,24 +246,31 @@ def client_notes(run: Run) -> str:
     return "\n".join(notes)
 
 
-def _outdated_processes(run: Run) -> list[Finding]:
-    """One for each client. A restart helps only once its files are current."""
-    pending = {target["label"] for target, state in inspected(run) if state.get("changed_paths")}
-    clients: dict[str, Found] = {}
-    for one in (one for one in outdated(run, inspected(run)) if one[0]["label"] not in pending):
-        clients.setdefault(one[0]["name"], []).append(one)
-    return [
-        Finding("client_outdated", f"The client {describe(one)} does not use its files.", how_to_restart(one))
-        for one in clients.values()
-    ]
+def _outdated_process_findings(run: Run) -> list[Finding]:
+    """Returns one finding for each client that must be restarted to use its installed files."""
+    pending = _labels_with_outdated_files(run)
+    processes_by_client: dict[str, Found] = {}
+    for target, process in outdated(run, inspected(run)):
+        # A restart helps only once the files are current.
+        if target["label"] not in pending:
+            processes_by_client.setdefault(target["name"], []).append((target, process))
+    findings = []
+    for processes in processes_by_client.values():
+        message = f"The client {describe(processes)} does not use its files."
+        findings.append(Finding("client_outdated", message, how_to_restart(processes)))
+    return findings
 
 
 def client_findings(run: Run) -> list[Finding]:
-    found = (one for target, state in inspected(run) for one in _findings(run, target, state))
-    return [*found, *_outdated_processes(run)]
+    """Returns the problems with the files and processes of all managed clients, for the `check` playbook."""
+    findings: list[Finding] = []
+    for target, state in inspected(run):
+        findings.extend(_target_findings(run, target, state))
+    return findings + _outdated_process_findings(run)
 
 
-def _findings(run: Run, target: TargetData, state: ClientState) -> t.Iterator[Finding]:
+def _target_findings(run: Run, target: TargetData, state: ClientState) -> t.Iterator[Finding]:
+    """Yields the problems that the inspection of one client on one host has shown."""
     client = f"The client {target['label']}"
     if state.get("unreachable"):
         step = "Bring the host back, or remove it from etcd_cluster_clients."
@@ -232,16 +284,27 @@ def _findings(run: Run, target: TargetData, state: ClientState) -> t.Iterator[Fi
 
 
 def _file_findings(run: Run, target: TargetData, state: ClientState) -> t.Iterator[Finding]:
-    client, deploy = f"The client {target['label']}", repair_step(run)
-    pair = f"client.crt and client.key in {target['dest']}"
-    signs = advise("{} {}", deploy, terms.IF_CAS_ARE_LOST)
-    renew = signs if run.desired["private_ca"] else f"Install a new certificate as {pair}."
+    """Yields the problems with the installed certificate and configuration of one client on one host."""
+    client = f"The client {target['label']}"
+    deploy_step = repair_step(run)
+    key_pair = f"client.crt and client.key in {target['dest']}"
+    if run.desired["private_ca"]:
+        renewal_step: Text = advise("{} {}", deploy_step, terms.IF_CAS_ARE_LOST)
+    else:
+        renewal_step = f"Install a new certificate as {key_pair}."
     if state["due"]:
-        yield Finding("client_certificate_due", f"{client} needs a new certificate: {state['due']}.", renew)
+        yield Finding("client_certificate_due", f"{client} needs a new certificate: {state['due']}.", renewal_step)
     if state["changed_paths"]:
-        yield Finding("client_outdated", f"{client} has outdated files: {', '.join(state['changed_paths'])}.", deploy)
+        yield Finding(
+            "client_outdated", f"{client} has outdated files: {', '.join(state['changed_paths'])}.", deploy_step
+        )
     if state["interrupted"]:
-        yield Finding("client_outdated", f"{client} was not reloaded after its files changed.", deploy)
+        yield Finding("client_outdated", f"{client} was not reloaded after its files changed.", deploy_step)
     if state["tls_problem"]:
-        step = renew if state["due"] else deploy if state["changed_paths"] else f"Check its network, and {pair}."
+        if state["due"]:
+            step = renewal_step
+        elif state["changed_paths"]:
+            step = deploy_step
+        else:
+            step = f"Check its network, and {key_pair}."
         yield Finding("client_access_missing", f"{client} cannot connect: {state['tls_problem']}.", step)

@@ -1,7 +1,11 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The work for etcd_cluster_clients. A target is one client on one of its hosts."""
+"""The files, certificates and etcd users that the clients in etcd_cluster_clients need.
+
+A target is one client on one of its hosts. A handover moves the clients to endpoints that stay open, before any member
+changes.
+"""
 
 from __future__ import annotations
 
@@ -15,24 +19,30 @@ from ..run.state import Run
 from ..tls.host_certificates import ca_bundle
 from ..tls.signing import cannot_sign, keeps_trust, own_bundles
 from .client_use import Found, outdated, without_endpoint
-from .endpoints import client_endpoints, transition
+from .endpoints import address_of, client_endpoints, transition
 
 # Long enough to see a client that connects for each request, and to tell a connection that a member rejects.
 _WATCH_SECONDS = 2
 
 
 def managed_clients(run: Run) -> list[ClientData]:
-    """The role controls neither the CA nor the membership of another tool's cluster. --limit selects only members."""
-    is_foreign = any(options["desired"]["is_foreign"] for options in run.options_of.values())
-    return [] if is_foreign or run.excluded else list(run.options.get("clients", ()))
+    """Returns the entries of etcd_cluster_clients, or an empty list if this run must leave the clients alone."""
+    if any(options["desired"]["is_foreign"] for options in run.options_of.values()):
+        # The role controls neither the CA nor the membership of another tool's cluster.
+        return []
+    if run.excluded:
+        # --limit selects only members.
+        return []
+    return list(run.options.get("clients", ()))
 
 
 def client_targets(run: Run) -> list[TargetData]:
-    return [
-        {**client, "host": host, "label": f"{client['name']} on {host}"}
-        for client in managed_clients(run)
-        for host in hosts_of(client, run.groups)
-    ]
+    """Returns one entry for each host of each managed client."""
+    targets: list[TargetData] = []
+    for client in managed_clients(run):
+        for host in hosts_of(client, run.groups):
+            targets.append({**client, "host": host, "label": f"{client['name']} on {host}"})
+    return targets
 
 
 def has_clients(run: Run) -> bool:
@@ -40,8 +50,11 @@ def has_clients(run: Run) -> bool:
 
 
 def inspected(run: Run) -> list[tuple[TargetData, ClientState]]:
-    """Each target with its result of the last inspection."""
-    return list(zip(client_targets(run), run.client_states["results"] if run.client_states else ()))
+    """Returns each client on each of its hosts, with the result of its last inspection. Empty before the first."""
+    targets = client_targets(run)
+    if not run.client_states:
+        return []
+    return list(zip(targets, run.client_states["results"]))
 
 
 def unreachable_clients(run: Run) -> list[str]:
@@ -49,48 +62,70 @@ def unreachable_clients(run: Run) -> list[str]:
 
 
 def endangered(run: Run) -> Found:
-    """The processes whose last endpoint the plan may close."""
-    change = transition(run)
-    return without_endpoint(run, inspected(run), change.after) if change.closing else []
+    """Returns the client processes whose last endpoint the plan may close."""
+    url_change = transition(run)
+    if not url_change.closing:
+        return []
+    return without_endpoint(run, inspected(run), url_change.after)
 
 
 def needs_handover(run: Run) -> bool:
-    """Whether the clients must get lasting endpoints before any member changes."""
-    change = transition(run)
-    return bool(change.lasting and (change.affects_all or endangered(run))) and not run.desired["read_only"]
+    """Returns whether the clients must be moved to endpoints that stay open before any member changes."""
+    url_change = transition(run)
+    if not url_change.lasting:
+        return False
+    may_lock_out = url_change.affects_all or bool(endangered(run))
+    return may_lock_out and not run.desired["read_only"]
 
 
 def is_draining(run: Run) -> bool:
-    """Whether the clients are being taken off endpoints that are about to close."""
+    """Returns whether the clients are being taken off endpoints that are about to close."""
     return run.handover or run.draining or bool(run.maybe_move)
 
 
-def _config(run: Run, target: TargetData) -> ClientConfig:
-    password = passwords(run.raw_clients)[target["name"]] if target["has_password"] else ""
+def _client_config(run: Run, target: TargetData) -> ClientConfig:
+    password = ""
+    if target["has_password"]:
+        password = passwords(run.raw_clients)[target["name"]]
     return ClientConfig(target["name"], target["type"], target["dest"], tuple(client_endpoints(run)), password)
 
 
 def _changes_certificates(run: Run) -> bool:
-    """`remove` changes only the endpoints, so that it needs no CA."""
+    """Returns whether this run maintains the clients' certificates and CA bundles."""
+    # `remove` changes only the endpoints, so that it needs no CA.
     return run.options["tls"] and not run.operation.removes_member
 
 
-def _bundle(run: Run) -> str:
+def _client_ca_bundle(run: Run) -> str:
+    """Returns the CA bundle to install for the clients, or an empty string if they keep their current bundle."""
     if run.desired["host_certificates"] or not (run.operation.compares or keeps_trust(run)):
         return ca_bundle(run, "ca")
-    # While the members disagree, a rotation is unfinished, and the clients keep what they have.
-    bundles = {text for host, one in run.reachable.items() for text in own_bundles(run.of(host), one)[:1] if text}
-    return bundles.pop() if len(bundles) == 1 else ""
+    installed = set()
+    for host, observed in run.reachable.items():
+        bundles = own_bundles(run.of(host), observed)
+        # The first bundle is for client connections.
+        if bundles and bundles[0]:
+            installed.add(bundles[0])
+    if len(installed) == 1:
+        return installed.pop()
+    # While the members disagree, a rotation is unfinished.
+    return ""
 
 
 def client_request(run: Run) -> Data:
-    """The options of client_files for the current target. It has a new certificate if `issued` gives its index."""
+    """Returns the options of the client_files module for the client and host that the task is processing."""
     target = run.client
-    config = _config(run, target)
+    config = _client_config(run, target)
     settings = config.files() if config.endpoints else {}
-    files, secrets = ({}, settings) if config.password else (settings, {})
-    if _changes_certificates(run) and _bundle(run):
-        files[CA_FILE] = _bundle(run)
+    files: dict[str, str] = {}
+    secrets: dict[str, str] = {}
+    if config.password:
+        secrets = settings
+    else:
+        files = settings
+    if _changes_certificates(run) and _client_ca_bundle(run):
+        files[CA_FILE] = _client_ca_bundle(run)
+    # Set only if the run has issued a new certificate for this client.
     index = target.get("issued")
     if index is not None:
         files[CERTIFICATE_FILE] = run.issued["certificates"][index]
@@ -101,49 +136,64 @@ def client_request(run: Run) -> Data:
         # An API server reads its certificate for each connection.
         "live_files": [CERTIFICATE_FILE, KEY_FILE] if target["type"] == KUBE_APISERVER else [],
         "flags": config.api_server_flags() if config.endpoints else {},
-        "certificate": _requirements(run, config) if _changes_certificates(run) else None,
-        "processes": {"type": target["type"], "endpoints": list(config.endpoints), "seconds": _watch(run, target)},
+        "certificate": _certificate_requirements(run, config) if _changes_certificates(run) else None,
+        "processes": {
+            "type": target["type"],
+            "endpoints": list(config.endpoints),
+            "seconds": _seconds_to_watch(run, target),
+        },
     }
 
 
 def access_request(run: Run) -> Data | None:
-    """A restore replaces the users and roles, so it verifies that the current target can still read."""
+    """Returns the options for verifying that the current client can read its keys, or None unless this is a restore.
+
+    A restore needs the test because it replaces etcd's users and roles.
+    """
     if not run.operation.restores:
         return None
-    config = _config(run, run.client)
+    config = _client_config(run, run.client)
     login = f"{config.name}:{config.password}" if config.password else ""
     return {"endpoints": list(config.endpoints), "prefixes": run.client["prefixes"], "login": login}
 
 
-def _watch(run: Run, target: TargetData) -> int:
-    """The other types are recognized by their program."""
-    is_decisive = run.operation.compares or is_draining(run) or transition(run).closing
-    return _WATCH_SECONDS if is_decisive and target["type"] == GENERIC else 0
+def _seconds_to_watch(run: Run, target: TargetData) -> int:
+    """Returns how long to watch for the client's connections to etcd."""
+    needs_connections = run.operation.compares or is_draining(run) or transition(run).closing
+    # Other types of client are recognized by their program, without waiting for a connection.
+    if needs_connections and target["type"] == GENERIC:
+        return _WATCH_SECONDS
+    return 0
 
 
-def _requirements(run: Run, config: ClientConfig) -> Data:
+def _certificate_requirements(run: Run, config: ClientConfig) -> Data:
+    """Returns the requirements against which client_files checks a client's installed certificate."""
     required: Data = {"renew_before_days": run.options["renew_before_days"]}
+    https_urls = [url for url in config.endpoints if url.startswith("https:")]
     if run.operation.compares:
-        healthy = [member for member in run.status.get("members", ()) if member["healthy"]]
-        addresses = {url.partition("://")[2] for member in healthy for url in member["client_urls"]}
-        urls = [url for url in config.endpoints if url.startswith("https:") and url.partition("://")[2] in addresses]
-        return {**required, "accepted_by": urls}
+        healthy_addresses: set[str] = set()
+        for member in run.status.get("members", ()):
+            if member["healthy"]:
+                healthy_addresses.update(address_of(url) for url in member["client_urls"])
+        return {**required, "accepted_by": [url for url in https_urls if address_of(url) in healthy_addresses]}
     if run.handover:
-        required["accepted_by"] = [url for url in config.endpoints if url.startswith("https:")]
+        required["accepted_by"] = https_urls
     if not run.desired["private_ca"]:
         return required
-    signing = "" if postpones_certificates(run) else run.ca["signing"].get("ca", "")
-    return {**required, "ca": signing, "common_name": config.common_name}
+    signing_ca = "" if postpones_certificates(run) else run.ca["signing"].get("ca", "")
+    return {**required, "ca": signing_ca, "common_name": config.common_name}
 
 
 def postpones_certificates(run: Run) -> bool:
-    """Whether the CA that would have to sign them exists, but not for this run or this stage of a rotation."""
+    """Returns whether new client certificates must wait: their CA exists, but this run or stage cannot sign with it."""
     has_read_cas = run.maybe_checked is not None and _changes_certificates(run)
-    return has_read_cas and (keeps_trust(run) or (cannot_sign(run) and run.ca["exists"]))
+    if not has_read_cas:
+        return False
+    return keeps_trust(run) or (cannot_sign(run) and run.ca["exists"])
 
 
 def unsigned_clients(run: Run) -> dict[str, str]:
-    """The targets that do not work without a certificate that cannot be signed, by label, each with the reason."""
+    """Returns the clients that need a new certificate now, which this run cannot sign. Maps label to reason."""
     if not postpones_certificates(run):
         return {}
     reasons = {}
@@ -156,17 +206,19 @@ def unsigned_clients(run: Run) -> dict[str, str]:
 
 
 def client_updates(run: Run) -> list[Update]:
-    """The targets to update, in order. One whose reload failed is first, so that a second one is not taken down."""
-    issues = run.desired["private_ca"] and _changes_certificates(run) and not postpones_certificates(run)
+    """Returns the clients that need new files, a new certificate or a reload: one entry per host, in update order."""
+    can_issue = run.desired["private_ca"] and _changes_certificates(run) and not postpones_certificates(run)
     # CAs that are yet to be created have signed no certificate.
-    issues_all = issues and (run.desired["renew"] == "all" or not run.ca["exists"])
+    renews_all = can_issue and (run.desired["renew"] == "all" or not run.ca["exists"])
     # Their reload would fail.
     skipped = {*unreachable_clients(run), *unsigned_clients(run)}
     updates: list[Update] = []
-    issued = 0
-    # A handover reloads an endangered client even if it has its files, because its reload command may have changed.
-    forced = {target["label"] for target, _process in endangered(run)} if run.handover else set()
-    is_selective = run.handover and not transition(run).affects_all
+    certificate_index = 0
+    # A client that may lose its last endpoint is reloaded even with current files: its reload command may have changed.
+    forced = set()
+    if run.handover:
+        forced = {target["label"] for target, _process in endangered(run)}
+    only_urgent = run.handover and not transition(run).affects_all
     for target, state in inspected(run):
         if target["label"] in skipped or (run.operation.removes_member and not state["installed"]):
             continue
@@ -176,24 +228,25 @@ def client_updates(run: Run) -> list[Update]:
             "force": target["label"] in forced,
             "issued": None,
         }
-        if is_selective and not (update["force"] or state["interrupted"]):
+        if only_urgent and not (update["force"] or state["interrupted"]):
             continue
-        if issues_all or (issues and state["due"]):
-            updates.append({**update, "issued": issued})
-            issued += 1
+        if renews_all or (can_issue and state["due"]):
+            updates.append({**update, "issued": certificate_index})
+            certificate_index += 1
         elif state["changed_paths"] or state["interrupted"] or update["force"]:
             updates.append(update)
+    # A client whose reload failed comes first, so that a second one is not taken down.
     return sorted(updates, key=lambda update: not update["interrupted"])
 
 
 def certificates_to_issue(run: Run) -> list[str]:
-    """The common name of each new client certificate, in the order of `issued`."""
-    due = {one["issued"]: one for one in client_updates(run) if one["issued"] is not None}
-    return [_config(run, due[index]).common_name for index in sorted(due)]
+    """Returns the common name of each new client certificate, ordered by the `issued` index of its client's update."""
+    by_index = {update["issued"]: update for update in client_updates(run) if update["issued"] is not None}
+    return [_client_config(run, by_index[index]).common_name for index in sorted(by_index)]
 
 
 def client_accounts(run: Run) -> list[Data]:
-    """The clients that get an etcd user and a role of their name."""
+    """Returns the name and permissions of each client that gets its own etcd user and role."""
     return [
         {"name": client["name"], "permissions": client_config.permissions(client["type"], client["prefixes"])}
         for client in managed_clients(run)
@@ -202,13 +255,15 @@ def client_accounts(run: Run) -> list[Data]:
 
 
 def clients_need_work(run: Run) -> bool:
+    """Returns whether any client needs an update, or has a problem that the run must report."""
     states = inspected(run)
-    needs_attention = outdated(run, states) or any(one.get("unreachable") or one.get("due") for _key, one in states)
+    has_problem = any(state.get("unreachable") or state.get("due") for _target, state in states)
+    needs_attention = outdated(run, states) or has_problem
     return bool(client_updates(run) or needs_attention or unsigned_clients(run))
 
 
 def client_phase(run: Run) -> str:
-    """When to update the clients: `before` or `after` authentication is enabled, or empty for not at all."""
+    """Returns when to update the clients: `before` or `after` authentication is enabled, or empty for not at all."""
     if run.check_mode or not has_clients(run):
         return ""
     # The clients were inspected before any new CAs existed, and a second plan may have no moves.
@@ -216,12 +271,16 @@ def client_phase(run: Run) -> str:
     if run.operation.reconciles and not (run.plan["plan"] or changes_cas or clients_need_work(run)):
         return ""
     # Running clients need their credentials first. New ones must not write before, or the cluster would count as used.
-    return "before" if WOULD_LOCK_OUT_CLIENTS in run.options["accept"] else "after"
+    if WOULD_LOCK_OUT_CLIENTS in run.options["accept"]:
+        return "before"
+    return "after"
 
 
 def trusts_old_ca(run: Run) -> bool:
-    """Whether a client has not finished the last stage of a CA rotation."""
-    states = (one for one in inspected(run) if one[1].get("installed"))
-    return any(
-        state["interrupted"] or f"{target['dest']}/{CA_FILE}" in state["changed_paths"] for target, state in states
-    )
+    """Returns whether any client has not finished the last stage of a CA rotation."""
+    for target, state in inspected(run):
+        if not state.get("installed"):
+            continue
+        if state["interrupted"] or f"{target['dest']}/{CA_FILE}" in state["changed_paths"]:
+            return True
+    return False

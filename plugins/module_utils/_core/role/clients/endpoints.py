@@ -14,89 +14,131 @@ from ..run.state import Run
 _LOOPBACK = re.compile(r"(?i)https?://(127[.]|localhost[:/]|\[::1\])")
 
 
+def address_of(url: str) -> str:
+    """Returns a URL without its scheme."""
+    return url.partition("://")[2]
+
+
+def _scheme_of(url: str) -> str:
+    return url.partition("://")[0]
+
+
 def _inventory_urls(run: Run) -> dict[str, list[str]]:
-    """By member name. During a TLS migration, these are the https URLs that the members do not advertise yet."""
+    """Returns the client URLs that the inventory gives each member, by member name.
+
+    During a TLS migration, these are the https URLs that the members do not advertise yet.
+    """
     options = run.before_migration["final_options"] if run.operation.changes_scheme else run.options_of
     return {name: list(options[host]["client_urls"]) for name, host in run.host_of.items()}
 
 
-def _voters(members: t.Iterable[MemberData]) -> dict[str, list[str]]:
-    """By member ID. A learner rejects most requests."""
+def _voter_urls(members: t.Iterable[MemberData]) -> dict[str, list[str]]:
+    """Returns the client URLs of each voting member, by member ID."""
+    # A learner rejects most requests.
     return {member["id"]: list(member["client_urls"]) for member in members if not member["is_learner"]}
 
 
-def _endpoints(run: Run, members: t.Iterable[t.Sequence[str]]) -> list[str]:
-    """Sorted, so that the same members always give the same files."""
-    preferred = {url.partition("://")[2]: url for urls in _inventory_urls(run).values() for url in reversed(urls)}
-    urls = {preferred.get(url.partition("://")[2], url) for urls in members for url in urls}
-    return sorted({url for url in urls if not _LOOPBACK.match(url)} or urls)
+def _as_endpoints(run: Run, urls_per_member: t.Iterable[t.Sequence[str]]) -> list[str]:
+    """Merges the members' client URLs into one endpoint list, with loopback URLs only if there are no others.
+
+    An address that is in the inventory gets the first scheme that its member has for it there.
+    """
+    preferred_urls = {}
+    for urls in _inventory_urls(run).values():
+        for url in reversed(urls):
+            preferred_urls[address_of(url)] = url
+    endpoints: set[str] = set()
+    for member_urls in urls_per_member:
+        endpoints.update(preferred_urls.get(address_of(url), url) for url in member_urls)
+    remote_endpoints = {url for url in endpoints if not _LOOPBACK.match(url)}
+    # Sorted, so that the same members always give the same files.
+    return sorted(remote_endpoints or endpoints)
 
 
 def inventory_endpoints(run: Run, only: str = "") -> list[str]:
-    """Those of all hosts, or of one member."""
-    return _endpoints(run, (urls for name, urls in _inventory_urls(run).items() if only in ("", name)))
+    """Returns the endpoints of all members in the inventory, or of the member that `only` names."""
+    return _as_endpoints(run, (urls for name, urls in _inventory_urls(run).items() if only in ("", name)))
 
 
 def endpoints_after(run: Run, moves: t.Iterable[MoveData]) -> list[str]:
-    """The endpoints after these moves of the plan."""
-    members = _voters(run.plan["members"])
+    """Returns the endpoints of the voting members once the removals and promotions among `moves` are done."""
+    voter_urls = _voter_urls(run.plan["members"])
     for move in moves:
         member = move["member"]
         if move["action"] == "remove":
-            members.pop(member["id"], None)
+            voter_urls.pop(member["id"], None)
         elif move["action"] == "promote":
-            members[member["name"]] = _inventory_urls(run)[member["name"]]
-    return _endpoints(run, members.values())
+            voter_urls[member["name"]] = _inventory_urls(run)[member["name"]]
+    return _as_endpoints(run, voter_urls.values())
 
 
 def voter_endpoints(run: Run, members: t.Iterable[MemberData]) -> list[str]:
-    return _endpoints(run, _voters(members).values())
+    return _as_endpoints(run, _voter_urls(members).values())
 
 
 def client_endpoints(run: Run) -> list[str]:
-    """Empty if the members are unknown."""
+    """Returns the endpoints that the clients should have at this point of the run. Empty if the members are unknown."""
     if run.operation.uses_member_list:
-        members = (run.status if run.operation.compares else run.removal).get("members", ())
-        return voter_endpoints(run, members)
+        membership = run.status if run.operation.compares else run.removal
+        return voter_endpoints(run, membership.get("members", ()))
     if run.maybe_move:
         return list(run.move["endpoints"])
-    return transition(run).lasting if run.handover else _final_endpoints(run)
+    if run.handover:
+        return transition(run).lasting
+    return _final_endpoints(run)
 
 
 def _final_endpoints(run: Run) -> list[str]:
-    unlisted = _voters(run.plan["unlisted"]).values()
-    return _endpoints(run, [*_inventory_urls(run).values(), *unlisted])
+    """Returns the endpoints after the whole plan: the inventory's members, and the voters that it does not list."""
+    unlisted = _voter_urls(run.plan["unlisted"]).values()
+    return _as_endpoints(run, [*_inventory_urls(run).values(), *unlisted])
 
 
-def _served(run: Run, urls: t.Iterable[str], is_deployed: bool) -> set[str]:
-    """These addresses with each scheme that their member accepts. During a TLS migration, it advertises only one."""
-    options, schemes = run.options_of, {}
+def _served_urls(run: Run, urls: t.Iterable[str], is_deployed: bool) -> set[str]:
+    """Returns each URL with every scheme that its member accepts: after the run if `is_deployed`, else before it.
+
+    During a TLS migration, a member accepts both schemes but advertises only one.
+    """
+    schemes_by_address = _accepted_schemes(run, is_deployed)
+    served: set[str] = set()
+    for url in urls:
+        address = address_of(url)
+        schemes = schemes_by_address.get(address) or [_scheme_of(url)]
+        served.update(f"{scheme}://{address}" for scheme in schemes)
+    return served
+
+
+def _accepted_schemes(run: Run, is_deployed: bool) -> dict[str, list[str]]:
+    """Returns the URL schemes that work at each client address: after the run if `is_deployed`, else before it."""
+    schemes = {}
     for host, observed in run.reachable.items():
+        options = run.options_of[host]
+        # A change is a pair of the running value and the new value.
         running = None if is_deployed else observed["host"]["changes"].get("listen-client-urls", [None])[0]
-        listeners = running.split(",") if running else options[host]["listen_client_urls"]
-        for url in options[host]["client_urls"]:
+        listeners = running.split(",") if running else options["listen_client_urls"]
+        for url in options["client_urls"]:
             port = ":" + url.rpartition(":")[2]
-            schemes[url.partition("://")[2]] = [one.partition("://")[0] for one in listeners if one.endswith(port)]
-    # These two do not inspect the members' settings.
-    members = run.status.get("members", ()) if run.operation.uses_member_list else ()
-    for scheme, _separator, address in (url.partition("://") for member in members for url in member["client_urls"]):
-        schemes.setdefault(address, []).append(scheme)
-    parts = [url.partition("://") for url in urls]
-    return {f"{scheme}://{address}" for own, _separator, address in parts for scheme in schemes.get(address) or [own]}
+            schemes[address_of(url)] = [_scheme_of(listener) for listener in listeners if listener.endswith(port)]
+    if run.operation.uses_member_list:
+        # `check` and `remove` do not inspect the members' settings.
+        for member in run.status.get("members", ()):
+            for url in member["client_urls"]:
+                schemes.setdefault(address_of(url), []).append(_scheme_of(url))
+    return schemes
 
 
 def served_now(run: Run, urls: t.Iterable[str]) -> set[str]:
-    """The URLs that worked at these addresses when the hosts were inspected."""
-    return _served(run, urls, is_deployed=False)
+    """Returns each URL with every scheme that its member accepted when the hosts were inspected."""
+    return _served_urls(run, urls, is_deployed=False)
 
 
 def remaining_urls(run: Run) -> set[str]:
-    """The URLs that work once the run has made its changes."""
-    return _served(run, client_endpoints(run), is_deployed=True)
+    """Returns the client URLs that work once the run has made its changes."""
+    return _served_urls(run, client_endpoints(run), is_deployed=True)
 
 
 class Transition(t.NamedTuple):
-    """The URLs that work before and after a plan, and the final endpoints that work throughout."""
+    """The client URLs that work before and after a plan. `lasting` has the final endpoints that work throughout."""
 
     before: t.AbstractSet[str]
     after: t.AbstractSet[str]
@@ -108,15 +150,24 @@ class Transition(t.NamedTuple):
 
     @property
     def affects_all(self) -> bool:
-        """Whether a scheme or every address closes. Otherwise, current files have an endpoint that remains."""
-        schemes = {url.partition(":")[0] for url in self.after}
-        return bool(self.closing) and not (self.lasting and all(url.split(":")[0] in schemes for url in self.closing))
+        """Whether the plan closes a whole URL scheme or every address.
+
+        Otherwise, any client with current files has an endpoint that stays open.
+        """
+        if not self.closing:
+            return False
+        remaining_schemes = {url.partition(":")[0] for url in self.after}
+        closes_scheme = any(url.partition(":")[0] not in remaining_schemes for url in self.closing)
+        return closes_scheme or not self.lasting
 
 
 def transition(run: Run) -> Transition:
-    """The URLs of a member that is down work no longer, so its repair closes nothing."""
+    """Returns the client URLs that work before, after and throughout the plan. All are empty if nothing is planned."""
     if run.operation.uses_member_list or not run.plan["plan"]:
         return Transition(set(), set(), [])
-    serving = [one for one in run.plan["members"] if one["healthy"] or one["name"] in run.plan["connected"]]
-    before, final = served_now(run, voter_endpoints(run, serving)), _final_endpoints(run)
-    return Transition(before, _served(run, final, is_deployed=True), [url for url in final if url in before])
+    # The URLs of a member that is down no longer work, so its repair closes nothing.
+    serving = [member for member in run.plan["members"] if member["healthy"] or member["name"] in run.plan["connected"]]
+    before = served_now(run, voter_endpoints(run, serving))
+    final = _final_endpoints(run)
+    after = _served_urls(run, final, is_deployed=True)
+    return Transition(before, after, lasting=[url for url in final if url in before])

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""When a run may reset the root password, and what it advises if etcd rejects the password."""
+"""Rules for resetting etcd's root password, and the advice for a password that etcd rejects."""
 
 from __future__ import annotations
 
@@ -28,29 +28,33 @@ _MANUALLY = 'follow "Resetting it without the private CA" in docs/guides/authent
 
 
 def is_reset_confirmed(run: Run) -> bool:
-    """A code that was left in an inventory would let an outdated checkout bring back its password."""
+    """Returns whether the user has accepted a reset of the root password in an extra variable."""
+    # A consent that was left in an inventory would let an outdated checkout bring back its password.
     return codes.ROOT_PASSWORD_LOST in run.options["accept"] and run.options["accept_is_extra"]
 
 
 def is_reset_requested(run: Run) -> bool:
+    """Returns whether the user asks a deployment to reset the root password of an existing cluster."""
     is_accepted = run.operation.reconciles and codes.ROOT_PASSWORD_LOST in run.options["accept"]
     return bool(is_accepted and run.root_password and identification(run).current)
 
 
 def reset_command(run: Run, playbook: str = "deploy") -> str:
-    """An extra variable replaces the inventory's codes, so the command repeats them."""
+    """Returns the playbook command that resets the root password, for use in advice."""
+    # An extra variable replaces the inventory's etcd_cluster_accept, so the command repeats its codes.
     accept = unique([*run.options.get("accept", ()), codes.ROOT_PASSWORD_LOST])
     return wording(terms.playbook(playbook, accept=",".join(accept)), PLAYBOOK)
 
 
 def check_reset(run: Run) -> t.Iterator[Refusal]:
+    """Refuses to reset the root password without the private CA's key, the user's confirmation or all hosts."""
     if not run.desired["private_ca"]:
-        yield _refusal("the cluster does not use the role's private CA", f"Instead, {_MANUALLY}.")
+        yield _reset_refusal("the cluster does not use the role's private CA", f"Instead, {_MANUALLY}.")
     elif not run.ca["exists"] or run.ca["problems"]:
         step = " ".join([*run.ca["problems"], f"Run this on a controller that has the CA keys, or {_MANUALLY}."])
-        yield _refusal(f"{run.options['ca_dir']} has no usable CA key", step)
+        yield _reset_refusal(f"{run.options['ca_dir']} has no usable CA key", step)
     elif not is_reset_confirmed(run):
-        yield _refusal(
+        yield _reset_refusal(
             f"{codes.ROOT_PASSWORD_LOST} counts only in an extra variable, because an inventory may be outdated",
             f"Remove it from the inventory, and make sure that nobody has changed the password on purpose. Then run "
             f"{reset_command(run)}.",
@@ -59,20 +63,26 @@ def check_reset(run: Run) -> t.Iterator[Refusal]:
         yield needs_all_timers()
 
 
-def _refusal(reason: str, step: str) -> Refusal:
+def _reset_refusal(reason: str, step: str) -> Refusal:
     message = f"etcd rejects the root password, and this run cannot reset it: {reason}"
     return Refusal(codes.ROOT_PASSWORD_LOST, message, step, binding=True)
 
 
 def needs_all_timers() -> Refusal:
+    """Returns the refusal to change the root password while --limit excludes hosts, whose timers also need it."""
     return needs_all_hosts("the timers of all hosts need the new root password")
 
 
 def reset_request(run: Run) -> Data:
-    """The options of root_password_reset. A proxy in etcd_cluster_endpoints would not pass the certificate on."""
-    issued, cluster = run.root_certificate, identification(run).current
+    """Returns the options of the root_password_reset module, which logs in with a short-lived certificate."""
+    issued = run.root_certificate
+    cluster = identification(run).current
+    # These are the members' own URLs, because a proxy in etcd_cluster_endpoints would not pass the certificate on.
+    endpoints = []
+    for host in run.hosts:
+        endpoints += [url for url in host["client_urls"] if url.startswith("https:")]
     return {
-        "endpoints": [url for host in run.hosts for url in host["client_urls"] if url.startswith("https:")],
+        "endpoints": endpoints,
         "identity": issued["certificates"][0] + issued["private_keys"][0],
         "cluster_id": cluster.cluster_id if cluster else "",
         "root_password": run.root_password,
@@ -82,7 +92,7 @@ def reset_request(run: Run) -> Data:
 
 
 def login_step(run: Run) -> str:
-    """The ways to a working password that this cluster has."""
+    """Returns advice on how to provide, change or reset the root password of this cluster."""
     log_in = wording(terms.LOG_IN, PLAYBOOK)
     if any(map(is_foreign, run.options_of.values())):
         return f"{log_in} To change it, use etcdctl user passwd root. If it is lost, {_MANUALLY}."
@@ -94,7 +104,10 @@ def login_step(run: Run) -> str:
 
 
 def with_login_step(run: Run, result: t.Mapping[str, t.Any]) -> Data:
-    """Replaces the next step of a module, which does not know the cluster's CA. In a restore, that could mislead."""
+    """Returns a copy of a module's result, in which a password error has the advice that fits this cluster.
+
+    The module's own advice does not consider the cluster's CA. A restore keeps it, because the new one could mislead.
+    """
     error = result.get("error")
     if not isinstance(error, dict) or error["code"] not in PASSWORD_ERRORS or run.operation.restores:
         return dict(result)
@@ -102,7 +115,7 @@ def with_login_step(run: Run, result: t.Mapping[str, t.Any]) -> Data:
 
 
 def with_backup_waiver(run: Run, step: Text) -> Text:
-    """Adds the alternative for an operation that needs to log in only for its backup."""
+    """Returns the advice `step`, plus how to skip the backup if the operation needs to log in only for that backup."""
     if not (run.operation.backs_up_first and run.options["backup_before_change"]):
         return step
     return step + " To continue without another backup, use -e etcd_cluster_backup_before_change=false."
