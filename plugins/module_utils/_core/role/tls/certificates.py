@@ -37,7 +37,10 @@ NO_CERTIFICATES: CertificatePlanData = {
 
 
 def unreadable_cas(problem: str) -> Ca:
-    """A directory that this user may not read. As without one, nothing is signed. No CA is created there either."""
+    """Returns a substitute result of etcd_ca_info for a CA directory that this user may not read.
+
+    With this result, the run signs nothing, as without a directory. It also creates no CA there.
+    """
     return {
         **NO_CA,
         "stage": SETTLED,
@@ -49,69 +52,86 @@ def unreadable_cas(problem: str) -> Ca:
 
 
 def planned_certificates(run: Run) -> HostCertificatesData:
-    found = find_named(run.certificate_plan["hosts"], run.member_name)
-    return found or {"name": run.member_name, "installs_ca": False, "renews": False, "due": False}
+    """Returns this host's entry in the certificate plan, or an entry without changes if the plan has none."""
+    host_plan = find_named(run.certificate_plan["hosts"], run.member_name)
+    return host_plan or {"name": run.member_name, "installs_ca": False, "renews": False, "due": False}
 
 
 def keys_to_encrypt(run: Run) -> list[str]:
-    plain = [name for name, protection in run.ca["keys"].items() if protection == "plain"]
-    return plain if plain and run.ca_passphrase and not keeps_trust(run) else []
+    """Returns the names of the CAs whose unencrypted keys this run encrypts with the CA passphrase."""
+    unencrypted = [name for name, protection in run.ca["keys"].items() if protection == "plain"]
+    if unencrypted and run.ca_passphrase and not keeps_trust(run):
+        return unencrypted
+    return []
 
 
 def _current_urls(run: Run, kind: _Urls) -> list[str]:
-    member = find_named(run.plan["members"], run.member_name) if run.maybe_plan else None
-    return member[kind] if member else []
+    """Returns the URLs that the cluster lists for this host's member. Empty without a plan or without a member."""
+    if not run.maybe_plan:
+        return []
+    member = find_named(run.plan["members"], run.member_name)
+    if not member:
+        return []
+    return member[kind]
 
 
-def _url_names(run: Run, kind: _Urls) -> list[str]:
-    """The names at which the member is reached now, and after its next start."""
+def _url_hostnames(run: Run, kind: _Urls) -> list[str]:
+    """Returns the host names and IP addresses at which the member is reached, both now and after its next start."""
     return unique(urlsplit(url).hostname or "" for url in (*run.options[kind], *_current_urls(run, kind)))
 
 
 def _subject_names(run: Run, kind: str) -> list[str]:
+    """Returns the subject alternative names for the host's `server`, `peer` or `client` certificate."""
     if kind == "client":
         return []
-    own = [run.options["address"], run.host, "localhost", "127.0.0.1", "::1"]
-    in_urls = _url_names(run, "peer_urls") + _url_names(run, "client_urls")
-    return unique([*own, *in_urls, *run.options["certificate_names"]])
+    host_names = [run.options["address"], run.host, "localhost", "127.0.0.1", "::1"]
+    url_names = _url_hostnames(run, "peer_urls") + _url_hostnames(run, "client_urls")
+    return unique([*host_names, *url_names, *run.options["certificate_names"]])
 
 
 def _desired_key_type(run: Run) -> str:
+    """Returns the key type that the inventory's cipher suites require, or an empty string if they require none."""
     settings = {flag_name(name): value for name, value in run.desired["settings"].items()}
     return required_key_type(text_of(settings.get("cipher-suites") or ""))
 
 
 def _outgoing_key_type(run: Run) -> str:
-    """The type that the member needs until it restarts, if its cipher suites are about to change."""
+    """Returns the key type that the running member's cipher suites require. Empty unless they are about to change."""
     return required_key_type(run.observed["host"]["changes"].get("cipher-suites", [""])[0] or "")
 
 
 def _key_type(run: Run) -> str:
-    """For the server and peer certificates. The suites do not restrict the key of a client."""
-    desired, outgoing = _desired_key_type(run), _outgoing_key_type(run)
-    return ((outgoing or desired) if run.certificates_only else (desired or outgoing)) or ECDSA
+    """Returns the key type for new server and peer certificates. Cipher suites do not restrict a client's key."""
+    desired = _desired_key_type(run)
+    outgoing = _outgoing_key_type(run)
+    if run.certificates_only:
+        # The member needs the outgoing type until it restarts.
+        return outgoing or desired or ECDSA
+    return desired or outgoing or ECDSA
 
 
 def keys_need_restart(run: Run) -> bool:
-    """Whether the running member could not serve TLS 1.2 with the keys that this run issues."""
+    """Returns whether the running member could not serve TLS 1.2 with the keys that this run issues."""
     return run.desired["private_ca"] and _outgoing_key_type(run) not in ("", _key_type(run))
 
 
 def certificate_requests(run: Run, for_clients: bool) -> list[Data]:
-    """The certificates to issue. Those of a member have no common name, which etcd would treat as a user name."""
+    """Returns a description of each certificate to issue, either for the managed clients or for this host's member."""
     if for_clients:
-        return [{**_request(run, "client"), "common_name": name} for name in certificates_to_issue(run)]
-    return [_request(run, kind) for kind in CA_BY_KIND]
+        return [{**_certificate_request(run, "client"), "common_name": name} for name in certificates_to_issue(run)]
+    # A member's certificates have no common name, which etcd would treat as a user name.
+    return [_certificate_request(run, kind) for kind in CA_BY_KIND]
 
 
 def vaulted_keys(run: Run, requests: t.Iterable[Data]) -> list[str]:
-    """The CA keys that the controller must decrypt for these requests."""
+    """Returns the paths of the vault-encrypted CA keys that the controller must decrypt to sign these requests."""
     directory = run.options["ca_dir"]
     vaulted = {f"{directory}/{name}.key" for name, protection in run.ca["keys"].items() if protection == "vault"}
     return sorted(vaulted & {request["ca_key"] for request in requests})
 
 
-def _request(run: Run, kind: str) -> Data:
+def _certificate_request(run: Run, kind: str) -> Data:
+    """Returns the contents and the signing CA of a new `server`, `peer` or `client` certificate."""
     signer = run.ca["signers"][CA_BY_KIND[kind]]
     return {
         "unit": kind,
@@ -125,104 +145,133 @@ def _request(run: Run, kind: str) -> Data:
 
 
 def required_certificates(run: Run) -> list[Data]:
-    """The requirements with which etcd_host_info compares the installed certificates."""
+    """Returns the requirements with which etcd_host_info compares the installed certificates."""
     if not run.desired["manages_tls"]:
         return []
-    given = keys = [""] * len(CA_BY_KIND)
     if run.desired["given_certificates"]:
-        given, keys = run.given_certificates, run.given_keys
+        given_certificates = run.given_certificates
+        given_keys = run.given_keys
+    else:
+        given_certificates = [""] * len(CA_BY_KIND)
+        given_keys = [""] * len(CA_BY_KIND)
     key_type = _desired_key_type(run)
-    # Without the keys, a certificate is kept for as long as it works.
-    renews = not lacks_keys(run)
-    return [
-        {
+    can_renew = not lacks_keys(run)
+    requirements = []
+    for (kind, ca), certificate, key in zip(CA_BY_KIND.items(), given_certificates, given_keys):
+        required: Data = {
             "path": f"{run.desired['pki']}/{kind}.crt",
             "key": f"{run.desired['pki']}/{kind}.key",
             "names": _subject_names(run, kind),
-            **({"key_type": key_type} if key_type and kind != "client" else {}),
-            "renew_before_days": run.options["renew_before_days"] if renews else 0,
-            "ca": run.ca["signing"].get(ca, "") if renews else "",
-            "given": certificate,
-            "given_key": hashlib.sha256(key.encode()).hexdigest(),
         }
-        for (kind, ca), certificate, key in zip(CA_BY_KIND.items(), given, keys)
-    ]
+        if key_type and kind != "client":
+            required["key_type"] = key_type
+        if can_renew:
+            required["renew_before_days"] = run.options["renew_before_days"]
+            required["ca"] = run.ca["signing"].get(ca, "")
+        else:
+            # Without the CA keys, a certificate is kept for as long as it works.
+            required["renew_before_days"] = 0
+            required["ca"] = ""
+        required["given"] = certificate
+        required["given_key"] = hashlib.sha256(key.encode()).hexdigest()
+        requirements.append(required)
+    return requirements
 
 
-def _files(run: Run, kind: str, *, with_ca: bool, staged: bool = False) -> Data:
+def _file_options(run: Run, kind: str, *, with_ca: bool, staged: bool = False) -> Data:
+    """Returns the paths of a certificate, its key and optionally its CA bundle on the host, as module options.
+
+    With `staged`, a file that is about to be replaced has the path of its staged replacement.
+    """
     names = {"certificate": f"{kind}.crt", "key": f"{kind}.key"}
     if with_ca:
         names["ca_cert"] = f"{CA_BY_KIND[kind]}.crt"
-    paths = run.change["staged"] if staged and run.change else {}
-    replacements = {path.rpartition("/")[2]: new for path, new in paths.items()}
+    staged_paths = run.change["staged"] if staged and run.change else {}
+    replacements = {path.rpartition("/")[2]: staged_path for path, staged_path in staged_paths.items()}
     return {option: replacements.get(name, f"{run.desired['pki']}/{name}") for option, name in names.items()}
 
 
-def _usage(run: Run, kind: str) -> Data:
+def _usage_requirements(run: Run, kind: str) -> Data:
+    """Returns the names or key usages that a `server`, `peer` or `client` certificate must have, as module options."""
     if kind == "client":
         return {"usages": ["clientAuth"], "anonymous": bool(run.root_password)}
-    return {"names": _url_names(run, "peer_urls" if kind == "peer" else "client_urls")}
+    if kind == "peer":
+        return {"names": _url_hostnames(run, "peer_urls")}
+    return {"names": _url_hostnames(run, "client_urls")}
 
 
 def given_certificate_checks(run: Run) -> list[Data]:
-    return [{**key_pair(run.options, kind), **_usage(run, kind)} for kind in CA_BY_KIND]
+    """Returns the paths and requirements for verifying each certificate that the role's variables name."""
+    return [{**key_pair(run.options, kind), **_usage_requirements(run, kind)} for kind in CA_BY_KIND]
 
 
 def staged_certificate_checks(run: Run) -> list[Data]:
-    return [{**_files(run, kind, with_ca=True), **_usage(run, kind)} for kind in CA_BY_KIND]
+    """Returns the final paths and the requirements of the certificates that the role installs on the host."""
+    return [{**_file_options(run, kind, with_ca=True), **_usage_requirements(run, kind)} for kind in CA_BY_KIND]
 
 
-def _https(urls: t.Iterable[str]) -> list[str]:
+def _https_only(urls: t.Iterable[str]) -> list[str]:
     return [url for url in urls if url.startswith("https:")]
 
 
-def _connected_peers(run: Run) -> list[str]:
-    return _https(
-        url for one in run.plan["members"] if one["name"] in run.plan["connected"] for url in one["peer_urls"]
-    )
+def _connected_peer_urls(run: Run) -> list[str]:
+    """Returns the https peer URLs of the members that were connected when the run was planned."""
+    urls = []
+    for member in run.plan["members"]:
+        if member["name"] in run.plan["connected"]:
+            urls += _https_only(member["peer_urls"])
+    return urls
 
 
 def host_file_checks(run: Run) -> Data:
-    """The options of the modules that verify the certificates on a host before its member starts with them."""
-    options, files = run.options, run.desired["tls_files"]
+    """Returns the module options for verifying the certificates on a host before its member starts with them."""
+    options = run.options
+    files = run.desired["tls_files"]
     server = {**files["client"], "certificate": options["server_cert"], "key": options["server_key"]}
     return {
         "certificates": [
-            {**server, "usages": ["serverAuth"], **_usage(run, "server")},
-            {**files["peer"], **_usage(run, "peer")},
+            {**server, "usages": ["serverAuth"], **_usage_requirements(run, "server")},
+            {**files["peer"], **_usage_requirements(run, "peer")},
             {**files["client"], "ca_cert": options["ca_cert"], "usages": ["clientAuth"]},
         ],
-        "handshakes": [{**files["peer"], "accepted_by": _connected_peers(run)}],
+        "handshakes": [{**files["peer"], "accepted_by": _connected_peer_urls(run)}],
     }
 
 
 def renewal_handshakes(run: Run) -> Data:
-    """The options of etcd_served_certificate before and after a running member's certificates are replaced."""
+    """Returns the options of etcd_served_certificate for `before` and `after` a renewal on a running member."""
     # A host can reach every peer URL, but perhaps only its own client URLs.
-    peers, own = _connected_peers(run), _https(_current_urls(run, "client_urls"))
+    peer_urls = _connected_peer_urls(run)
+    client_urls = _https_only(_current_urls(run, "client_urls"))
     certificates = {
         "before": [
-            {**_files(run, kind, with_ca=False, staged=True), "accepted_by": peers if kind == "peer" else own}
-            for kind in CA_BY_KIND
+            {**_file_options(run, "server", with_ca=False, staged=True), "accepted_by": client_urls},
+            {**_file_options(run, "peer", with_ca=False, staged=True), "accepted_by": peer_urls},
+            {**_file_options(run, "client", with_ca=False, staged=True), "accepted_by": client_urls},
         ],
         "after": [
-            {**_files(run, "server", with_ca=True), "served_at": own},
-            {**_files(run, "peer", with_ca=True), "served_at": _https(_current_urls(run, "peer_urls"))},
-            {**_files(run, "peer", with_ca=False), "accepted_by": peers},
-            {**_files(run, "client", with_ca=False), "accepted_by": own},
+            {**_file_options(run, "server", with_ca=True), "served_at": client_urls},
+            {**_file_options(run, "peer", with_ca=True), "served_at": _https_only(_current_urls(run, "peer_urls"))},
+            {**_file_options(run, "peer", with_ca=False), "accepted_by": peer_urls},
+            {**_file_options(run, "client", with_ca=False), "accepted_by": client_urls},
         ],
     }
     shared = {"listen_urls": run.options["listen_peer_urls"], "request_timeout": run.options["request_timeout"]}
-    return {moment: {"certificates": some, **shared} for moment, some in certificates.items()}
+    return {moment: {"certificates": checks, **shared} for moment, checks in certificates.items()}
 
 
 def handshakes(run: Run) -> list[Data]:
-    """The TLS handshakes of a client and a peer. `check` tries the healthy members, at the URLs that they use."""
+    """Returns the TLS handshakes to try from this host: as a client of its own member, and as a peer of all members."""
     members: t.Sequence[HostData | MemberData] = run.hosts
     if run.operation.compares:
-        members = [one for one in run.status.get("members", ()) if one["healthy"] and one["name"] in run.host_of]
-    own = next((one for one in members if one["name"] == run.member_name), None)
-    if own is None:
+        # `check` tries only the healthy members, at the URLs that they use.
+        listed = run.status.get("members", ())
+        members = [member for member in listed if member["healthy"] and member["name"] in run.host_of]
+    local_members = [member for member in members if member["name"] == run.member_name]
+    if not local_members:
         return []
-    urls = {"client": own["client_urls"], "peer": [url for one in members for url in one["peer_urls"]]}
-    return [{**files, "accepted_by": _https(urls[kind])} for kind, files in run.desired["tls_files"].items()]
+    peer_urls = []
+    for member in members:
+        peer_urls += member["peer_urls"]
+    urls = {"client": local_members[0]["client_urls"], "peer": peer_urls}
+    return [{**files, "accepted_by": _https_only(urls[kind])} for kind, files in run.desired["tls_files"].items()]

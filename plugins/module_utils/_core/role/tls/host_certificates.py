@@ -15,25 +15,31 @@ FLAGS = flags(certificates=True)
 
 
 def ca_bundle(run: Run, name: str) -> str:
-    """The certificates of `ca` or `peer-ca` that the members are to trust, wherever they come from."""
+    """Returns the bundle `ca` or `peer-ca` that the members are to trust, whether the role or the hosts provide it."""
     if not run.desired["host_certificates"]:
         return run.ca["bundles"][name]
     observed = run.reachable.get(run.host) or next(iter(run.reachable.values()))
-    return observed["trust"]["bundles"][name != "ca"] if observed["trust"] else ""
+    if not observed["trust"]:
+        return ""
+    index = 0 if name == "ca" else 1
+    return observed["trust"]["bundles"][index]
 
 
 def key_pair(options: Variables, kind: str) -> KeyPair:
-    """The files that the variables name for `server`, `peer` or `client`."""
-    files = {
+    """Returns the certificate, key and CA files that the role's variables name for `server`, `peer` or `client`."""
+    certificate, key, ca_cert = {
         "server": (options["server_cert"], options["server_key"], options["ca_cert"]),
         "peer": (options["peer_cert"], options["peer_key"], options["peer_ca_cert"]),
         "client": (options["client_cert"], options["client_key"], options["ca_cert"]),
     }[kind]
-    return {"certificate": files[0], "key": files[1], "ca_cert": files[2]}
+    return {"certificate": certificate, "key": key, "ca_cert": ca_cert}
 
 
 def host_tls_state(options: Variables, without_tls: Tls) -> Tls:
-    """The role writes none of these files."""
+    """Returns the desired TLS state for certificates that are already on the host, and that the role never writes.
+
+    `without_tls` is the state of a cluster without TLS, and provides the remaining keys.
+    """
     client = key_pair(options, "client" if options["client_cert"] else "server")
     if options["host_client_cert"]:
         client.update({"certificate": options["host_client_cert"], "key": options["host_client_key"]})

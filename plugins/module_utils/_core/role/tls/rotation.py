@@ -15,15 +15,17 @@ from .signing import keyless
 
 
 def _only_clients_remain(run: Run) -> bool:
-    """Whether an earlier rotation was interrupted after the members had finished it."""
-    is_settled = run.ca["stage"] == SETTLED and run.certificate_plan["has_arrived"]
+    """Returns whether an earlier CA rotation was interrupted after the members had finished it, but not the clients."""
+    members_are_done = run.ca["stage"] == SETTLED and run.certificate_plan["has_arrived"]
     # The clients also lack a CA that this run has extended.
-    has_begun = any(action == "trust" for action, _name in applied(run))
-    return bool(run.options["rotate_ca"] and is_settled and trusts_old_ca(run) and not (has_begun or keyless(run)))
+    has_changed_trust = any(action == "trust" for action, _name in applied(run))
+    if not (run.options["rotate_ca"] and members_are_done and trusts_old_ca(run)):
+        return False
+    return not has_changed_trust and not keyless(run)
 
 
 class Stages(t.NamedTuple):
-    """The stages to run, in order. Members and clients complete each one before the next one begins."""
+    """The stages of a certificate rotation, in order. Members and clients complete each before the next begins."""
 
     create_ca: bool = False
     roll_out: bool = False
@@ -33,8 +35,10 @@ class Stages(t.NamedTuple):
 
 
 def rotation_stages(run: Run) -> Stages:
+    """Returns which stages of a certificate or CA rotation this run performs, given how far earlier runs have come."""
+    options = run.options
     # A rotation whose keys are lost begins again.
-    options, stage = run.options, SETTLED if keyless(run) else run.ca["stage"]
+    stage = SETTLED if keyless(run) else run.ca["stage"]
     if run.check_mode:
         return Stages()
     if not options["rotate_ca"]:
@@ -46,27 +50,31 @@ def rotation_stages(run: Run) -> Stages:
     begins = stage == SETTLED and run.certificate_plan["has_arrived"] and not _only_clients_remain(run)
     switches = (begins or stage == TRUSTED) and not options["pause_rotation"]
     drops_old = (switches or stage == SIGNING) and not (options["keep_old_ca"] or options["pause_rotation"])
-    return Stages(begins, roll_out=True, switch_ca=switches, renew=switches, replace_ca=drops_old)
+    return Stages(create_ca=begins, roll_out=True, switch_ca=switches, renew=switches, replace_ca=drops_old)
 
 
 def replacement_text(run: Run) -> str:
-    """What a run does before it can query the cluster, and so before its plan."""
+    """Returns the text that lists the unusable certificates, which are replaced before the cluster can be queried."""
     plan = run.certificate_plan
-    restart = ", and restart together with the others"
-    lines = (
-        f"    ~ {name}  replace the certificates{restart * (name in plan['restart_together'])}"
-        for name in plan["unusable"]
-    )
-    return "\n".join(["Unusable certificates are replaced first:", *lines])
+    lines = ["Unusable certificates are replaced first:"]
+    for name in plan["unusable"]:
+        line = f"    ~ {name}  replace the certificates"
+        if name in plan["restart_together"]:
+            line += ", and restart together with the others"
+        lines.append(line)
+    return "\n".join(lines)
 
 
 def rotation_text(run: Run) -> str:
-    """What a rotation would change; empty for nothing."""
+    """Returns a description of what a certificate rotation would change, or an empty string for no change."""
     plan = run.certificate_plan
     if _only_clients_remain(run):
         return "The clients would finish an earlier rotation. No new CAs would be created."
-    lost = f"The lost CAs would be read from the hosts, and replaced with new ones in {run.options['ca_dir']}."
-    lines = [lost if keyless(run) else "", plan["cut_off"] + plan["text"]]
+    lines = []
+    if keyless(run):
+        ca_dir = run.options["ca_dir"]
+        lines.append(f"The lost CAs would be read from the hosts, and replaced with new ones in {ca_dir}.")
+    lines.append(plan["cut_off"] + plan["text"])
     if has_clients(run) and (plan["text"] or client_updates(run)):
         lines.append("The clients would follow each stage, one host at a time.")
     if run.options["rotate_ca"] and unreachable_clients(run):

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A run without the keys of the private CAs: each host keeps the CAs that it trusts, and nothing is signed."""
+"""Rules for a run without the private CAs' keys: each host keeps the CAs that it trusts, and nothing is signed."""
 
 from __future__ import annotations
 
@@ -19,99 +19,123 @@ from ...tls.trust import TRUST_MARK, bundle_digest
 from ..run.state import Run
 
 
-def _cas(run: Run) -> CaState:
+def _ca_state(run: Run) -> CaState:
     return private_cas(run.ca["certificates"], usable=run.ca["usable"])
 
 
 def cannot_sign(run: Run) -> bool:
-    return run.desired["private_ca"] and not _cas(run).can_sign
+    """Returns whether the cluster uses the role's private CAs, and this run cannot sign certificates with them."""
+    return run.desired["private_ca"] and not _ca_state(run).can_sign
 
 
 def lacks_keys(run: Run) -> bool:
-    """Whether the CA directory lacks the keys for this operation, as it also does before the first deployment."""
-    return not _cas(run).can_rotate if run.desired["renew"] == ROTATE_CA else cannot_sign(run)
+    """Returns whether the CA directory lacks the keys for this operation, as it does before the first deployment."""
+    if run.desired["renew"] == ROTATE_CA:
+        return not _ca_state(run).can_rotate
+    return cannot_sign(run)
 
 
 def keeps_trust(run: Run) -> bool:
-    """Whether the hosts' own bundles stand in for the CA directory."""
-    return lacks_keys(run) and any(any(own_bundles(run.of(host), one)) for host, one in run.reachable.items())
+    """Returns whether the hosts keep their installed CA bundles, because the CA directory lacks the keys."""
+    if not lacks_keys(run):
+        return False
+    return any(any(own_bundles(run.of(host), observed)) for host, observed in run.reachable.items())
 
 
 def own_bundles(run: Run, observed: Observed) -> list[str]:
+    """Returns the contents of the CA bundles that are installed on a host, with an empty string for a missing file."""
     return [observed["contents"].get(path) or "" for path in run.desired["bundle_files"]]
 
 
 def with_trust(observed: Observed, bundles: t.Sequence[str]) -> Observed:
-    """The result of an inspection that did not know yet which bundles the member is to trust."""
+    """Returns a host's inspection result, updated with the CA bundles that its member is to trust.
+
+    The inspection did not know them yet. A running member counts as outdated if it was started with other bundles.
+    """
     if not any(bundles):
         return observed
-    host, mark = observed["host"], bundle_digest(bundles)
+    host = observed["host"]
+    digest = bundle_digest(bundles)
     outdated = [name for name in host["outdated"] if name != TRUST_MARK]
-    outdated += [TRUST_MARK] if host["running"] and observed["service"]["marks"].get(TRUST_MARK) != mark else []
-    return {**observed, "host": {**host, "outdated": outdated}, "trust": {"bundles": list(bundles), "mark": mark}}
+    if host["running"] and observed["service"]["marks"].get(TRUST_MARK) != digest:
+        outdated.append(TRUST_MARK)
+    return {**observed, "host": {**host, "outdated": outdated}, "trust": {"bundles": list(bundles), "mark": digest}}
 
 
 def keyless(run: Run) -> Keyless | None:
-    found = run.certificate_plan.get("keyless")
-    return Keyless(**found) if found else None
+    """Returns the state of the hosts if they trust CAs whose keys this run lacks, and otherwise None."""
+    fields = run.certificate_plan.get("keyless")
+    if not fields:
+        return None
+    return Keyless(**fields)
 
 
-def _cause(run: Run) -> str:
-    host = f" on {run.desired['ca_host']}" if run.desired["ca_is_remote"] else ""
+def _missing_key_text(run: Run) -> str:
+    host = ""
+    if run.desired["ca_is_remote"]:
+        host = f" on {run.desired['ca_host']}"
     return f"{run.options['ca_dir']}{host} lacks a usable key of a CA that the hosts trust"
 
 
-def _ways(run: Run) -> Text:
-    """How to get the keys, and how to do without them."""
-    found = keyless(run)
+def _missing_key_advice(run: Run) -> Text:
+    """Returns advice on how to find the CA keys, and on what to do if they are lost."""
+    state = keyless(run)
     problems = run.ca["problems"] if run.ca["exists"] else []
-    locate = " ".join([*problems, how_to_locate(found.found_in if found else "")])
-    if found and found.unsigned and (run.operation.restores or len(found.vacant) == len(run.hosts)):
+    locate = " ".join([*problems, how_to_locate(state.found_in if state else "")])
+    if state and state.unsigned and (run.operation.restores or len(state.vacant) == len(run.hosts)):
         # A rotation needs a cluster.
         return (
             f"{locate} If the keys are lost, stop etcd and move {run.desired['pki']} away on every host, and run this "
             "again with an empty CA directory. It then creates new CAs."
         )
-    if found and found.vacant:
+    if state and state.vacant:
         return advise(
             "{} If the keys are lost, take {} out of the group, and remove dead members with quorum.etcd.remove. Then "
             "replace the CAs with {}, and add the hosts again.",
             locate,
-            ", ".join(found.vacant),
+            ", ".join(state.vacant),
             terms.REPLACE_CAS,
         )
     return advise("{} {}", locate, terms.IF_CAS_ARE_LOST)
 
 
 def signing_refusal(run: Run, subject: str) -> Refusal:
-    """`subject` names the certificates."""
-    return Refusal(codes.CA_LOST, f"this run must sign {subject}, but {_cause(run)}", _ways(run), binding=True)
+    """Returns the refusal for a run that lacks the CA keys to sign `subject`, such as "certificates for every host"."""
+    return Refusal(
+        codes.CA_LOST,
+        f"this run must sign {subject}, but {_missing_key_text(run)}",
+        _missing_key_advice(run),
+        binding=True,
+    )
 
 
 def signing_note(run: Run) -> str:
-    return f"This run signs nothing and changes no CAs, because {_cause(run)}. {wording(_ways(run), PLAYBOOK)}"
+    advice = wording(_missing_key_advice(run), PLAYBOOK)
+    return f"This run signs nothing and changes no CAs, because {_missing_key_text(run)}. {advice}"
 
 
 def unusable_ca_dir(problems: t.Sequence[str]) -> list[Refusal]:
-    """Why no CAs can be created."""
+    """Returns the refusals for the problems that prevent creating CAs in the CA directory."""
     return from_problems(codes.PATH_UNUSABLE, problems, "Correct that or etcd_cluster_ca_dir, and run this again.")
 
 
-def check_signing(run: Run, found: Keyless) -> t.Iterator[Refusal]:
-    renew, accept = run.desired["renew"], run.options["accept"]
-    if renew == ROTATE_CA and codes.CA_LOST in accept and not found.vacant:
+def check_signing(run: Run, state: Keyless) -> t.Iterator[Refusal]:
+    """Refuses a run that must sign certificates without the CA keys, unless it can and may replace the lost CAs."""
+    renew = run.desired["renew"]
+    accept = run.options["accept"]
+    if renew == ROTATE_CA and codes.CA_LOST in accept and not state.vacant:
         yield from unusable_ca_dir(run.ca["creation_problems"])
-        if found.cut_off and found.is_serving and codes.WOULD_STOP_WRITES not in accept:
-            yield _outage(found)
-    elif found.unsigned:
-        hosts = ", ".join(f"{name} ({reason})" for name, reason in found.unsigned.items())
+        if state.cut_off and state.is_serving and codes.WOULD_STOP_WRITES not in accept:
+            yield _outage_refusal(state)
+    elif state.unsigned:
+        hosts = ", ".join(f"{name} ({reason})" for name, reason in state.unsigned.items())
         yield signing_refusal(run, f"certificates for {hosts}")
     elif renew in (ALL, ROTATE_CA):
         yield signing_refusal(run, "certificates for every host")
 
 
-def _outage(found: Keyless) -> Refusal:
-    names = ", ".join(found.cut_off)
+def _outage_refusal(state: Keyless) -> Refusal:
+    names = ", ".join(state.cut_off)
     return Refusal(
         codes.WOULD_STOP_WRITES,
         f"the lost CAs cannot renew the unusable certificates of {names}, so all members would restart at the same "
