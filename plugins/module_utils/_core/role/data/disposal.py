@@ -25,8 +25,15 @@ from ..run.state import Run
 from . import uninstall
 from .rebuild import usable_data
 
-REPLICA, BACKED_UP, WAIVED, SET_ASIDE, REPLACED = "replica", "backed_up", "waived", "set_aside", "replaced"
-UNREADABLE, DIFFERENT, UNVERIFIED = "unreadable", "different", "unverified"
+# The fates of a host's data: what happens to it, and why. `_OUTCOMES` describes each.
+REPLICA = "replica"
+BACKED_UP = "backed_up"
+WAIVED = "waived"
+SET_ASIDE = "set_aside"
+REPLACED = "replaced"
+UNREADABLE = "unreadable"
+DIFFERENT = "different"
+UNVERIFIED = "unverified"
 _KEPT = (SET_ASIDE, DIFFERENT, UNVERIFIED)
 _WIPE_INFIX = "-before-wipe-"
 _OUTCOMES = {
@@ -41,6 +48,7 @@ _OUTCOMES = {
 }
 NOTHING: Disposal = {"found": {}, "fates": {}, "suffix": "", "takes_backup": False, "backup_host": "", "revisions": []}
 
+# The result of member_data, by inventory hostname.
 Found = t.Mapping[str, StoredData]
 
 
@@ -53,71 +61,109 @@ class Live(t.NamedTuple):
 
 
 def affected_hosts(run: Run) -> list[str]:
-    """The hosts whose data the operation discards."""
-    wiping = [one for one in run.everywhere if one.options.get("wipe_stale_data")]
+    """Returns the hosts whose data the operation discards."""
+    wiping = [host_run for host_run in run.everywhere if host_run.options.get("wipe_stale_data")]
     if run.operation.removes_cluster:
-        return [one.host for one in wiping if uninstall.is_concerned(one)]
+        return [host_run.host for host_run in wiping if uninstall.is_concerned(host_run)]
     if run.operation.removes_member:
-        return [one.host for one in wiping if one.member_name == run.options["member"]]
+        return [host_run.host for host_run in wiping if host_run.member_name == run.options["member"]]
     return [run.host_of[move["member"]["name"]] for move in run.plan["plan"] if move["action"] in ("wipe", "restore")]
 
 
 def decide(run: Run, found: Found, live: Live | None, time: str, new_cluster_id: str = "") -> Disposal:
-    """`new_cluster_id` is that of a restore, whose data an interrupted run may have moved into place."""
-    old = {host: data for host, data in found.items() if data["directories"] and data["cluster_id"] != new_cluster_id}
-    fates = {host: _fate(run, data, old, live) for host, data in old.items()}
+    """Decides whether the data found on each host is deleted or kept, and whether a backup is taken first.
+
+    `live` is None without a cluster that has quorum. `time` goes into the names of the directories that are kept.
+    `new_cluster_id` is the ID of the cluster that a restore creates.
+    """
+    # An interrupted restore may already have moved the new cluster's data into place.
+    old_data = {
+        host: data for host, data in found.items() if data["directories"] and data["cluster_id"] != new_cluster_id
+    }
+    fates = {host: _fate(run, data, old_data, live) for host, data in old_data.items()}
     if run.operation.removes_cluster:
-        source = _backup_host(run, {host: old[host] for host in old if fates[host] == BACKED_UP})
-        takes_backup = bool(source) or uninstall.takes_backup(run)
+        backup_host = _backup_host(run, {host: data for host, data in old_data.items() if fates[host] == BACKED_UP})
+        takes_backup = bool(backup_host) or uninstall.takes_backup(run)
     else:
-        source, takes_backup = "", bool(_promises_backup(run) and live and live.cluster_id != new_cluster_id)
+        backup_host = ""
+        takes_backup = bool(_promises_backup(run) and live and live.cluster_id != new_cluster_id)
     return {
         "found": dict(found),
         "fates": fates,
         "suffix": _WIPE_INFIX + time,
         "takes_backup": takes_backup,
-        "backup_host": source,
+        "backup_host": backup_host,
         "revisions": [live.revision] if live else [],
     }
 
 
 def _promises_backup(run: Run) -> bool:
-    """`recover` needs none, because it saves the survivor's data."""
+    """Returns whether the run is expected to back up the cluster before it discards the data."""
+    # `recover` needs no backup, because it saves the survivor's data.
     return run.operation.backs_up_first and run.options["backup_before_change"]
 
 
-def _fate(run: Run, data: StoredData, old: Found, live: Live | None) -> str:
+def _fate(run: Run, data: StoredData, all_discarded: Found, live: Live | None) -> str:
+    """Returns what happens to one host's data, as a key of `_OUTCOMES`."""
     if run.operation.restores:
         return REPLACED
-    is_replica = live is not None and _is_replica(data, live)
-    if not run.operation.removes_cluster:
-        return REPLICA if is_replica else SET_ASIDE
-    is_one_cluster = len({one["cluster_id"] for one in old.values()} - {None}) <= 1
-    if not (is_replica if live else is_one_cluster):
+    if run.operation.removes_cluster:
+        return _fate_on_uninstall(run, data, all_discarded, live)
+    if live is not None and _is_replica(data, live):
+        return REPLICA
+    return SET_ASIDE
+
+
+def _fate_on_uninstall(run: Run, data: StoredData, all_discarded: Found, live: Live | None) -> str:
+    """Returns whether `uninstall` sets a host's data aside, or deletes it with (BACKED_UP) or without a backup."""
+    if live:
+        belongs_to_cluster = _is_replica(data, live)
+    else:
+        cluster_ids = {stored["cluster_id"] for stored in all_discarded.values()} - {None}
+        belongs_to_cluster = len(cluster_ids) <= 1
+    if not belongs_to_cluster:
         return SET_ASIDE
     if not run.options["backup_before_change"]:
         return WAIVED
+    can_back_up_from_disk = _uninstall_has_stopped_cluster(run) and data["cluster_id"] and data["revision"]
+    if live or can_back_up_from_disk or _uninstall_has_begun_wipe(run):
+        return BACKED_UP
     # Without quorum, the member that sends the snapshot may lack writes that a stopped one has.
-    is_complete = _is_stopping(run) and data["cluster_id"] and data["revision"]
-    return BACKED_UP if live or is_complete or _is_wiping(run) else SET_ASIDE
+    return SET_ASIDE
 
 
 def remaining_hosts(run: Run, discarded: t.Container[str], live: Live) -> list[str]:
-    """The hosts with the copies that stay in the cluster."""
-    stored = ((host, usable_data(run, found["host"])) for host, found in run.reachable.items() if host not in discarded)
-    return [host for host, data in stored if data["state"] == DATA and data["member_id"] in live.member_ids]
+    """Returns the hosts that have the data of a current member, except the `discarded` hosts."""
+    hosts = []
+    for host, observed in run.reachable.items():
+        if host in discarded:
+            continue
+        data_dir = usable_data(run, observed["host"])
+        if data_dir["state"] == DATA and data_dir["member_id"] in live.member_ids:
+            hosts.append(host)
+    return hosts
 
 
-def replica_fate(own: Copy, remaining: t.Iterable[Copy]) -> str:
-    """All digests are at the last revision of `own`."""
-    if not own.digests:
-        return UNREADABLE if own.damage else UNVERIFIED
-    are_equal = [one.digests == own.digests for one in remaining if one.digests]
-    return UNVERIFIED if not are_equal else REPLICA if all(are_equal) else DIFFERENT
+def replica_fate(discarded: Copy, remaining: t.Iterable[Copy]) -> str:
+    """Compares a replica that is to be discarded with the remaining ones, and returns REPLICA if they are equal.
+
+    Otherwise returns DIFFERENT, UNREADABLE or UNVERIFIED. All digests must be at the last revision of `discarded`.
+    """
+    if not discarded.digests:
+        if discarded.damage:
+            return UNREADABLE
+        return UNVERIFIED
+    comparable = [copy for copy in remaining if copy.digests]
+    if not comparable:
+        return UNVERIFIED
+    if all(copy.digests == discarded.digests for copy in comparable):
+        return REPLICA
+    return DIFFERENT
 
 
 def _is_replica(data: StoredData, live: Live) -> bool:
-    """A cluster that was created again at the same addresses has the same IDs, so the revision is compared too."""
+    """Returns whether a host's data belongs to the running cluster, and is not ahead of it."""
+    # A cluster that was created again at the same addresses has the same IDs, so the revision is compared too.
     if (data["revision"] or 0) > live.revision:
         return False
     if data["cluster_id"]:
@@ -125,45 +171,60 @@ def _is_replica(data: StoredData, live: Live) -> bool:
     return not live.member_ids.isdisjoint(data["member_ids"])
 
 
-def _is_stopping(run: Run) -> bool:
-    """Whether an earlier `uninstall` has stopped the cluster, apart from members that can no longer accept writes."""
+def _uninstall_has_stopped_cluster(run: Run) -> bool:
+    """Returns whether an earlier `uninstall` has stopped the cluster, apart from members that cannot accept writes."""
     return not (run.status.get("has_quorum") or any(map(uninstall.has_unsaved_data, run.everywhere)))
 
 
-def _is_wiping(run: Run) -> bool:
-    """Whether an interrupted `uninstall` has begun to delete the data, which it does after all of it is saved."""
-    has_marker = any(one.observed["files"][one.desired["wiped_file"]] for one in run.everywhere)
-    return has_marker and _is_stopping(run)
+def _uninstall_has_begun_wipe(run: Run) -> bool:
+    """Returns whether an interrupted `uninstall` has begun to delete the data, which it does after saving all of it."""
+    has_marker = any(host_run.observed["files"][host_run.desired["wiped_file"]] for host_run in run.everywhere)
+    return has_marker and _uninstall_has_stopped_cluster(run)
 
 
-def _backup_host(run: Run, due: Found) -> str:
-    """The earlier `uninstall` that has stopped the cluster may have taken no backup, or one before the last writes."""
-    if not _is_stopping(run) or _is_wiping(run):
+def _backup_host(run: Run, candidates: Found) -> str:
+    """Returns the host with the newest data if `uninstall` must back up a data directory, or else an empty string.
+
+    That is needed if an earlier `uninstall` has stopped the cluster: it may have taken no backup, or one before the
+    last writes.
+    """
+    if not _uninstall_has_stopped_cluster(run) or _uninstall_has_begun_wipe(run):
         return ""
-    return max(due, key=lambda host: due[host]["revision"] or 0, default="")
+    return max(candidates, key=lambda host: candidates[host]["revision"] or 0, default="")
 
 
 def planned(run: Run) -> Disposal:
+    """Returns what the run has decided about the data that it discards, or NOTHING if it has made no decision."""
     if run.operation.removes_member or run.operation.removes_cluster:
         return run.disposal or NOTHING
-    return run.plan.get("disposal", NOTHING) if run.maybe_plan else NOTHING
+    if run.maybe_plan:
+        return run.plan.get("disposal", NOTHING)
+    return NOTHING
 
 
 def may_continue(run: Run, is_saved: bool, code: str) -> bool:
-    """After a failed backup. A restore keeps the old data, and is the remedy for a damaged cluster."""
+    """Returns whether the run may continue after its backup has failed with the error `code`.
+
+    `is_saved` is whether a snapshot was saved despite the failure.
+    """
+    # Only a restore may: it keeps the old data, and is the remedy for a damaged cluster.
     if not (run.operation.restores and run.operation.backs_up_first):
         return False
     # In a plan, members with an alarm do not count towards quorum.
     return is_saved or code in (codes.SNAPSHOT_DAMAGED, codes.NO_QUORUM) or not has_quorum(run.plan)
 
 
-def v2_keys(run: Run, found: Found) -> str:
-    """Describes the v2 keys in this data. Empty if there are none."""
-    keys = sorted({key for data in found.values() for key in data["v2_keys"] or ()})
+def v2_keys(run: Run, data_by_host: Found) -> str:
+    """Returns a phrase that names the v2 keys in the hosts' data, or an empty string if there are none."""
+    keys: set[str] = set()
+    for data in data_by_host.values():
+        keys.update(data["v2_keys"] or ())
     if keys:
-        return f"the v2 keys, such as {', '.join(keys)}"
-    is_unknown = all(data["v2_keys"] is None for data in found.values())
-    return "any v2 keys, which cannot be read" if is_unknown and any(_serves_v2(run.of(one)) for one in found) else ""
+        return f"the v2 keys, such as {', '.join(sorted(keys))}"
+    is_unknown = all(data["v2_keys"] is None for data in data_by_host.values())
+    if is_unknown and any(_serves_v2(run.of(host)) for host in data_by_host):
+        return "any v2 keys, which cannot be read"
+    return ""
 
 
 def _serves_v2(run: Run) -> bool:
@@ -171,13 +232,15 @@ def _serves_v2(run: Run) -> bool:
     return str(settings.get("enable-v2")).lower() in ("true", "t", "1")
 
 
-def _lost_v2_keys(run: Run, disposal: Disposal) -> str:
-    lost = (host for host, fate in disposal["fates"].items() if fate not in (REPLICA, UNREADABLE, *_KEPT))
-    return v2_keys(run, {host: disposal["found"][host] for host in lost})
+def _lost_v2_keys_text(run: Run, disposal: Disposal) -> str:
+    """Returns a phrase that names the v2 keys that are lost with the discarded data, or an empty string for none."""
+    hosts = (host for host, fate in disposal["fates"].items() if fate not in (REPLICA, UNREADABLE, *_KEPT))
+    return v2_keys(run, {host: disposal["found"][host] for host in hosts})
 
 
 def check_consent(run: Run, disposal: Disposal) -> t.Iterator[Refusal]:
-    keys = _lost_v2_keys(run, disposal)
+    """Refuses to discard v2 keys, unless the user has accepted their loss."""
+    keys = _lost_v2_keys_text(run, disposal)
     if keys and codes.V2_KEYS not in run.options["accept"]:
         yield Refusal(
             codes.V2_KEYS,
@@ -191,21 +254,28 @@ def check_consent(run: Run, disposal: Disposal) -> t.Iterator[Refusal]:
 
 
 def missing_backup(run: Run, disposal: Disposal, cause: str) -> str:
+    """Returns the warning that a restore takes no backup first, with the places where the old data is kept."""
     places = ", ".join(f"{run.of(host).options['data_dir']} on {host}" for host in disposal["fates"])
-    kept = f" Its data is kept as member-before-restore-<time> in {places}." if places else ""
+    kept = ""
+    if places:
+        kept = f" Its data is kept as member-before-restore-<time> in {places}."
     return f"The current cluster is not backed up: {cause}.{kept}"
 
 
 def warnings(run: Run, disposal: Disposal) -> t.Iterator[str]:
+    """Yields a warning if data is discarded without the expected backup, and one if v2 keys are lost."""
     if _promises_backup(run) and disposal["fates"] and not disposal["takes_backup"]:
         yield missing_backup(run, disposal, "it has no quorum, or cannot be queried")
-    keys = _lost_v2_keys(run, disposal)
+    keys = _lost_v2_keys_text(run, disposal)
     if keys:
         yield f"This run loses {keys}. No snapshot contains them."
 
 
 def plan_text(disposal: Disposal) -> str:
-    lines = []
+    """Returns the plan's section on what happens to each host's discarded data, or an empty string if there is none."""
+    if not disposal["fates"]:
+        return ""
+    lines = ["Data that is discarded:"]
     for host, fate in disposal["fates"].items():
         data = disposal["found"][host]
         size = "no database" if data["size"] is None else size_text(data["size"])
@@ -214,11 +284,13 @@ def plan_text(disposal: Disposal) -> str:
             f"      cluster {data['cluster_id'] or 'unknown'}, revision {data['revision'] or 'unknown'}, {size}",
             f"      {_OUTCOMES[fate]}",
         ]
-    backup = ["The cluster is backed up first."] if disposal["takes_backup"] else []
-    return "\n".join(["", "Data that is discarded:", *lines, *backup, ""]) if lines else ""
+    if disposal["takes_backup"]:
+        lines.append("The cluster is backed up first.")
+    return "\n".join(["", *lines, ""])
 
 
 def kept_paths(disposal: Disposal, host: str) -> list[str]:
-    """Where a wipe keeps the host's data. Empty if it does not."""
-    is_kept = disposal["fates"].get(host) in _KEPT
-    return [path + disposal["suffix"] for path in disposal["found"][host]["directories"]] if is_kept else []
+    """Returns the paths to which a wipe moves the host's data, or an empty list if the wipe keeps nothing."""
+    if disposal["fates"].get(host) not in _KEPT:
+        return []
+    return [path + disposal["suffix"] for path in disposal["found"][host]["directories"]]

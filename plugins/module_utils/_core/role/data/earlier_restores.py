@@ -25,29 +25,34 @@ NONE: EarlierRestores = {"records": [], "saved": [], "initial_revision": None}
 
 
 def records_dir(run: Run) -> str:
+    """Returns the directory in which a host records its restores."""
     return f"{STATE_DIR}/{run.options['service']}.restores"
 
 
 def new_record(run: Run) -> RestoreRecord:
-    """Returns the record of the data that the run has staged."""
-    replay = run.source["replay"] if run.operation.restores_file else None
+    """Returns what a host records about this restore: the new cluster ID, the snapshot's checksum and its origin."""
+    origin = None
+    if run.operation.restores_file and run.source["replay"]:
+        origin = run.source["replay"]["origin"]
     return {
         "cluster_id": run.staged_data["cluster_id"],
         "sha256": run.snapshot["snapshot"]["sha256"],
-        "replay": replay["origin"] if replay else None,
+        "replay": origin,
     }
 
 
 def result_checksums(run: Run) -> list[str]:
-    """Returns the checksums of the earlier results for this backup and target. Version 0.4.0 wrote no records."""
+    """Returns the checksums of the snapshots that earlier WAL replays made from the same backup and target."""
     known: list[RestoreRecord | SavedReplay] = []
     for host in run.everywhere:
         known += host.logs["earlier"]["records"]
+        # Version 0.4.0 saved its results, but wrote no records.
         known += host.logs["earlier"]["saved"]
     return sorted({result["sha256"] for result in known if _has_same_input(run, result)})
 
 
 def _has_same_input(run: Run, result: RestoreRecord | SavedReplay) -> bool:
+    """Returns whether an earlier WAL replay had the same backup and etcd_cluster_restore_until as this run."""
     origin = result["replay"]
     if origin is None or origin["until"] != run.options["restore_until"]:
         return False
@@ -62,12 +67,15 @@ def _started_clusters(run: Run) -> set[str | None]:
 
 
 def is_finished(run: Run, cluster_id: str) -> bool:
-    """Whether the restored cluster may have accepted writes. The plan then restores no host."""
+    """Returns whether the restored cluster may have accepted writes. The plan then restores no host."""
     return cluster_id in _started_clusters(run)
 
 
 def is_begun(run: Run, cluster_id: str) -> bool:
-    """Whether a host has given up its old data for this cluster. Until then, a new replay can keep more writes."""
+    """Returns whether any host has given up its old data for the restored cluster with this ID.
+
+    Until then, a new replay of the WAL can keep more writes.
+    """
     if any(host["data_dir"]["cluster_id"] == cluster_id for host in run.hosts):
         return True
     if any(host["running"] for host in run.hosts):
@@ -76,6 +84,7 @@ def is_begun(run: Run, cluster_id: str) -> bool:
 
 
 def _is_between_renames(host: Run, cluster_id: str) -> bool:
+    """Returns whether the host has set its old data aside, but has not yet moved this cluster's data into place."""
     records = host.logs["earlier"]["records"]
     has_only_staged_data = host.observed["host"]["data_dir"]["state"] == STAGED
     has_set_aside = any(log["suffix"] for log in host.logs["logs"])
@@ -83,12 +92,13 @@ def _is_between_renames(host: Run, cluster_id: str) -> bool:
 
 
 def copies(run: Run, sha256: str) -> t.Iterator[tuple[str, str]]:
-    """Yields each host and path that may have this result. A host keeps its own copy until its member is ready."""
+    """Yields each host and path that may have the replayed snapshot with this checksum."""
     for host in run.everywhere:
         for saved in host.logs["earlier"]["saved"]:
             if saved["sha256"] == sha256:
                 yield host.host, saved["path"]
     for host in run.everywhere:
+        # A host keeps its own copy until its member is ready.
         yield host.host, host.desired["snapshot_copy"]
 
 
@@ -101,17 +111,20 @@ def result_lost(cluster_id: str) -> Refusal:
 
 
 def check_unrecorded(run: Run, used: Candidate, revision: int, bump: int) -> t.Iterator[Refusal]:
-    """Refuses a result that the current cluster may have been restored from, if no record rules that out.
+    """Refuses to repeat a point-in-time restore that seems to have created the current cluster, but left no record.
 
-    A restored cluster starts at the `revision` of its snapshot plus a multiple of `bump`.
+    `used` is the source of the replayed WAL, and `revision` is where the replay ends. A restored cluster starts at that
+    revision plus a multiple of `bump`.
     """
     if not used.log["suffix"] or result_checksums(run) or codes.ALREADY_RESTORED in run.options["accept"]:
         return
     earlier = [host.logs["earlier"] for host in run.everywhere]
-    recorded = {record["cluster_id"] for found in earlier for record in found["records"]}
+    recorded: set[str] = set()
+    for restores in earlier:
+        recorded.update(record["cluster_id"] for record in restores["records"])
     unrecorded = _started_clusters(run) - recorded - {used.log["cluster_id"]}
-    starts = [found["initial_revision"] for found in earlier if found["initial_revision"]]
-    if unrecorded and any(start > revision and (start - revision) % bump == 0 for start in starts):
+    initial_revisions = [restores["initial_revision"] for restores in earlier if restores["initial_revision"]]
+    if unrecorded and any(start > revision and (start - revision) % bump == 0 for start in initial_revisions):
         yield Refusal(
             codes.ALREADY_RESTORED,
             f"the replay ends at revision {revision}, from which the current cluster was already restored, and no "

@@ -23,112 +23,156 @@ from ..run.pending import has_quorum
 from ..run.state import Run, find_named
 
 
-def _before(run: Run) -> Membership:
-    return run.status if run.operation.removes_member else run.plan
+def _membership_before_removal(run: Run) -> Membership:
+    if run.operation.removes_member:
+        return run.status
+    return run.plan
 
 
 def leaving(run: Run) -> MemberIdentity:
-    """Only its name is known if an earlier run has removed it."""
-    given = run.options["member"]
-    members = _before(run).get("members", [])
-    by_id = next((one for one in members if f"0x{one['id']}" == given.lower()), None)
-    return find_named(members, given) or by_id or {"id": "", "name": given, "peer_urls": []}
+    """Returns the member that etcd_cluster_member selects by name or ID.
+
+    If an earlier run has removed the member, the result has only a name.
+    """
+    name_or_id = run.options["member"]
+    members = _membership_before_removal(run).get("members", [])
+    named = find_named(members, name_or_id)
+    if named:
+        return named
+    for member in members:
+        if f"0x{member['id']}" == name_or_id.lower():
+            return member
+    return {"id": "", "name": name_or_id, "peer_urls": []}
 
 
 def leaving_host(run: Run) -> str:
-    """Empty if it is unreachable or unknown, or if it stays. A host outside the group is only a candidate."""
+    """Returns the inventory host of the member that is removed. Empty if the host is unreachable, unknown or stays.
+
+    A host outside the group is matched only by its name, so the caller must verify that it has the member.
+    """
     member = leaving(run)
     if run.options["member"] in run.host_of:
-        return run.host_of[run.options["member"]] if run.operation.removes_member else ""
-    own = [host["name"] for host in run.hosts if host["data_dir"]["member_id"] == member["id"]]
-    if own and run.operation.removes_member:
-        return run.host_of[own[0]]
+        if run.operation.removes_member:
+            return run.host_of[run.options["member"]]
+        return ""
+    names_with_data = [host["name"] for host in run.hosts if host["data_dir"]["member_id"] == member["id"]]
+    if names_with_data and run.operation.removes_member:
+        return run.host_of[names_with_data[0]]
     names = {member["name"], *(urlsplit(url).hostname for url in member["peer_urls"])}
-    candidates = () if run.desired["is_foreign"] else run.other_hosts
-    return next((host for host in candidates if names & {host, host.partition(".")[0]}), "")
+    if run.desired["is_foreign"]:
+        return ""
+    for host in run.other_hosts:
+        short_name = host.partition(".")[0]
+        if host in names or short_name in names:
+            return host
+    return ""
 
 
 def hosts_in_group(run: Run) -> list[str]:
-    """The hosts that `remove` leaves in the group without a member, including unreachable ones."""
+    """Returns the hosts that `remove` leaves in the inventory group without a member, including unreachable ones."""
     if run.options["member"] in run.host_of:
         return [run.host_of[run.options["member"]]]
-    member = leaving(run)
-    others = [one for one in _before(run).get("members", ()) if one["id"] != member["id"]]
-
-    def is_host_of(host: str, one: MemberIdentity) -> bool:
-        member_id = run.reachable[host]["host"]["data_dir"]["member_id"] if host in run.reachable else None
-        if member_id:
-            return member_id == one["id"]
-        options = run.options_of[host]
-        return options.get("member_name") == one["name"] or options.get("peer_urls") == one["peer_urls"] != []
-
-    return [
-        host for host in run.options_of if is_host_of(host, member) and not any(is_host_of(host, one) for one in others)
-    ]
+    removed = leaving(run)
+    members = _membership_before_removal(run).get("members", ())
+    remaining = [member for member in members if member["id"] != removed["id"]]
+    hosts = []
+    for host in run.options_of:
+        if _is_host_of(run, host, removed) and not any(_is_host_of(run, host, member) for member in remaining):
+            hosts.append(host)
+    return hosts
 
 
-def own_instance(run: Run, found: Discovery) -> InstanceData:
-    """The role's unit named etcd_cluster_service. Empty if the host has none."""
-    units = (one for one in (*found["instances"], *found["unknown"]) if is_unit(one, run.options["service"]))
-    return next((one for one in units if one["managed"]), InstanceData())
+def _is_host_of(run: Run, host: str, member: MemberIdentity) -> bool:
+    """Returns whether a host has this member: by the ID in its data if known, or else by its name or peer URLs."""
+    if host in run.reachable:
+        stored_id = run.reachable[host]["host"]["data_dir"]["member_id"]
+        if stored_id:
+            return stored_id == member["id"]
+    options = run.options_of[host]
+    if options.get("member_name") == member["name"]:
+        return True
+    return member["peer_urls"] != [] and options.get("peer_urls") == member["peer_urls"]
 
 
-def has_left(run: Run, host: str, own: InstanceData, data: StoredData) -> bool:
-    """Whether the host's files are those of the removed member, and not of a current one or of another cluster."""
-    cluster, member = _before(run), leaving(run)
+def own_instance(run: Run, discovery: Discovery) -> InstanceData:
+    """Returns the etcd on a host that the role has installed as etcd_cluster_service, or an empty dict for none."""
+    for instance in (*discovery["instances"], *discovery["unknown"]):
+        if is_unit(instance, run.options["service"]) and instance["managed"]:
+            return instance
+    return InstanceData()
+
+
+def has_left(run: Run, host: str, instance: InstanceData, data: StoredData) -> bool:
+    """Returns whether the host's files belong to the removed member, and not to a current member or another cluster."""
+    cluster = _membership_before_removal(run)
+    removed = leaving(run)
     if data["cluster_id"] not in (None, cluster.get("cluster_id")):
         return False
-    if any(one["id"] == data["member_id"] != member["id"] for one in cluster.get("members", ())):
+    remaining_ids = {listed["id"] for listed in cluster.get("members", ())} - {removed["id"]}
+    if data["member_id"] in remaining_ids:
         return False
     if host in run.reachable:
         return True
     # The variables of the group may not describe this host.
-    settings = own.get("settings", {})
+    settings = instance.get("settings", {})
     if normal_path(settings.get("data-dir", "/")) != normal_path(run.options["data_dir"]):
         return False
-    if run.desired["manages_tls"] and not _uses(own, normal_path(run.desired["pki"])):
+    if run.desired["manages_tls"] and not _uses_files_in(instance, normal_path(run.desired["pki"])):
         return False
     if data["cluster_id"]:
-        return settings.get("name") == member["name"]
-    return sorted(settings.get("initial-advertise-peer-urls", "").split(",")) == sorted(member["peer_urls"])
+        return settings.get("name") == removed["name"]
+    return sorted(settings.get("initial-advertise-peer-urls", "").split(",")) == sorted(removed["peer_urls"])
 
 
-def own_jobs(run: Run, host: str, found: Discovery) -> list[JobData]:
-    """Their configuration has the root password. Another tool's units may have the same names."""
+def own_jobs(run: Run, host: str, discovery: Discovery) -> list[JobData]:
+    """Returns the role's timer jobs to delete from a removed member's host. Their files contain the root password."""
     jobs = run.desired["jobs"].values()
     if host in run.reachable:
         return [job for job in jobs if timer_of(run, job)]
-    foreign = {path.rpartition("/")[2].rpartition(".")[0] for path in found["backup_units"]}
-    return [job for job in jobs if job["unit"] not in foreign]
+    # Another tool's units may have the same names.
+    foreign_units = {path.rpartition("/")[2].rpartition(".")[0] for path in discovery["backup_units"]}
+    return [job for job in jobs if job["unit"] not in foreign_units]
 
 
-def tls_files(run: Run, host: str, found: Discovery) -> tuple[list[str], list[str]]:
-    """The keys and certificates that the role has installed: those to delete, and those that something else uses."""
-    desired, own, pki = run.desired, own_instance(run, found), normal_path(run.desired["pki"])
-    if not (own and (desired["private_ca"] or desired["given_certificates"])):
+def tls_files(run: Run, host: str, discovery: Discovery) -> tuple[list[str], list[str]]:
+    """Returns the role's keys and certificates on a host: the paths to delete, and those that something else uses."""
+    desired = run.desired
+    role_instance = own_instance(run, discovery)
+    pki_dir = normal_path(desired["pki"])
+    if not role_instance or not (desired["private_ca"] or desired["given_certificates"]):
         return [], []
     files = [*desired["leaf_files"], *desired["bundle_files"]]
-    others = [one for one in (*found["instances"], *found["unknown"]) if one != own]
-    # An etcd whose settings are unknown may use them too.
-    if any(one["problem"] or _uses(one, pki) for one in others):
-        return [], files
-    is_client = any(one["host"] == host and normal_path(one["dest"]) == pki for one in client_targets(run))
-    kept = [path for path in files if is_client and path.rpartition("/")[2] in (CA_FILE, CERTIFICATE_FILE, KEY_FILE)]
-    return [path for path in files if path not in kept], kept
+    for instance in (*discovery["instances"], *discovery["unknown"]):
+        # An etcd whose settings are unknown may use the files too.
+        if instance != role_instance and (instance["problem"] or _uses_files_in(instance, pki_dir)):
+            return [], files
+    client_dirs = (normal_path(target["dest"]) for target in client_targets(run) if target["host"] == host)
+    if pki_dir not in client_dirs:
+        return files, []
+    client_files = [path for path in files if path.rpartition("/")[2] in (CA_FILE, CERTIFICATE_FILE, KEY_FILE)]
+    return [path for path in files if path not in client_files], client_files
 
 
-def _uses(instance: InstanceData, directory: str) -> bool:
+def _uses_files_in(instance: InstanceData, directory: str) -> bool:
     paths = (path for flag, path in instance["settings"].items() if flag.endswith("-file") and path)
     return any(is_within(normal_path(path), directory) for path in paths)
 
 
 def plan_text(run: Run) -> str:
-    host = leaving_host(run) if run.operation.replaces_member else ""
-    return host and f"\nIf {host} is reachable, its etcd is disabled, and its secrets and timers are deleted.\n"
+    """Returns the plan's note on the cleanup of a replaced member's old host, or an empty string for no such host."""
+    if not run.operation.replaces_member:
+        return ""
+    host = leaving_host(run)
+    if not host:
+        return ""
+    return f"\nIf {host} is reachable, its etcd is disabled, and its secrets and timers are deleted.\n"
 
 
 def may_be_former(run: Run, refused: t.Container[str]) -> bool:
-    """Whether these members' certificates may be the outdated ones, and not the CAs of this run."""
+    """Returns whether the `refused` hosts, which trust other CAs, may be removed members that return with old files.
+
+    At least half of the running members must trust this run's CAs, which may otherwise be the outdated ones.
+    """
     running = [host["name"] for host in run.hosts if host["running"] and host["data_dir"]["state"] == "data"]
     trusting = [
         name for name in running if name not in refused and any(run.of_member(name).observed["contents"].values())
@@ -137,7 +181,7 @@ def may_be_former(run: Run, refused: t.Container[str]) -> bool:
 
 
 def without_certificates(observed: Observed) -> Observed:
-    """The host as the certificate plan sees a new one."""
+    """Returns a host's inspection result, changed so that the certificate plan treats the host as new."""
     return {
         **observed,
         "host": {**observed["host"], "running": False, "outdated": []},
@@ -149,10 +193,13 @@ def without_certificates(observed: Observed) -> Observed:
 
 
 def check_former(run: Run) -> t.Iterator[Refusal]:
-    """Only the cluster can confirm that no member depends on the certificates that are about to be replaced."""
+    """Refuses to replace the certificates of a presumed former member, unless a quorum confirms that it is no member.
+
+    Only the cluster can confirm that no member depends on those certificates.
+    """
     plan = run.plan
-    leave = {move["member"]["id"] for move in plan["plan"] if move["action"] == "remove"}
-    members = {member["id"] for member in plan["members"]} - leave
+    removed_ids = {move["member"]["id"] for move in plan["plan"] if move["action"] == "remove"}
+    remaining_ids = {member["id"] for member in plan["members"]} - removed_ids
     for name, (code, message, next_step) in run.certificate_plan.get("former", {}).items():
-        if not has_quorum(plan) or run.of_member(name).observed["host"]["data_dir"]["member_id"] in members:
+        if not has_quorum(plan) or run.of_member(name).observed["host"]["data_dir"]["member_id"] in remaining_ids:
             yield Refusal(code, message, next_step)

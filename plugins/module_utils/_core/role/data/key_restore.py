@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where a key restore runs, and what its plan and its summary say."""
+"""Rules for restoring selected keys into a running cluster: the host that writes them, the plan and the summary."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ _PLANNED = {
 
 
 def check_same_selection(run: Run) -> t.Iterator[Refusal]:
-    """Requires one selection for the group. A host without the variable would begin a whole restore."""
+    """Refuses etcd_cluster_restore_keys if it differs between hosts. A host without it would begin a full restore."""
     hosts = list(connected(run))
     selections = {tuple(host.options.get("restore_keys", ())) for host in hosts}
     if len(selections) > 1 and any(host.operation.copies_keys for host in hosts):
@@ -41,23 +41,26 @@ def check_same_selection(run: Run) -> t.Iterator[Refusal]:
 
 
 def source_of(run: Run, has_other_history: bool) -> keys.Source:
+    """Returns the cluster, members and revision of the snapshot from which keys are copied."""
     snapshot = run.snapshot["snapshot"]
     member_ids = [member["id"] for member in snapshot["members"] or ()]
     return keys.Source(snapshot["cluster_id"], member_ids, snapshot["revision"], has_other_history)
 
 
 def writing_host(run: Run, source: HostFile | None) -> str:
+    """Returns the host that writes the keys: the one with the snapshot file `source`, if it can connect to etcd."""
     if source and can_connect(run.of(source["host"])):
         return source["host"]
     return query_host(run)
 
 
 def takes_backup(run: Run, outcomes: Outcomes) -> bool:
+    """Returns whether the cluster is backed up first, which a key restore does only if it overwrites values."""
     return keys.OVERWRITE in outcomes and run.options["backup_before_change"]
 
 
 def plan_text(run: Run, last_index: int | None, outcomes: Outcomes) -> str:
-    """`last_index` is the last replayed entry, if any."""
+    """Returns the plan of a key restore. `last_index` is the last replayed WAL entry, or None without a replay."""
     state = f"replayed to entry {last_index}"
     if last_index is None:
         state = f"as of {run.snapshot_contents['time']}, without later puts (etcd_cluster_restore_until is not set)"
@@ -65,9 +68,9 @@ def plan_text(run: Run, last_index: int | None, outcomes: Outcomes) -> str:
     lines.append(f"Keys:   {patterns_text(run.options['restore_keys'])}")
     for outcome, template in _PLANNED.items():
         if outcome in outcomes:
-            found = outcomes[outcome]
-            lines.append(template.format(count_text(found["count"])))
-            lines += [f"      {name}" for name in first_names(found, len(found["names"]))]
+            affected = outcomes[outcome]
+            lines.append(template.format(count_text(affected["count"])))
+            lines += [f"      {name}" for name in first_names(affected, len(affected["names"]))]
     if keys.SAME in outcomes:
         lines.append(f"= Keep {count_text(outcomes[keys.SAME]['count'])}, with the same value in the cluster.")
     if takes_backup(run, outcomes):
@@ -78,7 +81,7 @@ def plan_text(run: Run, last_index: int | None, outcomes: Outcomes) -> str:
 
 
 def changes(run: Run) -> t.Iterator[str]:
-    """For the summary."""
+    """Yields the summary's lines on how many keys the restore has created and overwritten."""
     written = run.written_keys["outcomes"]
     for outcome, verb in ((keys.CREATE, "Created"), (keys.OVERWRITE, "Overwrote")):
         if outcome in written:
@@ -86,7 +89,7 @@ def changes(run: Run) -> t.Iterator[str]:
 
 
 def planned_notes(run: Run) -> t.Iterator[str]:
-    """For the summary, also in check mode: the selected keys that the plan leaves out."""
+    """Yields the summary's notes on the selected keys that the plan does not restore. They also apply in check mode."""
     if not run.options.get("restore_keys"):
         yield "No key was restored, because etcd_cluster_restore_keys is not set. Run the command of a listed group."
         return
@@ -107,7 +110,7 @@ def planned_notes(run: Run) -> t.Iterator[str]:
 
 
 def written_notes(run: Run) -> t.Iterator[str]:
-    """For the summary: what clients have done to the keys during the run."""
+    """Yields the summary's notes on the selected keys that expired, or that clients changed, during the restore."""
     written = run.written_keys["outcomes"]
     if keys.LEASE_GONE in written:
         yield f"Skipped {listed(written[keys.LEASE_GONE])}, whose lease has ended since the plan."
@@ -131,6 +134,7 @@ def interruption_text(written: Outcomes) -> str:
 
 
 def size_failure(written: Outcomes) -> Failure | None:
+    """Returns a failure if etcd has rejected restored keys as too large, and otherwise None."""
     if keys.TOO_LARGE not in written:
         return None
     message = f"etcd has rejected {listed(written[keys.TOO_LARGE])} as too large. The other planned writes are done"
@@ -138,6 +142,7 @@ def size_failure(written: Outcomes) -> Failure | None:
 
 
 def loss_failure(written: Outcomes) -> Failure | None:
+    """Returns a failure if Kubernetes has deleted or replaced restored objects, and otherwise None."""
     if keys.OBJECT_LOST not in written:
         return None
     lost = listed(written[keys.OBJECT_LOST], SHOWN_NAMES)
@@ -146,5 +151,8 @@ def loss_failure(written: Outcomes) -> Failure | None:
 
 
 def _source_text(run: Run) -> str:
+    """Returns the backup's path, followed by its host unless it is on the controller."""
     host = run.source["host"]
-    return run.options["restore_from"] + (f" on {host}" if host else "")
+    if host:
+        return f"{run.options['restore_from']} on {host}"
+    return run.options["restore_from"]

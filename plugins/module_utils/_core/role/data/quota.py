@@ -31,21 +31,26 @@ def quota_of(run: Run) -> int:
     return quota_bytes(str(by_flag.get(_FLAG) or ""))
 
 
-def _place(run: Run) -> str:
-    return "the configuration of each member" if run.desired["is_foreign"] else "etcd_cluster_settings"
+def _where_quota_is_set(run: Run) -> str:
+    if run.desired["is_foreign"]:
+        return "the configuration of each member"
+    return "etcd_cluster_settings"
 
 
 def _fits(size: int, quota: int) -> bool:
-    return quota < 0 or size + min(_MAX_RESERVE_BYTES, quota // _RESERVE_DIVISOR) <= quota
+    """Returns whether a database of `size` bytes leaves some room within the quota. A negative quota is unlimited."""
+    reserve = min(_MAX_RESERVE_BYTES, quota // _RESERVE_DIVISOR)
+    return quota < 0 or size + reserve <= quota
 
 
 def check_snapshot(run: Run) -> Refusal | None:
-    """Refuses a snapshot that leaves a member no room. One member's alarm stops the writes on all."""
+    """Refuses a snapshot that would fill any member's backend quota. One member's NOSPACE alarm stops all writes."""
     size = run.snapshot_contents["database_size"]
     too_small = [host for host in run.everywhere if not _fits(size, quota_of(host))]
     if not too_small:
         return None
     quotas = ", ".join(f"{size_text(quota_of(host))} on {host.host}" for host in too_small)
+    # A quarter more than the database, rounded up to the next MiB.
     suggested = (size * 5 // 4 // _MIB + 1) * _MIB
     return Refusal(
         codes.QUOTA_EXCEEDED,
@@ -55,14 +60,15 @@ def check_snapshot(run: Run) -> Refusal | None:
             "Set {} to {} or more in {}. To continue with this quota and free space afterwards, use {}.",
             _FLAG,
             str(suggested),
-            _place(run),
+            _where_quota_is_set(run),
             terms.accept(codes.QUOTA_EXCEEDED),
         ),
     )
 
 
 def may_exceed(run: Run, cluster_id: str) -> bool:
-    """Whether the user has accepted it, or a host has the new cluster's data, so that a refusal prolongs an outage."""
+    """Returns whether the restore of the cluster `cluster_id` may continue although its snapshot fills the quota."""
+    # Once a host has the new cluster's data, a refusal would prolong the outage.
     is_begun = any(host["data_dir"]["cluster_id"] == cluster_id for host in run.hosts)
     return is_begun or codes.QUOTA_EXCEEDED in run.options["accept"]
 
@@ -73,5 +79,5 @@ def exceeded_text(run: Run) -> str:
         return ""
     return (
         "The restored database fills the quota, so writes raise a NOSPACE alarm. Run quorum.etcd.maintain to free the "
-        f"space of its history. If that is not enough, raise {_FLAG} in {_place(run)}."
+        f"space of its history. If that is not enough, raise {_FLAG} in {_where_quota_is_set(run)}."
     )

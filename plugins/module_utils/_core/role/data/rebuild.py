@@ -20,15 +20,17 @@ from ..run.state import Run
 
 
 def rebuilds_foreign(run: Run) -> bool:
+    """Returns whether the run replaces a member of a cluster that another tool manages."""
     return run.operation.replaces_member and run.desired["is_foreign"]
 
 
 def data_location(desired: Desired) -> str:
+    """Returns the directories that hold the member's data, joined for use in a message."""
     return " and ".join(path for path in desired["data_paths"] if not path.endswith(".new"))
 
 
 def usable_data(run: Run, host: HostData) -> DataDirData:
-    """The host's data directory. Files that the running member does not write to are not its data."""
+    """Returns the state of a host's data directory, which is incomplete if the running etcd no longer writes to it."""
     detached = run.of_member(host["name"]).options["detached"]
     if not detached:
         return host["data_dir"]
@@ -37,7 +39,7 @@ def usable_data(run: Run, host: HostData) -> DataDirData:
 
 
 def check_same_host(run: Run) -> t.Iterator[Refusal]:
-    """Only the other tool can configure another host."""
+    """Refuses to replace a member of another tool's cluster on a different host, which only that tool can configure."""
     name = run.options.get("member", "")
     if rebuilds_foreign(run) and name not in run.host_of:
         members = ", ".join(f"{member} (on {host})" for member, host in sorted(run.host_of.items()))
@@ -56,10 +58,11 @@ def check_same_host(run: Run) -> t.Iterator[Refusal]:
 
 
 def mixed_group_steps(run: Run, others: t.Iterable[str]) -> t.Iterator[Text]:
-    """What to do instead of `replace` if another tool manages all but these hosts. `adopt` needs all data."""
+    """Yields advice on what to do instead of `replace` if another tool manages all hosts except `others`."""
     if not run.operation.replaces_member:
         return
     if any(run.options_of[host]["is_deployed"] for host in others):
+        # `adopt` needs the data of all members.
         yield advise(
             "If a member has lost its data during the adoption, rebuild it and adopt the rest ({}).",
             terms.playbook("deploy", accept=codes.DATA_LOST, wipe_stale_data="true"),
@@ -70,20 +73,23 @@ def mixed_group_steps(run: Run, others: t.Iterable[str]) -> t.Iterator[Text]:
 
 
 def joining_members(run: Run) -> list[str]:
-    """The members that start with new data."""
+    """Returns the names of the members that the plan starts with new data."""
     return [move["member"]["name"] for move in run.plan["sequence"] if move["action"] == "start"]
 
 
 def rebuild_notes(run: Run, name: str) -> t.Iterator[str]:
-    """For the plan. A member without data knows the leader's address only from the leader's own setting."""
+    """Yields the plan's notes for the member `name`, if the run rebuilds it in a cluster that another tool manages."""
     if not (rebuilds_foreign(run) and name == run.options["member"]):
         return
     desired = run.of_member(name).desired
     yield f"- the data in {data_location(desired)} is discarded; the unit {desired['unit']} is not changed"
-    for other in (host for host in run.hosts if host["name"] != name):
-        configured = urls_of(run.of_member(other["name"]).options["instance"]["settings"])["peer_urls"]
-        if not addresses(configured) & addresses(other["peer_urls"]):
+    for peer in run.hosts:
+        if peer["name"] == name:
+            continue
+        # A member without data knows the leader's address only from the leader's own setting.
+        configured = urls_of(run.of_member(peer["name"]).options["instance"]["settings"])["peer_urls"]
+        if not addresses(configured) & addresses(peer["peer_urls"]):
             yield (
-                f"! it must reach {other['name']} at {', '.join(configured)} (initial-advertise-peer-urls) if that is "
+                f"! it must reach {peer['name']} at {', '.join(configured)} (initial-advertise-peer-urls) if that is "
                 "the leader; otherwise move leadership with quorum.etcd.etcd_leader first"
             )

@@ -20,10 +20,12 @@ from ..run.state import Run
 
 
 def origin(run: Run) -> ReplayOrigin:
+    """Returns what identifies this WAL replay: the backup's checksum and etcd_cluster_restore_until."""
     return {"sha256": run.snapshot["snapshot"]["sha256"], "until": run.options["restore_until"]}
 
 
 def wanted_backup(run: Run) -> Wanted:
+    """Returns the details of the restored backup by which its increments are found in the WAL archive."""
     snapshot = run.snapshot["snapshot"]
     return Wanted(
         file_name=snapshot["path"].rpartition("/")[2],
@@ -42,29 +44,34 @@ def needs_controller(run: Run) -> Refusal:
 
 
 def choose(run: Run, bundle: Bundle | None = None) -> Choice | Refusal:
-    """Selects the last entry to apply, and the hosts that can provide it."""
+    """Selects the last Raft entry to replay and the hosts that can provide it, or refuses if entries are missing.
+
+    `bundle` has the backup's increments from the WAL archive, if there are any.
+    """
     archive = bundle["archive"] if bundle else None
     until = target.resolve(run.options["restore_until"], archive)
     if isinstance(until, Refusal):
         return until
     choice = choose_logs(run, until, archive)
     if archive and archive["gap"]:
-        whole = choose_logs(run, END, archive)
-        reachable = archive["last_index"] if isinstance(whole, Refusal) else whole.last_index
-        wanted = archive["known_index"] if until == END else int(until)
-        if wanted > reachable and (run.options["restore_until"] or isinstance(choice, Refusal)):
-            return target.gap_refusal(archive, reachable)
+        full_replay = choose_logs(run, END, archive)
+        reachable_index = archive["last_index"] if isinstance(full_replay, Refusal) else full_replay.last_index
+        wanted_index = archive["known_index"] if until == END else int(until)
+        if wanted_index > reachable_index and (run.options["restore_until"] or isinstance(choice, Refusal)):
+            return target.gap_refusal(archive, reachable_index)
     if isinstance(choice, Refusal):
         return choice
     return choice._replace(bundle=bundle)
 
 
 def choose_logs(run: Run, until: str, archive: ArchiveData | None = None) -> Choice | Refusal:
-    """Orders the candidates. The host that has the backup comes first, because nothing must be copied to it."""
+    """Returns the WALs and archives that continue the backup up to `until`, the preferred one first, or a refusal."""
     snapshot = run.snapshot["snapshot"]
     members = frozenset(member["id"] for member in snapshot["members"] or ())
     backup = point_in_time.Backup(run.snapshot_contents["raft_index"], snapshot["cluster_id"], members)
-    logs = [(host.host, log) for host in run.everywhere for log in host.logs["logs"]]
+    logs = []
+    for host in run.everywhere:
+        logs += [(host.host, log) for log in host.logs["logs"]]
     # Copying keys loses no write, so it may always use a WAL that a restore has set aside.
     again = bool(run.options["restore_again"]) or run.operation.copies_keys
     archived = []
@@ -77,42 +84,58 @@ def choose_logs(run: Run, until: str, archive: ArchiveData | None = None) -> Cho
     if not run.options["restore_until"]:
         # In a busy cluster, the WALs were read at different times. A search fails over if one is still behind.
         candidates = [*candidates, *(behind for behind in choice.behind if _is_current(behind, candidates[0]))]
+    # WALs precede the archive. The host that has the backup comes first, because nothing must be copied to it.
     ordered = sorted(candidates, key=lambda candidate: (not candidate.uses_wal, candidate.host != run.source["host"]))
     return choice._replace(candidates=ordered)
 
 
 def for_replay(choice: Choice) -> Choice:
-    """Leaves the WALs out if the increments have the last entry. A search needs them for the later deletions."""
+    """Returns the choice without the members' WALs if the archive alone has the last entry to replay.
+
+    A search for deletions must use the original choice, because the later deletions are only in the WALs.
+    """
     archived = [candidate for candidate in choice.candidates if not candidate.uses_wal]
     return choice._replace(candidates=archived or choice.candidates)
 
 
 def _is_current(candidate: Candidate, newest: Candidate) -> bool:
+    """Returns whether a running member writes to the candidate's WAL, in the same Raft term as the newest WAL."""
     return candidate.log["in_use"] and candidate.log["last_term"] == newest.log["last_term"]
 
 
 def has_binary(run: Run, choice: Choice) -> bool:
-    """Whether one of the candidates can run etcd."""
+    """Returns whether any host that could replay the WAL has an etcd binary or container image."""
     hosts = [run.of(candidate.host) for candidate in choice.candidates]
     return any(host.observed["version"] or host.desired["image"] for host in hosts)
 
 
 def plan_text(run: Run, choice: Choice, used: Candidate, is_applied: bool) -> str:
-    return archive_text(run, choice) + _paragraph(_sentences(run, choice, used, is_applied))
+    """Returns the plan's paragraphs on the WAL replay from the source `used`.
+
+    `is_applied` is false if the entries were not replayed, as in check mode on a host without etcd.
+    """
+    return archive_text(run, choice) + _paragraph(_replay_sentences(run, choice, used, is_applied))
 
 
 def archive_text(run: Run, choice: Choice) -> str:
+    """Returns the plan's paragraph on the backup's WAL archive, or an empty string if there is no archive."""
     if choice.bundle is None:
         return ""
     return _paragraph(target.archive_sentences(run.options["restore_until"], choice.bundle["archive"]))
 
 
 def _paragraph(sentences: t.Iterable[str]) -> str:
-    lines = [line for sentence in sentences for line in wrap(sentence)]
-    return "\n".join(["", *lines, ""]) if lines else ""
+    """Returns the sentences after a blank line, each wrapped on its own lines. Empty if there are none."""
+    lines = []
+    for sentence in sentences:
+        lines += wrap(sentence)
+    if not lines:
+        return ""
+    return "\n".join(["", *lines, ""])
 
 
-def _sentences(run: Run, choice: Choice, used: Candidate, is_applied: bool) -> t.Iterator[str]:
+def _replay_sentences(run: Run, choice: Choice, used: Candidate, is_applied: bool) -> t.Iterator[str]:
+    """Yields the plan's sentences on which Raft entries after the backup are or could be replayed, or are lost."""
     start = run.snapshot_contents["raft_index"]
     until = run.options["restore_until"]
     last = choice.last_index
@@ -130,8 +153,14 @@ def _sentences(run: Run, choice: Choice, used: Candidate, is_applied: bool) -> t
     yield f"The backup ends with entry {start}. The {source} continues it up to entry {last}."
     if not is_applied:
         yield f"Check mode has no etcd binary on {used.host}, so the figures above are those of the backup."
+    yield from _lost_writes_sentences(choice, used, until)
+
+
+def _lost_writes_sentences(choice: Choice, used: Candidate, until: str) -> t.Iterator[str]:
+    """Yields a sentence on the writes that a WAL replay up to `until` loses, if it may lose any."""
+    last = choice.last_index
     candidates = [*choice.candidates, *choice.behind]
-    newest = max((candidate.log["last_term"], candidate.log["last_index"]) for candidate in candidates)[1]
+    _term, newest = max((candidate.log["last_term"], candidate.log["last_index"]) for candidate in candidates)
     if until != END and any(candidate.committed > last for candidate in candidates):
         yield f"The writes from entry {last + 1} on are lost."
     elif any(candidate.log["in_use"] for candidate in candidates):
@@ -146,5 +175,5 @@ def _sentences(run: Run, choice: Choice, used: Candidate, is_applied: bool) -> t
 
 
 def unavailable_text(cause: str) -> str:
-    """For the plan of a restore without a replay."""
+    """Returns the plan's note on why the writes since the backup cannot be replayed."""
     return "\n".join(["", *wrap(f"The writes since the backup cannot be listed or replayed: {cause}."), ""])

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a restore or recovery plans and reports about the data, the root password and the clients."""
+"""The plan and summary of a restore or recovery, as they concern the data, the root password and the clients."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ _LABELS = ("", "Time", "Cluster", "Revision", "Keys", "Authentication")
 
 
 class Column(t.NamedTuple):
-    """None is unknown."""
+    """A column of the table that compares a snapshot with the data that it replaces. None means unknown."""
 
     title: str
     time: str | None
@@ -40,18 +40,23 @@ class Column(t.NamedTuple):
 
     @property
     def cells(self) -> list[str]:
-        state = None if self.authentication is None else "enabled" if self.authentication else "disabled"
-        return ["unknown" if value is None else str(value) for value in (*self[:-1], state)]
+        authentication = None
+        if self.authentication is not None:
+            authentication = "enabled" if self.authentication else "disabled"
+        values = (self.title, self.time, self.cluster_id, self.revision, self.keys, authentication)
+        return ["unknown" if value is None else str(value) for value in values]
 
 
-def newest_host(found: Found) -> str:
-    """The host whose data stands for all that is replaced. Empty if none has any."""
-    with_data = [host for host, data in found.items() if data["directories"]]
-    return max(with_data, key=lambda host: found[host]["revision"] or 0, default="")
+def newest_host(data_by_host: Found) -> str:
+    """Returns the host whose data has the highest revision, or an empty string if no host has data."""
+    with_data = [host for host, data in data_by_host.items() if data["directories"]]
+    return max(with_data, key=lambda host: data_by_host[host]["revision"] or 0, default="")
 
 
 def comparison_text(run: Run, replaced: Column | None) -> str:
-    file, contents = run.snapshot["snapshot"], run.snapshot_contents
+    """Returns a table that describes the snapshot, beside the data that it replaces if there is any."""
+    file = run.snapshot["snapshot"]
+    contents = run.snapshot_contents
     snapshot = Column(
         "Snapshot",
         contents["time"],
@@ -60,62 +65,68 @@ def comparison_text(run: Run, replaced: Column | None) -> str:
         contents["key_count"],
         file["authentication"],
     )
-    columns = [_LABELS, snapshot.cells, *([replaced.cells] if replaced else [])]
+    columns = [_LABELS, snapshot.cells]
+    if replaced:
+        columns.append(replaced.cells)
     return "\n".join(["", *table(zip(*columns)), run.snapshot_contents["notes"]])
 
 
 def replaces_password(run: Run) -> bool | Refusal:
+    """Returns whether the restore replaces the snapshot's root password, or a refusal if it could not log in."""
     return restore_password.replaces_password(run.snapshot_contents["root_login"], is_reset_confirmed(run))
 
 
 def access_text(run: Run) -> str:
-    """For the plan."""
-    reloaded = [one["label"] for one in client_targets(run) if one["reload_command"] or one["manifest"]]
-    is_unverified = run.snapshot_contents["root_login"] == restore_password.UNVERIFIABLE
-    notes = (
-        (replaces_password(run) is True, "The snapshot's root password is replaced with etcd_cluster_root_password."),
-        (
-            is_unverified,
-            "This controller cannot verify the root password. The hosts do so before any data is replaced.",
-        ),
-        (reloaded, f"These clients are reloaded: {', '.join(reloaded)}."),
-    )
-    return "".join(f"{line}\n" for applies, text in notes if applies for line in wrap(text))
+    """Returns the plan's notes on what a restore does to the root password and the clients."""
+    reloaded = [target["label"] for target in client_targets(run) if target["reload_command"] or target["manifest"]]
+    lines = []
+    if replaces_password(run) is True:
+        lines += wrap("The snapshot's root password is replaced with etcd_cluster_root_password.")
+    if run.snapshot_contents["root_login"] == restore_password.UNVERIFIABLE:
+        lines += wrap("This controller cannot verify the root password. The hosts do so before any data is replaced.")
+    if reloaded:
+        lines += wrap(f"These clients are reloaded: {', '.join(reloaded)}.")
+    return "".join(f"{line}\n" for line in lines)
 
 
 def _is_interrupted(run: Run) -> bool:
-    return any(one.observed["files"][recovery_marker(one)] and one.observed["set_aside"] for one in run.everywhere)
+    """Returns whether an earlier `recover` has set a host's data aside, and has not finished."""
+    return any(host.observed["files"][recovery_marker(host)] and host.observed["set_aside"] for host in run.everywhere)
 
 
 def _needs_deployment(run: Run) -> bool:
-    """A member got its certificates when it started. Any that are due now belong to a deployment."""
-    return any(planned_certificates(one)["due"] for one in run.everywhere if one.observed["host"]["running"])
+    """Returns whether a running member needs new certificates, so that only `deploy` can finish the recovery."""
+    # A member got its certificates when it started. Any that are due now belong to a deployment.
+    return any(planned_certificates(host)["due"] for host in run.everywhere if host.observed["host"]["running"])
 
 
 def is_resumed(run: Run) -> bool:
-    """Whether this run finishes a `recover` that was interrupted after it had replaced the data."""
+    """Returns whether this run finishes a `recover` that was interrupted after it had replaced the data."""
     if run.desired["read_only"] or run.recovery["action"] == recovery.RECOVER:
         return False
     return _is_interrupted(run) and not _needs_deployment(run)
 
 
 def remaining_work_text(run: Run) -> str:
-    """For the plan of a run that replaces no data. Empty if no recovery was interrupted."""
+    """Returns how to finish an interrupted recovery, for a plan that replaces no data. Empty if there is none."""
     if not _is_interrupted(run):
         return ""
     finisher = "quorum.etcd.deploy" if _needs_deployment(run) else "A run with etcd_cluster_recover_from"
     return f"A recovery was interrupted. {finisher} finishes it: the files, the clients and the timers."
 
 
-def plan_without_moves(run: Run, found: Membership) -> PlanData:
-    """`found` has no members if none has started yet. The hosts of the group are then all members."""
-    members = found.get("members", [])
+def plan_without_moves(run: Run, membership: Membership) -> PlanData:
+    """Returns a plan that changes nothing, in the format of etcd_cluster_plan.
+
+    `membership` has no members if none has started yet. The hosts of the group are then all members.
+    """
+    members = membership.get("members", [])
     return {
         "changed": False, "complete": True, "text": "", "initial_cluster": "",
         "plan": [], "sequence": [], "bootstrap": [], "start": [], "restart": [], "restore": [],
         "upgrade": [], "downgrade": [], "deferred": [], "snapshots": [],
-        "cluster_id": found.get("cluster_id"),
-        "quorum": found.get("quorum"),
+        "cluster_id": membership.get("cluster_id"),
+        "quorum": membership.get("quorum"),
         "members": members,
         "healthy": all(member["healthy"] for member in members),
         "connected": [member["name"] for member in members if member["healthy"]],
@@ -124,6 +135,7 @@ def plan_without_moves(run: Run, found: Membership) -> PlanData:
 
 
 def access_failure(run: Run) -> Failure | None:
+    """Returns a failure that names each client that cannot read the restored data, or None if there is none."""
     failed = [(target, state) for target, state in inspected(run) if state.get("access_problem")]
     if not failed:
         return None
@@ -137,13 +149,15 @@ def access_failure(run: Run) -> Failure | None:
 
 
 def authentication_steps(run: Run) -> t.Iterator[str]:
-    """For the summary, if the restore has left a cluster open that should not be."""
+    """Yields advice for the summary if a restore has left authentication disabled, although it should be enabled."""
     if run.root_password:
         step = drift_findings.enabling_step(run)
     elif run.restored and not run.restored["authentication"] and _had_authentication(planned(run)):
-        deploy = terms.playbook("deploy", accept=f"{codes.WOULD_LOCK_OUT_CLIENTS},{codes.ROOT_PASSWORD_UNKNOWN}")
-        own = advise("To enable it again, set etcd_cluster_root_password and run {}.", deploy)
-        step = "Enable it again with the tool that manages the cluster." if run.desired["is_foreign"] else own
+        if run.desired["is_foreign"]:
+            step = "Enable it again with the tool that manages the cluster."
+        else:
+            deploy = terms.playbook("deploy", accept=f"{codes.WOULD_LOCK_OUT_CLIENTS},{codes.ROOT_PASSWORD_UNKNOWN}")
+            step = advise("To enable it again, set etcd_cluster_root_password and run {}.", deploy)
     else:
         step = ""
     if step:

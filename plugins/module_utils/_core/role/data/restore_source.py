@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which file a restore uses, and the backups that it offers if there is none."""
+"""The choice of a restore's snapshot file, and the list of backups that is offered if the file is missing."""
 
 from __future__ import annotations
 
@@ -31,25 +31,28 @@ _CHOOSE = (
 
 
 def searched_hosts(run: Run) -> list[Run]:
-    """Returns the reachable hosts. A key restore has inspected them, and continues without the others."""
-    return run.everywhere if run.operation.copies_keys else list(connected(run))
+    """Returns the reachable hosts, on which a restore looks for the backup."""
+    if run.operation.copies_keys:
+        # A key restore has inspected the hosts, and continues without the unreachable ones.
+        return run.everywhere
+    return list(connected(run))
 
 
 def holders(listings: t.Mapping[str, Listing]) -> list[tuple[str, FoundFile]]:
-    """Returns the hosts that have the file, the preferred one first.
+    """Returns each host that has the snapshot file to restore, with that file. The preferred host comes first.
 
     Version 0.4.0 saved the result of a replay under the name of its backup, so a backup precedes such a result.
     Otherwise the newest file comes first, because another tool's job may write the same name on each host.
     """
-    found = [(host, listing["file"]) for host, listing in listings.items() if listing["file"]]
-    return sorted(found, key=lambda holder: (holder[1]["is_replayed"], -holder[1]["modified"]))
+    copies = [(host, listing["file"]) for host, listing in listings.items() if listing["file"]]
+    return sorted(copies, key=lambda holder: (holder[1]["is_replayed"], -holder[1]["modified"]))
 
 
-def choice_warnings(path: str, found: t.Sequence[tuple[str, FoundFile]]) -> t.Iterator[str]:
-    """Explains why the first of the `holders` is used."""
-    chosen, chosen_file = found[0]
-    alike = [host for host, file in found if file["is_replayed"] == chosen_file["is_replayed"]]
-    replayed = [host for host, _file in found if host not in alike]
+def choice_warnings(path: str, copies: t.Sequence[tuple[str, FoundFile]]) -> t.Iterator[str]:
+    """Yields warnings that explain why the first of several hosts' copies of the backup `path` is used."""
+    chosen, chosen_file = copies[0]
+    alike = [host for host, file in copies if file["is_replayed"] == chosen_file["is_replayed"]]
+    replayed = [host for host, _file in copies if host not in alike]
     if len(alike) > 1:
         yield f"{', '.join(alike)} have {path}. The file on {chosen} is the newest."
     if replayed:
@@ -60,54 +63,78 @@ def choice_warnings(path: str, found: t.Sequence[tuple[str, FoundFile]]) -> t.It
 
 
 def no_snapshot(run: Run, on_controller: Listing, on_hosts: t.Mapping[str, Listing]) -> Refusal:
-    """`on_hosts` has the reachable hosts."""
+    """Returns the refusal for a restore whose snapshot is missing or not named, with a list of the available backups.
+
+    `on_hosts` has the backup listing of each reachable host.
+    """
+    backups = _available_backups(run, on_controller, on_hosts)
     path = run.options.get("restore_from")
-    backups = [(CONTROLLER, one) for one in on_controller["backups"]]
-    backups += [(host, one) for host, found in on_hosts.items() for one in found["backups"] if _is_own(run, one)]
-    backups.sort(key=lambda one: (one[1]["taken_at"], one[1]["revision"] or 0), reverse=True)
-    cause = "etcd_cluster_restore_from is not set"
     if path:
-        cause = f"{path} exists neither on the controller nor on {', '.join(on_hosts)}"
-    unread = [f"{host} is unreachable" for host in run.group if host not in on_hosts]
-    unread += [
-        f"{one['problem']} on {host}" for host, one in {CONTROLLER: on_controller, **on_hosts}.items() if one["problem"]
-    ]
-    message = f"{cause} ({'; '.join(unread)})" if unread else cause
-    code = codes.SNAPSHOT_MISSING if path else codes.INVALID_VARIABLE
+        code = codes.SNAPSHOT_MISSING
+        message = f"{path} exists neither on the controller nor on {', '.join(on_hosts)}"
+    else:
+        code = codes.INVALID_VARIABLE
+        message = "etcd_cluster_restore_from is not set"
+    problems = [f"{host} is unreachable" for host in run.group if host not in on_hosts]
+    for host, listing in {CONTROLLER: on_controller, **on_hosts}.items():
+        if listing["problem"]:
+            problems.append(f"{listing['problem']} on {host}")
+    if problems:
+        message += f" ({'; '.join(problems)})"
     if not backups:
-        places = dict.fromkeys(
-            (run.options["backup_dir"], *(run.of(one).options["backup_host_dir"] for one in on_hosts))
-        )
+        directories = [run.options["backup_dir"], *(run.of(host).options["backup_host_dir"] for host in on_hosts)]
+        places = " or ".join(directory for directory in dict.fromkeys(directories) if directory)
         step = "Copy a snapshot to the controller, and set etcd_cluster_restore_from to its path."
-        return Refusal(code, f"{message}, and no backup was found in {' or '.join(filter(None, places))}", step)
-    rows = table([_HEAD, *map(_row, backups[:_MAX_ROWS])])
-    older = [f"    and {len(backups) - _MAX_ROWS} older ones"] if len(backups) > _MAX_ROWS else []
-    text = "\n".join((f"{message}. The backups are:", *rows, *older, f"There are {len(backups)} in all"))
-    return Refusal(code, text, advise(_CHOOSE, terms.setting("restore_from", "FILE")))
+        return Refusal(code, f"{message}, and no backup was found in {places}", step)
+    rows = [_backup_row(place, backup) for place, backup in backups[:_MAX_ROWS]]
+    lines = [f"{message}. The backups are:", *table([_HEAD, *rows])]
+    if len(backups) > _MAX_ROWS:
+        lines.append(f"    and {len(backups) - _MAX_ROWS} older ones")
+    lines.append(f"There are {len(backups)} in all")
+    return Refusal(code, "\n".join(lines), advise(_CHOOSE, terms.setting("restore_from", "FILE")))
 
 
-def _is_own(run: Run, backup: ListedBackup) -> bool:
-    """Two clusters may share a directory. Without another etcd on the hosts, other addresses are former ones."""
-    options = run.options_of.values()
-    own = addresses([url for one in options for url in one["peer_urls"]])
-    listed = addresses([url for one in backup["members"] for url in one["peer_urls"]])
-    return not (listed and own.isdisjoint(listed) and any(one["neighbors"] for one in options))
+def _available_backups(
+    run: Run, on_controller: Listing, on_hosts: t.Mapping[str, Listing]
+) -> list[tuple[str, ListedBackup]]:
+    """Returns the cluster's backups as (machine, backup) pairs, the newest first."""
+    backups = [(CONTROLLER, backup) for backup in on_controller["backups"]]
+    for host, listing in on_hosts.items():
+        backups += [(host, backup) for backup in listing["backups"] if _is_backup_of_cluster(run, backup)]
+    return sorted(backups, key=lambda pair: (pair[1]["taken_at"], pair[1]["revision"] or 0), reverse=True)
 
 
-def _row(found: tuple[str, ListedBackup]) -> tuple[str, ...]:
-    place, backup = found
+def _is_backup_of_cluster(run: Run, backup: ListedBackup) -> bool:
+    """Returns whether a backup may be of this cluster, and not of another one that shares the backup directory."""
+    inventory_urls = []
+    for options in run.options_of.values():
+        inventory_urls += options["peer_urls"]
+    backup_urls = []
+    for member in backup["members"]:
+        backup_urls += member["peer_urls"]
+    inventory_addresses = addresses(inventory_urls)
+    backup_addresses = addresses(backup_urls)
+    if not backup_addresses or inventory_addresses & backup_addresses:
+        return True
+    # Without another etcd on the hosts, the backup's addresses are former ones of this cluster.
+    return not any(options["neighbors"] for options in run.options_of.values())
+
+
+def _backup_row(place: str, backup: ListedBackup) -> tuple[str, ...]:
+    """Returns the table cells for a backup: time, revision, key count, location and path."""
     note = ""
     if backup["is_encrypted"]:
         note = ", encrypted"
     elif backup["replay"]:
         note = f", replayed to {backup['replay']['until']}"
-    numbers = ("unknown" if one is None else str(one) for one in (backup["revision"], backup["key_count"]))
+    numbers = ("unknown" if number is None else str(number) for number in (backup["revision"], backup["key_count"]))
     return (backup["taken_at"].replace("T", " ").rstrip("Z"), *numbers, place + note, backup["path"])
 
 
 def encrypts_backup(run: Run) -> bool:
-    """Whether the run may save an encrypted backup on the controller."""
-    options, operation = run.options, run.operation
+    """Returns whether the run may save an encrypted backup on the controller."""
+    options = run.options
+    operation = run.operation
     if not options.get("backup_recipients"):
         return False
     if operation.copies_keys:

@@ -17,42 +17,57 @@ _LOWEST_RAISED_INDEX = 1_000_000_000
 
 
 def host_file(run: Run) -> str:
-    """It has the initial revision of the last restore, and outlives the data directory."""
+    """Returns the path at which a host records the last restore's initial revision. It outlives the data directory."""
     return f"{STATE_DIR}/{run.options['service']}.revision"
 
 
 def controller_file(run: Run) -> str:
-    """Like `host_file`, but outlives the hosts."""
-    return run.options["backup_dir"] and f"{run.options['backup_dir']}/.restored-revision"
+    """Returns the path at which the controller records the last restore's initial revision. It outlives the hosts.
+
+    Empty if the controller has no backup directory.
+    """
+    backup_dir = run.options["backup_dir"]
+    if backup_dir:
+        return f"{backup_dir}/.restored-revision"
+    return backup_dir
 
 
 def initial_revision(disposal: Disposal, snapshot: int, cluster_id: str, bump: int) -> int:
-    """The snapshot's revision plus a multiple of `bump`, so that writes to the old cluster rarely change the result.
+    """Returns the revision at which the restored cluster `cluster_id` starts, which is above every known revision.
 
-    Half a bump is reserved for the writes that were not seen: those until the stop, and those of lost members.
+    It is the revision `snapshot` plus a multiple of `bump`, so that writes to the old cluster rarely change it.
     """
-    found = disposal["found"].values()
-    # All members must start alike. A restore marks its initial revision as compacted.
-    in_place = [data["compacted_revision"] or 0 for data in found if data["cluster_id"] == cluster_id]
-    if any(in_place):
-        return min(filter(None, in_place))
-    known = [*disposal["revisions"], *(one for data in found for one in (data["revision"], *data["past_revisions"]))]
+    stored = disposal["found"].values()
+    # All members must start alike, also after an interruption. A restore marks its initial revision as compacted.
+    already_restored = [data["compacted_revision"] for data in stored if data["cluster_id"] == cluster_id]
+    if any(already_restored):
+        return min(revision for revision in already_restored if revision)
+    known: list[int | None] = [*disposal["revisions"]]
+    for data in stored:
+        known += [data["revision"], *data["past_revisions"]]
     # A damaged database can have any number.
-    highest = max([snapshot, *(one for one in known if one and one < MAX_REVISION - 2 * bump)])
-    return snapshot + ((highest + bump // 2 - snapshot) // bump + 1) * bump
+    plausible = [revision for revision in known if revision and revision < MAX_REVISION - 2 * bump]
+    # Half a bump is reserved for the writes that were not seen: those until the stop, and those of lost members.
+    highest_possible = max([snapshot, *plausible]) + bump // 2
+    bump_count = (highest_possible - snapshot) // bump + 1
+    return snapshot + bump_count * bump
 
 
 def initial_raft_index(disposal: Disposal, revision: int, cluster_id: str) -> int:
-    """etcd holds a request with an old token until it reaches the token's Raft index, so that must not fall either.
+    """Returns the Raft index at which the restored cluster `cluster_id` starts, or 0 to leave the index low.
 
-    It grows with the revision, whose margin covers the other entries. A restore that an earlier release has begun
-    keeps its low index.
+    The index must not fall, because etcd holds a request with an old auth token until it reaches the token's index.
     """
-    in_place = [data["raft_index"] for data in disposal["found"].values() if data["cluster_id"] == cluster_id]
-    return 0 if any(index and index < _LOWEST_RAISED_INDEX for index in in_place) else revision
+    already_restored = [data["raft_index"] for data in disposal["found"].values() if data["cluster_id"] == cluster_id]
+    if any(index and index < _LOWEST_RAISED_INDEX for index in already_restored):
+        # A restore that an earlier release has begun keeps its low index.
+        return 0
+    # The index grows with the revision, whose margin covers the other entries.
+    return revision
 
 
 def plan_text(disposal: Disposal, revision: int) -> str:
+    """Returns the plan's note on the revision at which the restored cluster starts."""
     text = f"\nThe new cluster starts at revision {revision}.\n"
     if any(data["revision"] for data in disposal["found"].values()):
         return text

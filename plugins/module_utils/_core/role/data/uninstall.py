@@ -9,6 +9,7 @@ import typing as t
 
 from ...discovery.launch import normal_path
 from ...records.discovery import Data
+from ...records.hosts import HostData
 from ...records.snapshots import LoggedMember
 from ...refusals import refusal as codes
 from ...refusals import terms
@@ -30,21 +31,25 @@ _BINARIES = ("etcd", "etcdctl", "etcdutl")
 
 
 def is_installed(run: Run) -> bool:
-    """Also after a first deployment that did not get as far as the unit."""
+    """Returns whether the role has deployed etcd on the host, even if it has not yet written the unit."""
     return run.options["is_deployed"] or run.observed["host"]["past"]["unfinished"]
 
 
 def has_begun(run: Run) -> bool:
+    """Returns whether an earlier `uninstall` has left its marker file on the host."""
     return run.observed["files"][run.desired["uninstalled_file"]] is not None
 
 
 def is_concerned(run: Run) -> bool:
-    """On any other host, the paths of the inventory may belong to something else."""
+    """Returns whether `uninstall` may change the host, because the role has installed or begun to uninstall etcd there.
+
+    On any other host, the paths of the inventory may belong to something else.
+    """
     return is_installed(run) or has_begun(run)
 
 
 def has_unsaved_data(run: Run) -> bool:
-    """Whether the host has data that no earlier run has checked and backed up."""
+    """Returns whether the host has etcd data that no earlier `uninstall` has checked and backed up."""
     return (
         is_installed(run)
         and not has_begun(run)
@@ -53,36 +58,52 @@ def has_unsaved_data(run: Run) -> bool:
 
 
 def check_request(run: Run) -> t.Iterator[Refusal]:
-    name, given = run.options["name"], run.options["forget"]
-    if not is_same_name(given, name):
+    """Refuses to uninstall unless the user has named the cluster, and the inventory has the deployed data paths."""
+    name = run.options["name"]
+    confirmed_name = run.options["forget"]
+    if not is_same_name(confirmed_name, name):
+        correction = f", not {confirmed_name}" if confirmed_name else ""
         yield Refusal(
             codes.UNINSTALL_UNCONFIRMED,
             f"this would stop the cluster {name} and remove it from {', '.join(run.reachable)}",
-            advise("To confirm that, use {}{}.", terms.setting("forget", name), f", not {given}" if given else ""),
+            advise("To confirm that, use {}{}.", terms.setting("forget", name), correction),
         )
-    for one in filter(is_concerned, run.everywhere):
-        past = one.observed["host"]["past"]
+    for host_run in filter(is_concerned, run.everywhere):
+        past = host_run.observed["host"]["past"]
         configured = [normal_path(path) for path in (past["data_dir"], past["wal_dir"]) if path]
-        expected = [normal_path(path) for path in (one.options["data_dir"], one.desired["wal_dir"])]
+        expected = [normal_path(path) for path in (host_run.options["data_dir"], host_run.desired["wal_dir"])]
         if configured != expected[: len(configured)]:
             yield Refusal(
                 codes.DATA_DIR_CHANGED,
-                f"{one.desired['settings_file']} on {one.host} is for the data in {' and '.join(configured)}",
+                f"{host_run.desired['settings_file']} on {host_run.host} is for the data in {' and '.join(configured)}",
                 "Set etcd_cluster_config_dir, etcd_cluster_data_dir and etcd_cluster_wal_dir as for the deployment.",
             )
 
 
-def _members(run: Run) -> t.Sequence[LoggedMember] | None:
-    """The live list, or else that of the newest data. None if it is unknown."""
+def _known_members(run: Run) -> t.Sequence[LoggedMember] | None:
+    """Returns the members that the cluster lists if it has quorum, or else those in the newest data directory.
+
+    The list is empty if no host has unsaved data. None means that there is such data, but it cannot be read.
+    """
     if run.status.get("has_quorum"):
         return run.status["members"]
-    found = [one.data_dir["directory"] for one in run.everywhere if has_unsaved_data(one)]
-    known = sorted((one for one in found if one["members"]), key=lambda one: one["last_index"] or 0)
-    return known[-1]["members"] if known else None if found else []
+    directories = [host.data_dir["directory"] for host in run.everywhere if has_unsaved_data(host)]
+    if not directories:
+        return []
+    readable = [directory for directory in directories if directory["members"]]
+    if not readable:
+        return None
+    readable.sort(key=lambda directory: directory["last_index"] or 0)
+    return readable[-1]["members"]
+
+
+def _is_on_host(member: LoggedMember, host: HostData) -> bool:
+    return member["id"] == host["data_dir"]["member_id"] or member["peer_urls"] == host["peer_urls"]
 
 
 def check_cluster(run: Run) -> t.Iterator[Refusal]:
-    members = _members(run)
+    """Refuses to uninstall if a member may remain outside the inventory group, or the required backup is impossible."""
+    members = _known_members(run)
     if members is None:
         yield Refusal(
             codes.DATA_DAMAGED,
@@ -90,14 +111,11 @@ def check_cluster(run: Run) -> t.Iterator[Refusal]:
             "members",
             "Move the data directories away, and run this again.",
         )
-    hosts = [one.observed["host"] for one in run.everywhere if is_concerned(one)]
-    missing = [
-        member["name"] or member["id"]
-        for member in members or ()
-        if not any(
-            member["id"] == one["data_dir"]["member_id"] or member["peer_urls"] == one["peer_urls"] for one in hosts
-        )
-    ]
+    hosts = [host_run.observed["host"] for host_run in run.everywhere if is_concerned(host_run)]
+    missing = []
+    for member in members or ():
+        if not any(_is_on_host(member, host) for host in hosts):
+            missing.append(member["name"] or member["id"])
     if missing:
         yield Refusal(
             codes.NEEDS_ALL_HOSTS,
@@ -115,28 +133,32 @@ def check_cluster(run: Run) -> t.Iterator[Refusal]:
 
 
 def takes_backup(run: Run) -> bool:
-    """A cluster with quorum may have accepted writes since the backup of an interrupted run."""
+    """Returns whether `uninstall` must first take a snapshot from a running member."""
+    # A cluster with quorum may have accepted writes since the backup of an interrupted run.
     is_due = run.status.get("has_quorum") or any(map(has_unsaved_data, run.everywhere))
     return bool(run.options["backup_before_change"] and is_due)
 
 
 def is_shared(run: Run, binary: str) -> bool:
-    """Whether another etcd on the host may use it, or would be stopped by the removal of its package."""
+    """Returns whether another etcd on the host may use the binary, or would stop if its package were removed."""
     return must_keep(run, binary)
 
 
 def owns_binaries(run: Run) -> bool:
-    options, binary = run.options, run.desired["binary"]
+    """Returns whether `uninstall` may remove the binaries: the role installed them, and no other etcd needs them."""
+    options = run.options
+    binary = run.desired["binary"]
     is_provided = options["install_from"] != "present" and options["unit_binary"] in ("", binary)
     return is_installed(run) and is_provided and not is_shared(run, binary)
 
 
 def binaries(run: Run) -> list[str]:
+    """Returns the paths of the etcd binaries and of their staging directory, in the order of their deletion."""
     return [*(f"{run.options['program_dir']}/{name}" for name in _BINARIES), run.desired["staging_dir"]]
 
 
 def data_removal(run: Run) -> Data:
-    """The options of host_cleanup. The data that was set aside is kept, like a backup."""
+    """Returns the options with which host_cleanup deletes the member's data. Data set aside is kept, like a backup."""
     return {
         "paths": [
             *run.desired["data_paths"],
@@ -150,8 +172,10 @@ def data_removal(run: Run) -> Data:
 
 
 def file_removal(run: Run) -> Data:
-    """The options of host_cleanup. Only known names are deleted: the CAs or a client's files may be beside them."""
-    options, desired = run.options, run.desired
+    """Returns the options with which host_cleanup removes the member's unit, settings, certificates and state files."""
+    options = run.options
+    desired = run.desired
+    # Only known names are deleted: the CAs or a client's files may be beside them.
     paths = [
         *filter(None, [script_path(run)]),
         needrestart_file(run),
@@ -160,10 +184,16 @@ def file_removal(run: Run) -> Data:
         *desired["leaf_files"],
         *desired["bundle_files"],
         f"{STATE_DIR}/{options['service']}.dependents.json",
-        *(desired["change_record"], desired["first_start_file"], desired["settings_file"], desired["unfinished_file"]),
-        # Last, because it shows that work remains.
-        *([desired["unit_file"]] if options["is_deployed"] else []),
+        desired["change_record"],
+        desired["first_start_file"],
+        desired["settings_file"],
+        desired["unfinished_file"],
     ]
+    units = []
+    if options["is_deployed"]:
+        units.append(f"{options['service']}.service")
+        # Last, because the unit file shows that work remains.
+        paths.append(desired["unit_file"])
     kept = [
         options["backup_host_dir"],
         f"{desired['unit_file']}.d",
@@ -171,12 +201,11 @@ def file_removal(run: Run) -> Data:
         *uninstall_markers(run),
         *run.observed["set_aside"],
     ]
+    if not options["wipe_stale_data"]:
+        kept += [*desired["disks"], marker_path(run), history_file(run)]
     return {
-        "units": [f"{options['service']}.service"] if options["is_deployed"] else [],
+        "units": units,
         "paths": paths if is_installed(run) else [],
         "if_empty": [desired["pki"], options["config_dir"]],
-        "kept": [
-            *kept,
-            *([] if options["wipe_stale_data"] else [*desired["disks"], marker_path(run), history_file(run)]),
-        ],
+        "kept": kept,
     }
