@@ -21,57 +21,81 @@ from .unit_contents import unit_settings_of
 
 
 def adopted_variables(instance: InstanceData, options: Variables) -> Data:
-    """By their names without the prefix. `options` are the variables before anything is discovered."""
-    layout = layout_of({**instance, "peer_urls": _peer_urls(instance)})
-    ports = {kind: {url.rpartition(":")[2] for url in layout[f"{kind}_urls"]} for kind in ("peer", "client")}
-    listeners = (*layout["listen_peer_urls"], *layout["listen_client_urls"])
-    kept = {name: _typed(value) for name, value in instance["settings"].items() if name not in RESERVED_FLAGS}
+    """Returns the role variables that reproduce another tool's member, named without the prefix etcd_cluster_.
+
+    `options` are the variables before anything is discovered.
+    """
+    variables = layout_of({**instance, "peer_urls": _peer_urls(instance)})
+    for kind in ("peer", "client"):
+        ports = {url.rpartition(":")[2] for url in variables[f"{kind}_urls"]}
+        if len(ports) == 1:
+            variables[f"{kind}_port"] = int(ports.pop())
+    listeners = (*variables["listen_peer_urls"], *variables["listen_client_urls"])
+    variables["allow_plaintext"] = any(url.startswith("http:") and not are_loopback([url]) for url in listeners)
+    variables["settings"] = _kept_settings(instance, uses_tls=variables["tls"])
+    variables["unit_settings"] = unit_settings_of(instance)
+    # The sandbox would restrict the unit's other commands, and extend the unit's own allow lists.
+    variables["sandbox"] = False
+    variables.update(instance["schedule"])
+    if variables["tls"]:
+        variables.update(_certificate_variables(instance, options))
+    return variables
+
+
+def _kept_settings(instance: InstanceData, *, uses_tls: bool) -> Data:
+    """Returns etcd_cluster_settings for an adopted member: its etcd flags, except those that the role sets itself."""
+    kept = {name: _typed_setting(value) for name, value in instance["settings"].items() if name not in RESERVED_FLAGS}
     # With these off, etcd still requires a certificate, but does not take its common name for a user.
     for name in ("client-cert-auth", "peer-client-cert-auth"):
         kept.pop(name, None)
-        if layout["tls"] and not is_on(instance["settings"].get(name, "")):
+        if uses_tls and not is_on(instance["settings"].get(name, "")):
             kept[name] = False
-    return {
-        **layout,
-        **{f"{kind}_port": int(port) for kind, some in ports.items() for port in some if len(some) == 1},
-        "allow_plaintext": any(url.startswith("http:") and not are_loopback([url]) for url in listeners),
-        "settings": kept,
-        "unit_settings": unit_settings_of(instance),
-        # It would restrict the unit's other commands, and extend the unit's own allow lists.
-        "sandbox": False,
-        **instance["schedule"],
-        **(_certificates(instance, options) if layout["tls"] else {}),
-    }
+    return kept
 
 
 def _peer_urls(instance: InstanceData) -> list[str]:
-    """A member that was first started with etcd's defaults still has their peer URL in its data."""
-    stored, urls = instance["peer_urls"], urls_of(instance["settings"])
-    listeners = reachable_urls(urls["listen_peer_urls"], "localhost")
+    """Returns the peer URLs for an adopted member: those in its data, unless these are outdated loopback URLs."""
+    stored = instance["peer_urls"]
+    configured = urls_of(instance["settings"])
+    listeners = reachable_urls(configured["listen_peer_urls"], "localhost")
     if not are_loopback(stored):
         return list(stored)
-    if not are_loopback(urls["peer_urls"]):
-        return urls["peer_urls"]
-    served = {url.replace(host_of(url), "") for url in listeners if are_loopback([url])}
-    return list(stored) if any(url.replace(host_of(url), "") in served for url in stored) else listeners
+    # A member that was first started with etcd's defaults still has their peer URL in its data.
+    if not are_loopback(configured["peer_urls"]):
+        return configured["peer_urls"]
+    served_on_loopback = {_without_host(url) for url in listeners if are_loopback([url])}
+    if any(_without_host(url) in served_on_loopback for url in stored):
+        return list(stored)
+    return listeners
 
 
-def _certificates(instance: InstanceData, options: Variables) -> Data:
+def _without_host(url: str) -> str:
+    return url.replace(host_of(url), "")
+
+
+def _certificate_variables(instance: InstanceData, options: Variables) -> Data:
+    """Returns the role variables that keep an adopted member's certificates, or issue equivalent ones."""
     cas = instance["cas"].values()
-    days = [min(ca["certificate_days"], MAX_DAYS) for ca in cas if ca["certificate_days"]]
+    lifetimes = [min(ca["certificate_days"], MAX_DAYS) for ca in cas if ca["certificate_days"]]
     # `check` must not report a short-lived certificate that is not due yet.
-    found: Data = {"renew_before_days": min([options.get("renew_before_days", 0), *(one // 4 for one in days)])}
+    quarters = [lifetime // 4 for lifetime in lifetimes]
+    variables: Data = {"renew_before_days": min([options.get("renew_before_days", 0), *quarters])}
     if options.get("certificates") == HOST:
         files = {name: instance["settings"].get(flag, "") for name, flag in FLAGS.items()}
         client = {f"host_{name}": path for name, path in instance["client"].items()}
-        return {**found, **files, **client, "certificates": HOST}
-    names = {name for ca in cas for name in ca["names"]}
-    found["certificate_names"] = sorted(names - {"localhost", "127.0.0.1", "::1", "0.0.0.0"})  # noqa: S104
-    if days:
-        found.update(certificate_days=max(days), ca_days=min(max(*days, *(ca["days"] for ca in cas)), MAX_DAYS))
-    return found
+        return {**variables, **files, **client, "certificates": HOST}
+    names: set[str] = set()
+    for ca in cas:
+        names.update(ca["names"])
+    variables["certificate_names"] = sorted(names - {"localhost", "127.0.0.1", "::1", "0.0.0.0"})  # noqa: S104
+    if lifetimes:
+        longest = max(lifetimes + [ca["days"] for ca in cas])
+        variables.update(certificate_days=max(lifetimes), ca_days=min(longest, MAX_DAYS))
+    return variables
 
 
-def _typed(value: str) -> t.Any:
-    """Converts only spellings that etcd gets back unchanged."""
-    return int(value) if re.fullmatch("0|-?[1-9][0-9]*", value) else {"true": True, "false": False}.get(value, value)
+def _typed_setting(value: str) -> t.Any:
+    """Returns a flag's value as an int or bool if that converts back to the same text, and otherwise as a string."""
+    if re.fullmatch("0|-?[1-9][0-9]*", value):
+        return int(value)
+    return {"true": True, "false": False}.get(value, value)

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Before an adoption, the other tool's expired certificates get new dates, so that the members can be queried."""
+"""The renewal of another tool's expired certificates, which precedes an adoption so that etcd can be queried."""
 
 from __future__ import annotations
 
@@ -19,63 +19,91 @@ from .adoption import instances_of
 
 
 class Key(t.NamedTuple):
-    """Without a host, it is in the CA directory."""
+    """The location of a CA's private key. `host` is empty for a key in the CA directory."""
 
     path: str
     host: str = ""
     is_vaulted: bool = False
 
     def __str__(self) -> str:
-        return f"{self.path} on {self.host}" if self.host else self.path
+        if self.host:
+            return f"{self.path} on {self.host}"
+        return self.path
 
 
 class Expired(t.NamedTuple):
+    """An expired certificate on a host, with the CA key that can renew it, or None if there is no such key."""
+
     host: str
     file: ExpiredFile
     key: Key | None
 
 
 def expired_files(run: Run) -> list[Expired]:
+    """Returns the expired certificates of another tool's members that need a renewal before the adoption."""
     instances = instances_of(run)
     # The user's new certificates replace the expired ones, as long as the cluster can be queried.
     if run.desired["given_certificates"] and any(run.options_of[host]["host_client_cert"] for host in instances):
         return []
-    return [
-        Expired(host, file, _key(run, host, file["signer"]))
-        for host, instance in instances.items()
-        for file in instance["expired"]
-    ]
+    expired = []
+    for host, instance in instances.items():
+        for file in instance["expired"]:
+            expired.append(Expired(host, file, _signing_key(run, host, file["signer"])))
+    return expired
 
 
-def _key(run: Run, host: str, signer: str) -> Key | None:
-    """The CA directory comes first, as in the import. Most tools have one CA for clients and peers."""
+def _signing_key(run: Run, host: str, signer: str) -> Key | None:
+    """Returns where the key of the host's CA `signer` (`ca` or `peer-ca`) is, or None if the role cannot use one."""
     if not (signer and run.desired["private_ca"]):
         return None
     instances = instances_of(run)
-    cas, stored = instances[host]["cas"], run.ca["keys"]
+    cas = instances[host]["cas"]
+    # Most tools have one CA for clients and peers, so the key may be under either name.
     names = [name for name in (signer, *CAS) if cas[name]["text"] == cas[signer]["text"]]
-    keys = [Key(f"{run.options['ca_dir']}/{name}.key", "", stored[name] == "vault") for name in names if name in stored]
-    keys += [Key(one["cas"][name]["key"], other) for other, one in instances.items() for name in names]
-    return next((key for key in keys if key.path), None)
+    # The CA directory comes first, as in the import.
+    for name in names:
+        if name in run.ca["keys"]:
+            return Key(f"{run.options['ca_dir']}/{name}.key", is_vaulted=run.ca["keys"][name] == "vault")
+    for key_host, instance in instances.items():
+        for name in names:
+            path = instance["cas"][name]["key"]
+            if path:
+                return Key(path, key_host)
+    return None
 
 
 def known_cas(run: Run) -> list[str]:
-    on_hosts = (ca["text"] for one in instances_of(run).values() for ca in one["cas"].values())
-    return list(dict.fromkeys(filter(None, (*run.ca["certificates"].values(), *on_hosts))))
+    """Returns the distinct PEM texts of the CAs in the CA directory and of those that another tool's members trust."""
+    texts = list(run.ca["certificates"].values())
+    for instance in instances_of(run).values():
+        texts += [ca["text"] for ca in instance["cas"].values()]
+    return list(dict.fromkeys(text for text in texts if text))
 
 
 def check_renewed(run: Run, problems: t.Mapping[str, str]) -> t.Iterator[Refusal]:
-    """`problems` says, by certificate, why its key could not sign it."""
-    for host, file, key in (one for one in expired_files(run) if one.file["required"]):
-        if key and not problems.get(file["text"]):
+    """Refuses an adoption if an expired certificate that it needs cannot be renewed.
+
+    `problems` maps the PEM text of a certificate to the reason why its CA's key could not sign it.
+    """
+    for host, file, key in expired_files(run):
+        if not file["required"]:
             continue
-        cause, step = (f"{key} cannot renew it", problems[file["text"]]) if key else _without_key(run, file)
-        tool = tool_renewal(instances_of(run)[host])
+        if not key:
+            cause, step = _explain_missing_key(run, file)
+        elif problems.get(file["text"]):
+            cause = f"{key} cannot renew it"
+            step = problems[file["text"]]
+        else:
+            continue
+        advice = tool_renewal(instances_of(run)[host])
+        if step:
+            advice = f"{step} Otherwise: {advice}"
         message = f"{file['path']} on {host} expired on {file['date']}, and {cause}"
-        yield Refusal(codes.UNUSABLE_CERTIFICATE, message, f"{step} Otherwise: {tool}" if step else tool)
+        yield Refusal(codes.UNUSABLE_CERTIFICATE, message, advice)
 
 
-def _without_key(run: Run, file: ExpiredFile) -> tuple[str, str]:
+def _explain_missing_key(run: Run, file: ExpiredFile) -> tuple[str, str]:
+    """Returns why the role has no CA key to renew an expired certificate, and a next step, which may be empty."""
     if not file["signer"]:
         return "its issuer is not the first CA in the member's bundle", ""
     if not run.desired["private_ca"]:
@@ -94,36 +122,42 @@ def _without_key(run: Run, file: ExpiredFile) -> tuple[str, str]:
 
 
 def is_cut_off(run: Run) -> bool:
-    """Whether the renewal must precede the plan of the adoption."""
-    is_stale = any(one["has_stale_ca"] for one in instances_of(run).values())
-    return is_stale or any(one.file["required"] for one in expired_files(run))
+    """Returns whether expired certificates must be renewed before the adoption can query the cluster and plan."""
+    has_stale_ca = any(instance["has_stale_ca"] for instance in instances_of(run).values())
+    return has_stale_ca or any(expired.file["required"] for expired in expired_files(run))
 
 
 def has_expired_ca(run: Run) -> bool:
-    """Such a member rejects every new connection, so a rolling restart is impossible."""
+    """Returns whether another tool's member on this host is running with an expired CA.
+
+    Such a member rejects every new connection, so a rolling restart is impossible.
+    """
     instance = run.options["instance"]
     if not (instance and instance["running"]):
         return False
     bundles = {ca["path"] for ca in instance["cas"].values()}
-    return instance["has_stale_ca"] or any(one["path"] in bundles for one in blocking_files(instance))
+    return instance["has_stale_ca"] or any(file["path"] in bundles for file in blocking_files(instance))
 
 
 def may_start(run: Run) -> bool:
-    """Without its data, the other tool's unit could bootstrap a cluster."""
+    """Returns whether the host has another tool's member with data. Without data, a start could bootstrap a cluster."""
     return bool(run.options["instance"]) and usable_data(run, run.observed["host"])["state"] == "data"
 
 
 def restarted(run: Run) -> list[str]:
-    return [one.member_name for one in run.everywhere if has_expired_ca(one) and may_start(one)]
+    """Returns the names of the members that restart together because they are running with an expired CA."""
+    return [host.member_name for host in run.everywhere if has_expired_ca(host) and may_start(host)]
 
 
 def renewed_files(run: Run, renewals: t.Container[str]) -> list[Expired]:
-    return [one for one in expired_files(run) if one.file["text"] in renewals]
+    """Returns the expired certificates whose PEM text is in `renewals`."""
+    return [expired for expired in expired_files(run) if expired.file["text"] in renewals]
 
 
 def client_notes(run: Run, renewals: t.Container[str]) -> list[str]:
-    cas = {one["cas"]["ca"]["path"] for one in instances_of(run).values()}
-    renewed = cas.intersection(one.file["path"] for one in renewed_files(run, renewals))
+    """Returns what the user must do for etcd's clients once the certificates in `renewals` are renewed."""
+    client_ca_paths = {instance["cas"]["ca"]["path"] for instance in instances_of(run).values()}
+    renewed = client_ca_paths.intersection(expired.file["path"] for expired in renewed_files(run, renewals))
     return [
         *(f"Give the clients the renewed CA {path}, and restart them." for path in sorted(renewed)),
         "Restart the clients that use the renewed files. Expired certificates on other hosts are not renewed.",
@@ -131,15 +165,23 @@ def client_notes(run: Run, renewals: t.Container[str]) -> list[str]:
 
 
 def plan_text(run: Run, renewals: t.Container[str]) -> str:
-    files, instances = renewed_files(run, renewals), instances_of(run)
-    lines = [f"These certificates get new dates first. Each file is kept as *{BEFORE_RENEWAL}:"] if files else []
-    for path, date in dict.fromkeys((one.file["path"], one.file["date"]) for one in files):
-        hosts = (one.host for one in files if (one.file["path"], one.file["date"]) == (path, date))
+    """Returns the plan for renewing the expired certificates in `renewals`, and for the starts that follow."""
+    hosts_by_file: dict[tuple[str, str], list[str]] = {}
+    for host, file, _key in renewed_files(run, renewals):
+        hosts_by_file.setdefault((file["path"], file["date"]), []).append(host)
+    lines = []
+    if hosts_by_file:
+        lines.append(f"These certificates get new dates first. Each file is kept as *{BEFORE_RENEWAL}:")
+    for (path, date), hosts in hosts_by_file.items():
         lines.append(f"    ~ {path} on {', '.join(hosts)}: expired on {date}")
-    together = ", ".join(host for host in instances if has_expired_ca(run.of(host)))
-    stopped = ", ".join(host for host, one in instances.items() if not one["running"] and is_cut_off(run))
-    lines += [f"etcd restarts on {together} at the same time, because it runs with an expired CA."] if together else []
-    lines += [f"etcd starts on {stopped}, if it has its data."] if stopped else []
+    instances = instances_of(run)
+    restarting = ", ".join(host for host in instances if has_expired_ca(run.of(host)))
+    if restarting:
+        lines.append(f"etcd restarts on {restarting} at the same time, because it runs with an expired CA.")
+    stopped = ", ".join(host for host, instance in instances.items() if not instance["running"])
+    if stopped and is_cut_off(run):
+        lines.append(f"etcd starts on {stopped}, if it has its data.")
     lines += client_notes(run, renewals)
-    lines += ["The adoption can be planned only after that."] if is_cut_off(run) else []
+    if is_cut_off(run):
+        lines.append("The adoption can be planned only after that.")
     return "".join(f"{line}\n" for line in lines)

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds the variables of a run that lead to a given etcd instance on the host."""
+"""Finds the role variables that point to a given etcd instance on the host. Names lack the prefix etcd_cluster_."""
 
 from __future__ import annotations
 
@@ -16,41 +16,57 @@ from ...state.peer_urls import WILDCARD_ADDRESSES, are_loopback
 
 
 def shared_directories(options: Options, instance: InstanceData) -> set[str]:
-    """Like the other functions here, it returns the names of variables without their prefix."""
+    """Returns the names of the role variables that point to a directory of this etcd instance."""
     settings = instance.get("settings", {})
     pairs = {
         "data_dir": (options.get("data_dir"), settings.get("data-dir")),
         "wal_dir": (options["desired"]["custom_wal_dir"], settings.get("wal-dir")),
         "config_dir": (options.get("config_dir"), instance.get("config_dir")),
     }
-    return {name for name, (ours, theirs) in pairs.items() if ours and theirs and _is_same(ours, theirs)}
+    return {name for name, (ours, theirs) in pairs.items() if ours and theirs and _is_same_path(ours, theirs)}
 
 
-def _is_same(path: str, other: str) -> bool:
-    return normal_path(path) == normal_path(other)
+def _is_same_path(path: str, other_path: str) -> bool:
+    return normal_path(path) == normal_path(other_path)
 
 
 def shared_urls(options: Options, instance: InstanceData, by_name: bool = True) -> set[str]:
-    """The variables that connect to the instance. `by_name` lets a name match any external address."""
+    """Returns the names of the role variables with a URL that connects to this etcd instance.
+
+    With `by_name`, a host name is assumed to match any address of the instance except loopback.
+    """
     if not instance.get("settings"):
         return set()
-    served = [url for some in urls_of(instance["settings"]).values() for url in some]
-    local = {host_of(url) for url in (*served, *options.get("client_urls", ()))}
-    urls = {
+    served = []
+    for instance_urls in urls_of(instance["settings"]).values():
+        served += instance_urls
+    local_hosts = {host_of(url) for url in (*served, *options.get("client_urls", ()))}
+    urls_by_variable = {
         "client_urls": options.get("client_urls", []),
         "peer_urls": options.get("peer_urls", []),
         "metrics_urls": options.get("metrics_urls", []),
         # The other hosts check their own endpoints.
-        "endpoints": [url for url in options.get("endpoints", ()) if host_of(url) in local or are_loopback([url])],
+        "endpoints": [
+            url for url in options.get("endpoints", ()) if host_of(url) in local_hosts or are_loopback([url])
+        ],
     }
-    return {name for name, some in urls.items() if any(_reaches(url, one, by_name) for url in some for one in served)}
+
+    def reaches_instance(url: str) -> bool:
+        return any(_reaches(url, served_url, by_name) for served_url in served)
+
+    return {name for name, urls in urls_by_variable.items() if any(reaches_instance(url) for url in urls)}
 
 
-def _reaches(url: str, served: str, by_name: bool) -> bool:
-    """Both URLs are on this host."""
-    ours, theirs = (bind_ip(host_of(one)) or host_of(one).lower() for one in (url, served))
-    may_resolve = by_name and not bind_ip(host_of(url)) and not are_loopback([served])
-    return _port(url) == _port(served) and (ours == theirs or may_resolve or host_of(served) in WILDCARD_ADDRESSES)
+def _reaches(url: str, served_url: str, by_name: bool) -> bool:
+    """Returns whether a connection to `url` may arrive at `served_url`. Both URLs must be of the same machine.
+
+    With `by_name`, a host name in `url` is assumed to resolve to any address except loopback.
+    """
+    host = host_of(url)
+    served_host = host_of(served_url)
+    is_same_host = (bind_ip(host) or host.lower()) == (bind_ip(served_host) or served_host.lower())
+    may_resolve = by_name and not bind_ip(host) and not are_loopback([served_url])
+    return _port(url) == _port(served_url) and (is_same_host or may_resolve or served_host in WILDCARD_ADDRESSES)
 
 
 def _port(url: str) -> str:
@@ -58,17 +74,21 @@ def _port(url: str) -> str:
 
 
 def installation_conflicts(options: Options, instance: InstanceData) -> set[str]:
-    """What else a new member would share with the instance."""
+    """Returns the names of the role variables that would put a new member on this etcd's ports or inside its data."""
     urls = urls_of(instance["settings"])
-    used = _sockets(urls["listen_peer_urls"] + urls["listen_client_urls"])
-    ours = {"peer_port": options.get("listen_peer_urls", []), "client_port": options.get("listen_client_urls", [])}
-    found = {
-        name for name, some in ours.items() if any(one.overlaps(other) for one in _sockets(some) for other in used)
-    }
-    is_nested = is_within(normal_path(options["data_dir"]), instance["settings"]["data-dir"])
-    return found | {"data_dir"} if is_nested else found
+    used_sockets = _sockets(urls["listen_peer_urls"] + urls["listen_client_urls"])
+    listeners = {"peer_port": options.get("listen_peer_urls", []), "client_port": options.get("listen_client_urls", [])}
+    conflicts = set()
+    for name, listen_urls in listeners.items():
+        for socket in _sockets(listen_urls):
+            if any(socket.overlaps(used) for used in used_sockets):
+                conflicts.add(name)
+    if is_within(normal_path(options["data_dir"]), instance["settings"]["data-dir"]):
+        conflicts.add("data_dir")
+    return conflicts
 
 
 def _sockets(urls: t.Iterable[str]) -> list[ListenAddress]:
+    """Returns the IP address and port that each listen URL binds. A URL without both is omitted."""
     pairs = ((bind_ip(host_of(url)), _port(url)) for url in urls)
     return [ListenAddress(ip, int(port)) for ip, port in pairs if ip and port.isdecimal()]

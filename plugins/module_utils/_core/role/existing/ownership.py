@@ -15,7 +15,7 @@ from ...discovery.supervisors import NONE, STATIC_POD, SYSTEMD
 from ...records.discovery import Discovery, InstanceData
 from ...records.options import Options, Variables
 from ...refusals import refusal as codes
-from ...refusals.advice import advise
+from ...refusals.advice import Text, advise
 from ...refusals.refusal import Refusal, run_checks
 from ...service.jobs import KINDS
 from ..run.operations import OPERATIONS, Operation, operation_of
@@ -31,16 +31,19 @@ _REMOVE_ELSEWHERE = "Remove it with the tool that installed it. docs/guides/unin
 
 
 def check_ownership(
-    options: Options, found: Discovery, has_password: bool, unit: str = ""
+    options: Options, discovery: Discovery, has_password: bool, unit: str = ""
 ) -> Refusal | tuple[str, ...]:
-    """The first refusal, or else the warnings.
+    """Returns the first refusal if the run would harm an etcd that the role does not manage, or else the warnings.
 
-    `found` is the result of discovery. `unit` is the text of the role's unit, if it replaces another.
+    `has_password` is whether a root password is set. `unit` is the text of the role's unit, if it replaces another.
     """
-    desired, instance, operation = options["desired"], options["instance"], operation_of(options)
-    instances, unknown = found.get("instances", ()), found.get("unknown", ())
+    desired = options["desired"]
+    instance = options["instance"]
+    operation = operation_of(options)
+    instances = discovery.get("instances", ())
+    unknown = discovery.get("unknown", ())
     checks: list[t.Callable[[], Refusal | None]] = [
-        lambda: check_hidden_unit(options, found),
+        lambda: check_hidden_unit(options, discovery),
         lambda: check_understood(options, unknown),
         lambda: _check_selection(options, instances),
     ]
@@ -56,21 +59,28 @@ def check_ownership(
         checks.append(lambda: check_losses(options, unit))
     verdict = run_checks([*checks, lambda: check_job_units(options)], options.get("accept", ()))
     if isinstance(verdict, Refusal):
-        return _with_renewal(verdict, options, instances)
-    return (*verdict, *unknown_warnings(options, unknown), *_warnings(options))
+        return _with_renewal_advice(verdict, options, instances)
+    return (*verdict, *unknown_warnings(options, unknown), *_ignored_clients_warnings(options))
 
 
-def _with_renewal(refusal: Refusal, options: Options, instances: t.Sequence[InstanceData]) -> Refusal:
-    """Says how to renew the certificates, if that is what the user is after."""
-    operation, selected = operation_of(options), options["instance"]
-    candidates = [selected] if selected else [] if options["is_deployed"] else instances
-    instance = next((one for one in candidates if not one["managed"] and _has_certificates(one)), None)
-    if instance and operation.rotates_certificates and refusal.code in _OF_ANOTHER_TOOL:
-        return refusal._replace(next_step=renewal_advice([instance]))
+def _with_renewal_advice(refusal: Refusal, options: Options, instances: t.Sequence[InstanceData]) -> Refusal:
+    """Returns the refusal with advice on renewing another tool's certificates, if the run would have renewed them."""
+    operation = operation_of(options)
+    selected = options["instance"]
+    candidates = instances
+    if selected:
+        candidates = [selected]
+    elif options["is_deployed"]:
+        candidates = []
+    with_tls = [instance for instance in candidates if not instance["managed"] and _has_certificates(instance)]
+    if with_tls and operation.rotates_certificates and refusal.code in _OF_ANOTHER_TOOL:
+        return refusal._replace(next_step=renewal_advice([with_tls[0]]))
     if operation.takes_over and blocking_files(selected):
-        first = advise("{} Without an adoption: ", refusal.next_step) if is_adoptable(selected) else ""
+        preface: Text = ""
+        if is_adoptable(selected):
+            preface = advise("{} Without an adoption: ", refusal.next_step)
         message = f"{refusal.message}; also, {blocking_files(selected)[0]['path']} has expired"
-        return refusal._replace(message=message, next_step=advise("{}{}", first, tool_renewal(selected)))
+        return refusal._replace(message=message, next_step=advise("{}{}", preface, tool_renewal(selected)))
     return refusal
 
 
@@ -78,91 +88,109 @@ def _has_certificates(instance: InstanceData) -> bool:
     return any(name.endswith("cert-file") for name in instance["settings"])
 
 
-def _warnings(options: Options) -> t.Iterator[str]:
+def _ignored_clients_warnings(options: Options) -> t.Iterator[str]:
     if options.get("clients") and options["desired"]["is_foreign"]:
         yield "etcd_cluster_clients is ignored while another tool manages the cluster. See quorum.etcd.adopt."
 
 
-def _selected(options: Options, instances: t.Sequence[InstanceData]) -> InstanceData:
-    """Another tool's instance or the role's own member. Empty if the host has no member yet."""
-    own = (one for one in instances if one["managed"] and is_unit(one, options.get("service", "")))
-    return options["instance"] or next(own, InstanceData())
+def _selected_instance(options: Options, instances: t.Sequence[InstanceData]) -> InstanceData:
+    """Returns the etcd that the run targets: another tool's or the role's own. Empty if the host has no member yet."""
+    if options["instance"]:
+        return options["instance"]
+    for instance in instances:
+        if instance["managed"] and is_unit(instance, options.get("service", "")):
+            return instance
+    return InstanceData()
 
 
 def _check_selection(options: Options, instances: t.Sequence[InstanceData]) -> Refusal | None:
-    """No variable may lead to another instance than the selected one, whether it is set, saved or a default."""
-    selected, operation = _selected(options, instances), operation_of(options)
-    # A report needs no unit name to find the role's member if the host has no other etcd.
-    if (
-        operation.only_reads
-        and "service" not in options["explicit"]
-        and [one["managed"] for one in instances] == [True]
-    ):
+    """Refuses variables that point to an etcd other than the run's target, whether they are set, saved or defaults."""
+    selected = _selected_instance(options, instances)
+    operation = operation_of(options)
+    has_only_own_member = len(instances) == 1 and instances[0]["managed"]
+    if operation.only_reads and "service" not in options["explicit"] and has_only_own_member:
+        # A report needs no unit name to find the role's member if the host has no other etcd.
         return None
-    for other in (one for one in instances if one != selected):
-        names = ", ".join(f"etcd_cluster_{name}" for name in sorted(_references(options, selected, other)))
-        if names and other["distribution"] and not operation.on_distribution:
-            return _refuse_distribution(other, operation)
-        if names:
-            subject = (
-                describe(selected) if selected else f"the unit {options.get('service')} ({options.get('data_dir')})"
-            )
-            return Refusal(
-                codes.DATA_DIR_CHANGED if operation.removes_cluster and other["managed"] else codes.MANAGED_ELSEWHERE,
-                f"the run is about {subject}, but {names} would lead it to {describe(other)}",
-                _selection_advice(options, instances, other),
-            )
+    for instance in instances:
+        if instance == selected:
+            continue
+        variables = _variables_pointing_to(options, selected, instance)
+        if not variables:
+            continue
+        if instance["distribution"] and not operation.on_distribution:
+            return _refuse_distribution(instance, operation)
+        names = ", ".join(f"etcd_cluster_{name}" for name in sorted(variables))
+        subject = describe(selected) if selected else f"the unit {options.get('service')} ({options.get('data_dir')})"
+        code = codes.DATA_DIR_CHANGED if operation.removes_cluster and instance["managed"] else codes.MANAGED_ELSEWHERE
+        message = f"the run is about {subject}, but {names} would lead it to {describe(instance)}"
+        return Refusal(code, message, _selection_advice(options, instances, instance))
     return None
 
 
-def _writes_unit(options: Options) -> bool:
+def _may_write_unit(options: Options) -> bool:
+    """Returns whether the run treats the member's systemd unit as the role's own, and so may write it."""
     return options["desired"]["manages_host"] or not operation_of(options).on_foreign
 
 
-def _references(options: Options, selected: InstanceData, other: InstanceData) -> set[str]:
-    """The variables that lead to the other instance instead of the selected one."""
-    operation, kind = operation_of(options), other["supervisor"]["kind"]
-    if not selected and is_unit(other, options.get("service", "")):
+def _variables_pointing_to(options: Options, selected: InstanceData, neighbor: InstanceData) -> set[str]:
+    """Returns the names of the role variables that point to `neighbor`, another etcd on the host, by mistake.
+
+    `selected` is the etcd that the run targets, and is empty if the host has no member yet.
+    """
+    operation = operation_of(options)
+    supervisor_kind = neighbor["supervisor"]["kind"]
+    if not selected and is_unit(neighbor, options.get("service", "")):
         # A host without a member may have the default member of a package.
-        is_at_risk = not is_unused(other) and (operation.stops_members or _writes_unit(options))
-        return {"service"} if is_at_risk or not is_unconfigured(other) else set()
-    directories = shared_directories(options, other)
-    found = directories - shared_directories(options, selected)
-    if kind == SYSTEMD and not (other["running"] or other["enabled"]):
+        is_at_risk = not is_unused(neighbor) and (operation.stops_members or _may_write_unit(options))
+        if is_at_risk or not is_unconfigured(neighbor):
+            return {"service"}
+        return set()
+    directories = shared_directories(options, neighbor)
+    names = directories - shared_directories(options, selected)
+    if supervisor_kind == SYSTEMD and not (neighbor["running"] or neighbor["enabled"]):
         # A deployment may take over the directories of a disabled unit.
-        is_protected = other["managed"] if selected else not (operation.installs or operation.only_reads)
-        return found if is_protected else set()
-    is_new = _writes_unit(options) and not options["is_deployed"]
+        is_protected = neighbor["managed"] if selected else not (operation.installs or operation.only_reads)
+        if is_protected:
+            return names
+        return set()
+    is_new_member = _may_write_unit(options) and not options["is_deployed"]
     # The listen addresses of a new member are exact, so its names need no guess.
-    found |= shared_urls(options, other, by_name=not is_new) - shared_urls(options, selected)
-    if _writes_unit(options):
-        return found | (directories & {"data_dir"}) | (installation_conflicts(options, other) if is_new else set())
-    # Variables alone can describe a process without a supervisor.
-    return found if selected or kind != NONE or other["distribution"] else set()
+    names |= shared_urls(options, neighbor, by_name=not is_new_member) - shared_urls(options, selected)
+    if is_new_member:
+        names |= installation_conflicts(options, neighbor)
+    if _may_write_unit(options):
+        return names | (directories & {"data_dir"})
+    if not selected and supervisor_kind == NONE and not neighbor["distribution"]:
+        # Variables alone can describe a process without a supervisor.
+        return set()
+    return names
 
 
-def _selection_advice(options: Options, instances: t.Sequence[InstanceData], other: InstanceData) -> str:
-    supervisor, service = other["supervisor"], options.get("service", "")
-    second = (
+def _selection_advice(options: Options, instances: t.Sequence[InstanceData], neighbor: InstanceData) -> str:
+    """Returns the next step for a run whose variables point to `neighbor`, an etcd that is not its target."""
+    supervisor = neighbor["supervisor"]
+    service = options.get("service", "")
+    rule = (
         "Each cluster on a host needs its own ports, etcd_cluster_data_dir and etcd_cluster_config_dir. For a second "
         "one, list the hosts in another inventory directory, without the variables of the first."
     )
-    is_named = any(is_unit(one, service) and not is_unused(one) for one in instances)
-    if options["instance"] or is_named:
-        return f"Correct or unset the directories and ports that do not belong to the selected etcd. {second}"
-    if other["managed"]:
-        return f"Set etcd_cluster_service to {supervisor['name']}, or disable that unit. {second}"
+    has_named_unit = any(is_unit(instance, service) and not is_unused(instance) for instance in instances)
+    if options["instance"] or has_named_unit:
+        return f"Correct or unset the directories and ports that do not belong to the selected etcd. {rule}"
+    if neighbor["managed"]:
+        return f"Set etcd_cluster_service to {supervisor['name']}, or disable that unit. {rule}"
     if operation_of(options).removes_cluster:
         return _REMOVE_ELSEWHERE
     if operation_of(options).on_foreign or operation_of(options).takes_over:
-        return f"To select that etcd, correct or unset etcd_cluster_service, the directories and the ports. {second}"
+        return f"To select that etcd, correct or unset etcd_cluster_service, the directories and the ports. {rule}"
     if supervisor["kind"] == SYSTEMD:
-        return f"Take it over with quorum.etcd.adopt, or stop and disable that unit. {second}"
-    return f"Change it with the tool that installed it. docs/guides/adopt.md lists the playbooks that work. {second}"
+        return f"Take it over with quorum.etcd.adopt, or stop and disable that unit. {rule}"
+    return f"Change it with the tool that installed it. docs/guides/adopt.md lists the playbooks that work. {rule}"
 
 
 def _check_removable(options: Options, instances: t.Sequence[InstanceData]) -> Refusal | None:
-    selected = _selected(options, instances)
+    """Refuses to uninstall another tool's etcd, or a member whose data directory differs from the inventory's."""
+    selected = _selected_instance(options, instances)
     if options["instance"] and not is_unused(selected):
         return Refusal(codes.MANAGED_ELSEWHERE, f"{describe(selected)} belongs to another tool", _REMOVE_ELSEWHERE)
     if selected.get("managed") and "data_dir" not in shared_directories(options, selected):
@@ -172,9 +200,12 @@ def _check_removable(options: Options, instances: t.Sequence[InstanceData]) -> R
 
 
 def check_job_units(options: Options) -> Refusal | None:
+    """Refuses to install a scheduled job over a systemd unit of the same name that the role has not installed."""
     desired = options["desired"]
-    names = desired["managed_jobs"] if desired["is_foreign"] or desired["manages_host"] else ()
-    for job in (desired["jobs"][name] for name in names):
+    if not (desired["is_foreign"] or desired["manages_host"]):
+        return None
+    for name in desired["managed_jobs"]:
+        job = desired["jobs"][name]
         if job["calendar"] and job["conflicts"]:
             return Refusal(
                 codes.MANAGED_ELSEWHERE,
@@ -185,7 +216,7 @@ def check_job_units(options: Options) -> Refusal | None:
 
 
 def _check_replaceable(options: Options) -> Refusal | None:
-    """The problems that prevent any takeover."""
+    """Refuses to take over an etcd that runs in a container, or whose drop-ins would override the role's unit."""
     instance = options["instance"]
     code = codes.NOT_ADOPTABLE if operation_of(options).takes_over else codes.MANAGED_ELSEWHERE
     subject = f"cannot replace {describe(instance)}"
@@ -200,7 +231,8 @@ def _check_replaceable(options: Options) -> Refusal | None:
 
 
 def _refuse_distribution(instance: InstanceData, operation: Operation) -> Refusal:
-    supported = ", ".join(name for name, one in OPERATIONS.items() if one.on_distribution)
+    """Returns the refusal for an operation that does not work on the etcd of a Kubernetes distribution."""
+    supported = ", ".join(name for name, candidate in OPERATIONS.items() if candidate.on_distribution)
     return Refusal(
         codes.MANAGED_ELSEWHERE,
         f"{instance['distribution']} manages this etcd, so only {supported} and a restore of keys work on it",
@@ -209,8 +241,11 @@ def _refuse_distribution(instance: InstanceData, operation: Operation) -> Refusa
 
 
 def _check_operation(instance: InstanceData, operation: Operation) -> Refusal | None:
+    """Refuses an operation that cannot be performed safely on this member, which another tool manages."""
     if instance["distribution"]:
-        return None if operation.on_distribution else _refuse_distribution(instance, operation)
+        if operation.on_distribution:
+            return None
+        return _refuse_distribution(instance, operation)
     if operation.replaces_member and instance["supervisor"]["kind"] == STATIC_POD:
         return Refusal(
             codes.MANAGED_ELSEWHERE,
@@ -218,42 +253,53 @@ def _check_operation(instance: InstanceData, operation: Operation) -> Refusal | 
             "Run quorum.etcd.remove -e etcd_cluster_member=NAME -e etcd_cluster_wipe_stale_data=true. Then join the "
             "node again: run kubectl delete node NAME, and on the node kubeadm reset and kubeadm join --control-plane.",
         )
-    problems = _start_problems(instance) if operation.starts_members else ()
-    subject = f"cannot safely start {describe(instance)} again"
-    return next((Refusal(codes.MANAGED_ELSEWHERE, f"{subject}: {cause}", step) for cause, step in problems), None)
+    if not operation.starts_members:
+        return None
+    problem = next(_start_problems(instance), None)
+    if problem is None:
+        return None
+    cause, step = problem
+    return Refusal(codes.MANAGED_ELSEWHERE, f"cannot safely start {describe(instance)} again: {cause}", step)
 
 
 def is_operable(instance: InstanceData) -> bool:
-    """Whether the playbooks would start this member of another tool."""
+    """Returns whether the playbooks would start this member of another tool."""
     return not (instance["distribution"] or any(_start_problems(instance)))
 
 
 def _start_problems(instance: InstanceData) -> t.Iterator[tuple[str, str]]:
-    now, later = instance["settings"], instance["next_settings"] or instance["settings"]
+    """Yields a cause and a next step for each reason why another tool's member cannot safely be started again."""
+    current = instance["settings"]
+    at_next_start = instance["next_settings"] or instance["settings"]
     if instance["supervisor"]["kind"] == NONE:
         yield "neither systemd nor a kubelet runs it", "Run etcd as a systemd unit first."
     if instance["start_problem"]:
         yield instance["start_problem"], "Correct that first."
     if instance["lacks_kubelet"]:
         yield "no kubelet is running", "Start the kubelet first."
-    if is_on(later.get("force-new-cluster", "")):
+    if is_on(at_next_start.get("force-new-cluster", "")):
         yield "with force-new-cluster, it would drop the other members", "Remove that flag from its configuration."
     for name in ("data-dir", "wal-dir"):
-        if now.get(name) != later.get(name):
+        if current.get(name) != at_next_start.get(name):
             yield f"its configuration now has another {name}", f"Restore the previous {name}, or move the data first."
 
 
 def _check_adoption(options: Options, has_password: bool) -> Refusal | None:
+    """Refuses to adopt a member that the role cannot reproduce or safely restart."""
     instance = options["instance"]
     if instance["distribution"]:
         return _refuse_distribution(instance, operation_of(options))
     problems = (*adoption_obstacles(options, has_password), *_start_problems(instance))
-    subject = f"cannot adopt {describe(instance)}"
-    return next((Refusal(codes.NOT_ADOPTABLE, f"{subject}: {cause}", step) for cause, step in problems), None)
+    if not problems:
+        return None
+    cause, step = problems[0]
+    return Refusal(codes.NOT_ADOPTABLE, f"cannot adopt {describe(instance)}: {cause}", step)
 
 
 def _check_directories(options: Options) -> Refusal | None:
-    instance, settings = options["instance"], options["instance"]["settings"]
+    """Refuses to take over another tool's member if the inventory has a different data or WAL directory."""
+    instance = options["instance"]
+    settings = options["instance"]["settings"]
     wal_dir = settings.get("wal-dir", f"{settings['data-dir']}/member/wal")
     has_same_data = settings["data-dir"] == normal_path(options["data_dir"])
     step = "Run quorum.etcd.adopt, which takes over the cluster with its directories and settings."
@@ -267,7 +313,10 @@ def _check_directories(options: Options) -> Refusal | None:
 
 
 def unclaimed_data(options: Variables, instances: t.Sequence[InstanceData], with_keys: t.Iterable[str]) -> list[str]:
-    """The other data directories on the host that hold keys, and that no running or enabled instance uses."""
-    stopped = (one["settings"]["data-dir"] for one in instances if one.get("has_keys"))
-    in_use = {one["settings"]["data-dir"] for one in instances if one["running"] or one["enabled"]}
-    return sorted({*with_keys, *stopped} - in_use - {normal_path(options.get("data_dir", ""))})
+    """Returns the other data directories on the host that hold keys, and that no running or enabled etcd uses.
+
+    `with_keys` has further directories that are known to hold keys, besides those of `instances`.
+    """
+    of_instances = (instance["settings"]["data-dir"] for instance in instances if instance.get("has_keys"))
+    in_use = {instance["settings"]["data-dir"] for instance in instances if instance["running"] or instance["enabled"]}
+    return sorted({*with_keys, *of_instances} - in_use - {normal_path(options.get("data_dir", ""))})

@@ -33,69 +33,103 @@ def select_instance(
     unknown: t.Sequence[InstanceData] = (),
     was_uninstalled: bool = False,
 ) -> InstanceData | Refusal:
-    """The instance of another tool that the run operates or replaces; empty if it is about the role's own member.
+    """Returns the etcd of another tool that the run operates or replaces, or a refusal if several match.
 
-    `explicit` has the names of the options that the user has set. They may describe an `unknown` unit.
+    The result is empty if the run is about the role's own member. `explicit` has the names of the options that the user
+    has set. These options may also describe an `unknown` unit, whose settings discovery could not determine by itself.
     """
-    named = [one for one in instances if is_unit(one, options.get("service", ""))]
-    if not (OPERATIONS[entry_point].on_foreign or OPERATIONS[entry_point].takes_over):
-        return next((one for one in named if not one["managed"]), InstanceData())
-    given: Data = {name: value for name, value in options.items() if name in explicit}
+    operation = OPERATIONS[entry_point]
+    service = options.get("service", "")
+    named = [instance for instance in instances if is_unit(instance, service)]
+    if not (operation.on_foreign or operation.takes_over):
+        return _first_or_empty([instance for instance in named if not instance["managed"]])
+    selectors: Data = {name: value for name, value in options.items() if name in explicit}
     # The inventory still describes the cluster that is gone, and not one that has run beside it.
-    if was_uninstalled and given.keys().isdisjoint(_SELECTORS):
-        given["service"] = options.get("service", "")
-    candidates = [one for one in instances if not one["managed"] and not is_unused(one) and _matches(one, given)]
+    if was_uninstalled and selectors.keys().isdisjoint(_SELECTORS):
+        selectors["service"] = service
     # The role's own member may have lost its settings file.
-    is_damaged = any(one["managed"] and is_unit(one, options.get("service", "")) for one in unknown)
-    if is_damaged or any(one["managed"] and _matches(one, given) for one in named):
+    is_damaged = any(instance["managed"] and is_unit(instance, service) for instance in unknown)
+    if is_damaged or any(instance["managed"] and _matches_variables(instance, selectors) for instance in named):
         return {}
-    candidates = [one for one in candidates if not _is_new_host(one, entry_point)]
-    candidates = [one for one in candidates if "data_dir" in given or _is_expected(one, options)]
-    candidates = [one for one in candidates if not _is_retired(one)] or candidates
-    # A URL may lead through a proxy, so it rules out an instance only if there are several.
-    if len(candidates) > 1:
-        candidates = [one for one in candidates if _has_ports_of(one, given)]
+    candidates = _foreign_candidates(instances, options, selectors, entry_point)
     if len(candidates) > 1:
         return Refusal(
             codes.AMBIGUOUS_IDENTITY,
             f"the host has {len(candidates)} etcd instances: {'; '.join(map(describe, candidates))}",
             "Select one with etcd_cluster_service or etcd_cluster_data_dir.",
         )
-    described = (one for one in unknown if one["settings"] and not OPERATIONS[entry_point].takes_over)
-    return next(
-        iter((*candidates, *described, *(one for one in named if _is_new_host(one, entry_point)))), InstanceData()
-    )
+    if not operation.takes_over:
+        candidates += [instance for instance in unknown if instance["settings"]]
+    candidates += [instance for instance in named if _is_default_on_replacement_host(instance, entry_point)]
+    return _first_or_empty(candidates)
+
+
+def _first_or_empty(instances: t.Sequence[InstanceData]) -> InstanceData:
+    if instances:
+        return instances[0]
+    return InstanceData()
+
+
+def _foreign_candidates(
+    instances: t.Sequence[InstanceData], options: Variables, selectors: Data, entry_point: str
+) -> list[InstanceData]:
+    """Returns the other tools' etcd instances that best fit `selectors`, the variables that the user has set."""
+    candidates = []
+    for instance in instances:
+        if instance["managed"] or is_unused(instance) or not _matches_variables(instance, selectors):
+            continue
+        if _is_default_on_replacement_host(instance, entry_point):
+            continue
+        if "data_dir" in selectors or _is_plausible_member(instance, options):
+            candidates.append(instance)
+    # A disabled unit without data counts only if there is nothing else.
+    candidates = [instance for instance in candidates if not _is_retired(instance)] or candidates
+    # A URL may lead through a proxy, so it rules out an instance only if there are several.
+    if len(candidates) > 1:
+        return [instance for instance in candidates if _has_ports_of(instance, selectors)]
+    return candidates
 
 
 def operates(instance: InstanceData, entry_point: str) -> bool:
-    """Whether the run leaves the selected instance to its tool, and does not replace its unit."""
-    return bool(instance) and OPERATIONS[entry_point].on_foreign and not _is_new_host(instance, entry_point)
+    """Returns whether the run operates the etcd of another tool as it is, instead of replacing its unit."""
+    return (
+        bool(instance)
+        and OPERATIONS[entry_point].on_foreign
+        and not _is_default_on_replacement_host(instance, entry_point)
+    )
 
 
-def _is_new_host(instance: InstanceData, entry_point: str) -> bool:
-    """The host that takes a member's place may have the default member of a package."""
+def _is_default_on_replacement_host(instance: InstanceData, entry_point: str) -> bool:
+    """Returns whether the run is `replace` and this etcd is just a package's default member, as a new host may have."""
     return OPERATIONS[entry_point].replaces_member and not instance["managed"] and is_unconfigured(instance)
 
 
-def host_facts(found: Discovery, service: str, instance: InstanceData) -> HostFacts:
-    """`found` is empty for an unreachable host."""
-    units = (one for one in (*found.get("instances", ()), *found.get("unknown", ())) if is_unit(one, service))
-    own = [one for one in units if one["managed"] and not instance]
-    others = [one for one in found.get("instances", ()) if one["managed"] or not is_unused(one)]
-    neighbors = [one for one in (*others, *found.get("unknown", ())) if one not in (*own, instance)]
+def host_facts(discovery: Discovery, service: str, instance: InstanceData) -> HostFacts:
+    """Returns what discovery shows about a host: the role's own unit, the other etcd instances and the system.
+
+    `discovery` is empty for an unreachable host. `instance` is the selected etcd of another tool, or empty.
+    """
+    known = discovery.get("instances", ())
+    unknown = discovery.get("unknown", ())
+    own_units = []
+    if not instance:
+        own_units = [etcd for etcd in (*known, *unknown) if is_unit(etcd, service) and etcd["managed"]]
+    own_unit = _first_or_empty(own_units)
+    in_use = [etcd for etcd in known if etcd["managed"] or not is_unused(etcd)]
+    neighbors = [etcd for etcd in (*in_use, *unknown) if etcd not in (*own_units, instance)]
     return {
         "neighbors": neighbors,
-        "proxies": found.get("proxies", {}),
-        "is_deployed": bool(own),
-        "unit_binary": own[0]["unit_binary"] if own else "",
-        "unit_name": own[0].get("cluster_name", "") if own else "",
-        "own": {"overrides": own[0]["overrides"], "trusted": own[0]["trusted"]} if own else {},
-        "detached": (own[0] if own else instance).get("detached", []),
-        "timers": found.get("timers", []),
-        "backup_units": found.get("backup_units", []),
-        "scripts": found.get("scripts", {}),
-        "system": found.get("system", {}),
-        "last_run": found.get("lease"),
+        "proxies": discovery.get("proxies", {}),
+        "is_deployed": bool(own_unit),
+        "unit_binary": own_unit["unit_binary"] if own_unit else "",
+        "unit_name": own_unit.get("cluster_name", ""),
+        "own": {"overrides": own_unit["overrides"], "trusted": own_unit["trusted"]} if own_unit else {},
+        "detached": (own_unit or instance).get("detached", []),
+        "timers": discovery.get("timers", []),
+        "backup_units": discovery.get("backup_units", []),
+        "scripts": discovery.get("scripts", {}),
+        "system": discovery.get("system", {}),
+        "last_run": discovery.get("lease"),
     }
 
 
@@ -104,67 +138,88 @@ def is_unit(instance: InstanceData, service: str) -> bool:
 
 
 def describe(instance: InstanceData) -> str:
+    """Returns a phrase that names an etcd instance in a message, such as "the unit etcd (/var/lib/etcd)"."""
     name = instance["supervisor"]["name"]
     runner = {SYSTEMD: f"the unit {name}", STATIC_POD: f"the static pod {name}", NONE: "a process without a unit"}
-    data_dir = f" ({instance['settings']['data-dir']})" if instance["settings"] else ""
-    return f"{instance['distribution'] or runner[instance['supervisor']['kind']]}{data_dir}"
+    description = instance["distribution"] or runner[instance["supervisor"]["kind"]]
+    if instance["settings"]:
+        description += f" ({instance['settings']['data-dir']})"
+    return description
 
 
 def is_unconfigured(instance: InstanceData) -> bool:
-    """Whether it is the default member of a distribution's package, which no other host can reach."""
-    urls = [url for some in urls_of(instance["settings"]).values() for url in some]
-    is_packaged = "".join(instance["files"][:1]).startswith(("/lib/", "/usr/lib/"))
+    """Returns whether an etcd is the default member of an OS package, which no other host can reach."""
+    urls = _all_urls(urls_of(instance["settings"]))
+    is_packaged = bool(instance["files"]) and instance["files"][0].startswith(("/lib/", "/usr/lib/"))
     is_default = all(name in ("name", "data-dir") or name.endswith("-urls") for name in instance["settings"])
     return is_packaged and is_default and are_loopback(urls)
 
 
 def is_unused(instance: InstanceData) -> bool:
+    """Returns whether an etcd is a package's default member that is stopped and holds no keys."""
     return not (instance["running"] or instance["has_keys"]) and is_unconfigured(instance)
 
 
 def _is_retired(instance: InstanceData) -> bool:
-    """A disabled unit without data counts only if there is nothing else."""
-    return instance["supervisor"]["kind"] == SYSTEMD and not any(map(instance.get, ("running", "enabled", "has_keys")))
+    """Returns whether an etcd is a systemd unit that is stopped, is disabled and holds no keys."""
+    is_in_use = instance.get("running") or instance.get("enabled") or instance.get("has_keys")
+    return instance["supervisor"]["kind"] == SYSTEMD and not is_in_use
 
 
-def _is_expected(instance: InstanceData, options: Variables) -> bool:
-    """Any user can start a process, so one without a supervisor needs a system account and the expected ports."""
-    is_plain = instance["supervisor"]["kind"] == NONE and not instance["distribution"]
-    return not is_plain or (instance["uid"] < _FIRST_LOGIN_UID and _has_ports_of(instance, options))
+def _is_plausible_member(instance: InstanceData, options: Variables) -> bool:
+    """Returns whether a discovered etcd can be taken for the cluster's member, and not for some user's process."""
+    if instance["supervisor"]["kind"] != NONE or instance["distribution"]:
+        return True
+    # Any user can start a process, so one without a supervisor needs a system account and the expected ports.
+    return instance["uid"] < _FIRST_LOGIN_UID and _has_ports_of(instance, options)
+
+
+def _all_urls(urls_by_kind: t.Mapping[str, list[str]]) -> list[str]:
+    all_urls = []
+    for urls in urls_by_kind.values():
+        all_urls += urls
+    return all_urls
 
 
 def _ports(urls: t.Iterable[str]) -> set[str]:
     return {url.rpartition(":")[2] for url in urls}
 
 
-def _own_ports(instance: InstanceData, kind: str) -> set[str]:
+def _instance_ports(instance: InstanceData, kind: str) -> set[str]:
+    """Returns the `client` or `peer` ports that an etcd advertises or listens on."""
     urls = urls_of(instance["settings"])
     return _ports((*urls[f"{kind}_urls"], *urls[f"listen_{kind}_urls"]))
 
 
-def _matches(instance: InstanceData, given: Data) -> bool:
-    supervisor, data_dir = instance["supervisor"], instance["settings"]["data-dir"]
-    service = (
-        re.sub(r".*/|[.][^.]*$", "", supervisor["name"]) if supervisor["kind"] == STATIC_POD else supervisor["name"]
-    )
-    return (
-        given.get("service", service) == service
-        and normal_path(given.get("data_dir", data_dir)) == data_dir
-        and all(
-            str(given[f"{kind}_port"]) in _own_ports(instance, kind)
-            for kind in ("client", "peer")
-            if f"{kind}_port" in given
-        )
-    )
+def _matches_variables(instance: InstanceData, variables: Data) -> bool:
+    """Returns whether an etcd has the service name, data directory and ports in `variables`, as far as they are set."""
+    service = instance["supervisor"]["name"]
+    data_dir = instance["settings"]["data-dir"]
+    if instance["supervisor"]["kind"] == STATIC_POD:
+        # The name of the manifest, without its directory and extension.
+        service = re.sub(r".*/|[.][^.]*$", "", service)
+    if variables.get("service", service) != service:
+        return False
+    if normal_path(variables.get("data_dir", data_dir)) != data_dir:
+        return False
+    for kind in ("client", "peer"):
+        name = f"{kind}_port"
+        if name in variables and str(variables[name]) not in _instance_ports(instance, kind):
+            return False
+    return True
 
 
-def _has_ports_of(instance: InstanceData, given: t.Mapping[str, t.Any]) -> bool:
-    kinds = (kind for kind in ("client", "peer") if given.get(f"{kind}_urls"))
-    return all(_ports(given[f"{kind}_urls"]) & _own_ports(instance, kind) for kind in kinds)
+def _has_ports_of(instance: InstanceData, variables: t.Mapping[str, t.Any]) -> bool:
+    """Returns whether an etcd shares a port with both the client and the peer URLs in `variables`, if they are set."""
+    kinds = (kind for kind in ("client", "peer") if variables.get(f"{kind}_urls"))
+    return all(_ports(variables[f"{kind}_urls"]) & _instance_ports(instance, kind) for kind in kinds)
 
 
 def discovered_variables(instance: InstanceData, entry_point: str) -> Data:
-    """Values for the variables that the user has not set, by their names without the prefix. `adopt` adds to them."""
+    """Returns the values that another tool's etcd provides for the role variables that the user has not set.
+
+    The names lack the prefix etcd_cluster_. `adopt` adds further variables.
+    """
     if not instance:
         return {}
     credentials = {f"host_{name}": path for name, path in instance["client"].items()}
@@ -172,21 +227,25 @@ def discovered_variables(instance: InstanceData, entry_point: str) -> Data:
         # The data is that of a first start with etcd's defaults. The rebuilt member has the configured URLs.
         instance = {**instance, "peer_urls": urls_of(instance["settings"])["peer_urls"]}
     keeps_layout = OPERATIONS[entry_point].takes_over or operates(instance, entry_point)
-    return {**credentials, **layout_of(instance)} if keeps_layout else credentials
+    if keeps_layout:
+        return {**credentials, **layout_of(instance)}
+    return credentials
 
 
 def layout_of(instance: InstanceData) -> Data:
-    settings, supervisor = instance["settings"], instance["supervisor"]
+    """Returns the role variables for a discovered etcd's name, URLs, directories, service and system account."""
+    settings = instance["settings"]
+    supervisor = instance["supervisor"]
     urls = {**urls_of(settings), "peer_urls": instance["peer_urls"]}
     address = host_of(next(iter(urls["peer_urls"]), ""))
     service = supervisor["name"] if supervisor["kind"] == SYSTEMD else "etcd"
     program_dir = image_dir(instance["image"]) if instance["image"] else instance["binary"].rpartition("/")[0]
-    return {
+    layout: Data = {
         **urls,
         "member_name": settings.get("name", "default"),
         "address": address.strip("[]"),
         "client_urls": reachable_urls(urls["client_urls"], address),
-        "tls": any(url.startswith("https:") for some in urls.values() for url in some),
+        "tls": any(url.startswith("https:") for url in _all_urls(urls)),
         "data_dir": settings["data-dir"],
         "wal_dir": settings.get("wal-dir", "").rpartition("/")[0],
         "service": service,
@@ -195,44 +254,50 @@ def layout_of(instance: InstanceData) -> Data:
         "system_user": instance["user"],
         "system_group": instance["group"],
         "install_from": "present",
-        **({"program_dir": program_dir} if program_dir else {}),
     }
+    if program_dir:
+        layout["program_dir"] = program_dir
+    return layout
 
 
 def image_dir(image: str) -> str:
-    """Where the binary of an image is copied. Each image has its own directory, so a copy is never outdated."""
+    """Returns the directory to which the etcd binary of a container image is copied."""
+    # Each image has its own directory, so a copy is never outdated.
     return f"{_IMAGE_DIR}/{re.sub(r'[^A-Za-z0-9.-]', '_', image)}"
 
 
-def reclaim_unit(found: Discovery, options: Variables, entry_point: str) -> tuple[Discovery, list[str]]:
-    """For `adopt`, a member whose unit the previous tool has overwritten is still the role's until it restarts.
+def reclaim_unit(discovery: Discovery, options: Variables, entry_point: str) -> tuple[Discovery, list[str]]:
+    """Returns the discovery result with an overwritten unit of the role marked as the role's again, and any warning.
 
-    Also returns warnings.
+    This applies only to `adopt`: a member whose unit the previous tool has overwritten is the role's until it restarts.
     """
     if not OPERATIONS[entry_point].takes_over:
-        return found, []
-    for instance in found.get("instances", ()):
+        return discovery, []
+    for instance in discovery.get("instances", ()):
         if _is_overwritten(instance, options):
-            own: InstanceData = {
+            reclaimed: InstanceData = {
                 **instance,
                 "managed": True,
                 "unit_binary": instance["binary"],
                 "config_dir": options["config_dir"],
             }
-            instances = [own if other is instance else other for other in found["instances"]]
-            return {**found, "instances": instances}, [_overwritten_warning(instance)]
-    return found, []
+            instances = [reclaimed if listed is instance else listed for listed in discovery["instances"]]
+            return {**discovery, "instances": instances}, [_overwritten_warning(instance)]
+    return discovery, []
 
 
-def _is_overwritten(one: InstanceData, options: Variables) -> bool:
-    """The inventory must have the variables of the first adoption, because none are discovered."""
-    is_meant = is_unit(one, options.get("service", "")) and "config_dir" in options
-    has_same_data = one["settings"]["data-dir"] == normal_path(options.get("data_dir", ""))
-    is_replaceable = not (one["managed"] or one["overriding_drop_ins"])
-    return is_meant and has_same_data and is_replaceable and one["started_by_role"]
+def _is_overwritten(instance: InstanceData, options: Variables) -> bool:
+    """Returns whether the role has started this member, and another tool has since overwritten its unit."""
+    # The inventory must have the variables of the first adoption, because none are discovered.
+    is_in_inventory = is_unit(instance, options.get("service", "")) and "config_dir" in options
+    has_same_data = instance["settings"]["data-dir"] == normal_path(options.get("data_dir", ""))
+    is_replaceable = not (instance["managed"] or instance["overriding_drop_ins"])
+    return is_in_inventory and has_same_data and is_replaceable and instance["started_by_role"]
 
 
-def _overwritten_warning(one: InstanceData) -> str:
-    pending = ", ".join(changed_settings(one["settings"], one["next_settings"] or one["settings"]))
-    discarded = f" Its values for {pending} are not applied; the inventory decides." if pending else ""
-    return f"Another tool has overwritten {describe(one)}. The role's unit replaces that file again.{discarded}"
+def _overwritten_warning(instance: InstanceData) -> str:
+    pending = ", ".join(changed_settings(instance["settings"], instance["next_settings"] or instance["settings"]))
+    discarded = ""
+    if pending:
+        discarded = f" Its values for {pending} are not applied; the inventory decides."
+    return f"Another tool has overwritten {describe(instance)}. The role's unit replaces that file again.{discarded}"

@@ -17,7 +17,7 @@ from ...config.settings import RESERVED_FLAGS
 from ...config.sources import changed_settings
 from ...discovery.contents import Loss
 from ...discovery.launch import normal_path
-from ...discovery.units import Directive, assignments_of, directives_of
+from ...discovery.units import assignments_of, directives_of
 from ...records.options import Options
 from ...refusals import refusal as codes
 from ...refusals import terms
@@ -26,7 +26,7 @@ from ...refusals.refusal import Refusal
 from ...service.jobs import KINDS
 from ..run.operations import operation_of
 from .selection import describe, is_unconfigured
-from .unit_contents import DEPENDENCY, IMPLIED, OWNED
+from .unit_contents import DEPENDENCY, IMPLIED, OWNED, split_directive
 
 # The reserved flags whose loss changes how a member runs. The role replaces the others, or needs them only once.
 _SIGNIFICANT = (
@@ -50,118 +50,165 @@ _Values = t.Dict[t.Tuple[str, str], t.List[str]]
 
 
 def replaces_unit(options: Options) -> bool:
-    """Whether the run replaces a unit that is worth keeping."""
-    instance, desired = options["instance"], options["desired"]
+    """Returns whether the run replaces another tool's systemd unit that has custom settings or a member to keep."""
+    instance = options["instance"]
+    desired = options["desired"]
     if not instance or desired["is_foreign"] or not desired["manages_certificates"]:
         return False
     return not is_unconfigured(instance) or has_member(options)
 
 
 def has_member(options: Options) -> bool:
-    """Whether the instance has a member that the run keeps."""
+    """Returns whether another tool's etcd on the host is running or holds keys, and the run does not rebuild it."""
     instance = options["instance"]
     is_rebuilt = operation_of(options).replaces_member and options.get("member") == options["member_name"]
     return (instance["running"] or instance["has_keys"]) and not is_rebuilt
 
 
 def check_losses(options: Options, unit: str) -> Refusal | None:
-    """`unit` is the text of the role's unit."""
+    """Refuses to replace another tool's systemd unit if settings would be lost. `unit` is the new unit's text."""
     losses = _losses(options, unit)
     if not losses:
         return None
-    steps = list(dict.fromkeys(one.next_step for one in losses))
-    adopt = [] if operation_of(options).takes_over else ["Run quorum.etcd.adopt, which keeps what it can."]
+    steps = list(dict.fromkeys(loss.next_step for loss in losses))
+    if not operation_of(options).takes_over:
+        steps.insert(0, "Run quorum.etcd.adopt, which keeps what it can.")
     return Refusal(
         codes.WOULD_DROP_SETTINGS,
-        f"replacing {describe(options['instance'])} would drop {'; '.join(one.subject for one in losses)}",
-        joined(" ", [*adopt, *steps, advise("To drop all of this, use {}.", terms.accept(codes.WOULD_DROP_SETTINGS))]),
+        f"replacing {describe(options['instance'])} would drop {'; '.join(loss.subject for loss in losses)}",
+        joined(" ", [*steps, advise("To drop all of this, use {}.", terms.accept(codes.WOULD_DROP_SETTINGS))]),
     )
 
 
 def takeover_notes(options: Options, unit: str) -> list[str]:
-    """What changes, goes or stays besides the settings, which the plan lists anyway."""
+    """Returns the plan's lines on what changes, is dropped or stays when the role's `unit` replaces another tool's.
+
+    Changed etcd settings are omitted, because the plan lists them anyway.
+    """
     instance = options["instance"]
-    old, new = _values(instance["directives"]), _values(directives_of(unit))
-    keys = (key for key in sorted({*old, *new}) if key[1] not in ("Environment", "ExecStart"))
-    changed = filter(None, (_change(key[1], old.get(key, []), new.get(key, [])) for key in keys))
-    dropped = [*instance["unused"], *(one.subject for one in _losses(options, unit))]
-    return [
+    old = _values_by_directive(instance["directives"])
+    new = _values_by_directive(directives_of(unit))
+    lines = [
         f"~ the role's unit replaces {instance['files'][0]}, which is kept",
         f"~ ExecStart={options['desired']['binary']}",
-        *changed,
-        *([] if instance["enabled"] else ["+ the unit starts at boot"]),
-        *(f"- {subject}" for subject in dropped),
-        *(f"= {name} stays" for name in (*instance["drop_ins"], *options["timers"])),
     ]
+    for section, key in sorted({*old, *new}):
+        if key in ("Environment", "ExecStart"):
+            continue
+        line = _directive_change_line(key, old.get((section, key), []), new.get((section, key), []))
+        if line:
+            lines.append(line)
+    if not instance["enabled"]:
+        lines.append("+ the unit starts at boot")
+    lines += [f"- {subject}" for subject in instance["unused"]]
+    lines += [f"- {loss.subject}" for loss in _losses(options, unit)]
+    lines += [f"= {name} stays" for name in (*instance["drop_ins"], *options["timers"])]
+    return lines
 
 
-def _change(key: str, old: t.Sequence[str], new: t.Sequence[str]) -> str:
-    """Empty if the values are the same. Of two values for a key that is not a list, the last one counts."""
-    if not _is_list(key) and old and new and old[-1] == new[-1] and set(old) <= set(new):
+def _directive_change_line(key: str, old: t.Sequence[str], new: t.Sequence[str]) -> str:
+    """Returns the plan's line for a systemd directive whose values change, or an empty string if they do not."""
+    # Of two values for a key that is not a list, the last one counts.
+    if not _is_list_directive(key) and old and new and old[-1] == new[-1] and set(old) <= set(new):
         return ""
-    gone, added = (", ".join(one for one in first if one not in second) for first, second in ((old, new), (new, old)))
-    if gone and added:
-        return f"~ {key}={gone} -> {added}"
-    return f"- {key}={gone}" if gone else f"+ {key}={added}" if added else ""
+    removed = ", ".join(value for value in old if value not in new)
+    added = ", ".join(value for value in new if value not in old)
+    if removed and added:
+        return f"~ {key}={removed} -> {added}"
+    if removed:
+        return f"- {key}={removed}"
+    if added:
+        return f"+ {key}={added}"
+    return ""
 
 
-def _is_list(key: str) -> bool:
+def _is_list_directive(key: str) -> bool:
+    """Returns whether systemd accumulates the values of this directive, instead of using only the last."""
     return bool(DEPENDENCY.fullmatch(key)) or key.startswith(("Assert", "Exec", "Environment"))
 
 
-def _values(directives: t.Iterable[t.Sequence[str]]) -> _Values:
-    found: _Values = {}
-    for one in map(Directive._make, directives):
-        found.setdefault(one[:2], []).extend(one.value.split() if DEPENDENCY.fullmatch(one.key) else [one.value])
-    return found
+def _values_by_directive(directives: t.Iterable[t.Sequence[str]]) -> _Values:
+    """Returns the values of a systemd unit's directives, grouped by section and key."""
+    values: _Values = {}
+    for section, key, value in directives:
+        values.setdefault((section, key), []).extend(split_directive(key, value))
+    return values
 
 
 def _losses(options: Options, unit: str) -> list[Loss]:
+    """Returns the settings, directives and timer jobs that are lost if the role's `unit` replaces another tool's."""
     instance = options["instance"]
-    found = [*map(Loss._make, instance["losses"]), *_lost_flags(options), *_lost_directives(options, unit)]
+    losses = [*map(Loss._make, instance["losses"]), *_lost_flags(options), *_lost_directives(options, unit)]
     pending = changed_settings(instance["settings"], instance["next_settings"] or instance["settings"])
     if pending:
         subject = f"the changes to {', '.join(pending)} that were made since etcd started"
-        found.append(Loss(subject, "Apply them with quorum.etcd.restart first."))
+        losses.append(Loss(subject, "Apply them with quorum.etcd.restart first."))
     for kind in KINDS.values():
         variable = kind.variable
         if variable in instance["schedule"] and not options.get(variable) and variable not in options["explicit"]:
-            found.append(Loss(f"the {kind.title}", f"Set etcd_cluster_{variable}."))
-    return found
+            losses.append(Loss(f"the {kind.title}", f"Set etcd_cluster_{variable}."))
+    return losses
 
 
 def _lost_directives(options: Options, unit: str) -> t.Iterator[Loss]:
-    """A directive that the inventory changes is not lost."""
-    instance, settings = options["instance"], options["unit_settings"]
-    new = _values(directives_of(unit))
-    given = {*settings, *(key for section in settings.values() if isinstance(section, dict) for key in section)}
+    """Yields the directives and environment variables of another tool's unit that the role's `unit` does not keep."""
+    instance = options["instance"]
+    new_values = _values_by_directive(directives_of(unit))
+    inventory_keys = set(options["unit_settings"])
+    for setting in options["unit_settings"].values():
+        if isinstance(setting, dict):
+            inventory_keys.update(setting)
     step = "Add the directives to etcd_cluster_unit_settings."
-    for (section, key), values in _values(instance["directives"]).items():
-        lost = [one for one in values if one not in new.get((section, key), ()) and (key, one) not in IMPLIED]
-        is_changed = key in given and not _is_list(key)
-        if lost and not (is_changed or _HARMLESS.fullmatch(key) or OWNED.fullmatch(key) or section.startswith("X-")):
+    for (section, key), values in _values_by_directive(instance["directives"]).items():
+        if key in inventory_keys and not _is_list_directive(key):
+            # A directive that the inventory changes is not lost.
+            continue
+        if _HARMLESS.fullmatch(key) or OWNED.fullmatch(key) or section.startswith("X-"):
+            continue
+        kept = new_values.get((section, key), ())
+        lost = [value for value in values if value not in kept and (key, value) not in IMPLIED]
+        if lost:
             yield Loss(f"{key}={', '.join(lost)}", step)
-    variables = {name for line in new["Service", "Environment"] for name in assignments_of(line)}
-    yield from (Loss(f"the variable {name}", step) for name in instance["variables"] if name not in variables)
-    keys = {*instance["drop_in_keys"], *(key for _section, key, _value in instance["directives"])}
-    for key in (key for key in _ALLOW_LISTS if key in keys and options["sandbox"]):
-        yield Loss(f"a part of {key}, which the role's sandbox extends", "Set etcd_cluster_sandbox to false.")
+    new_variables: set[str] = set()
+    for line in new_values["Service", "Environment"]:
+        new_variables.update(assignments_of(line))
+    for name in instance["variables"]:
+        if name not in new_variables:
+            yield Loss(f"the variable {name}", step)
+    yield from _extended_allow_lists(options)
+
+
+def _extended_allow_lists(options: Options) -> t.Iterator[Loss]:
+    """Yields a loss for each allow list in another tool's unit or drop-ins that the role's sandbox would widen."""
+    instance = options["instance"]
+    old_keys = {*instance["drop_in_keys"], *(key for _section, key, _value in instance["directives"])}
+    for key in _ALLOW_LISTS:
+        if key in old_keys and options["sandbox"]:
+            yield Loss(f"a part of {key}, which the role's sandbox extends", "Set etcd_cluster_sandbox to false.")
 
 
 def _lost_flags(options: Options) -> t.Iterator[Loss]:
-    """A setting that the inventory changes, even to null, is not lost."""
+    """Yields the etcd flags of another tool's member that the role would drop.
+
+    A flag that the inventory changes, even to null, is not lost.
+    """
     wanted = options["desired"]["settings"]
-    listed = {flags.newest_name(flags.flag_name(name)) for name in wanted}
-    features = {*features_of(wanted), *(flags.BECAME_FEATURE.get(name) for name in listed)}
-    significant = (*_SIGNIFICANT, *(_SEPARATE_CERTIFICATES if options["desired"]["host_certificates"] else ()))
+    wanted_flags = {flags.newest_name(flags.flag_name(name)) for name in wanted}
+    features = {*features_of(wanted), *(flags.BECAME_FEATURE.get(name) for name in wanted_flags)}
+    significant = set(_SIGNIFICANT)
+    if options["desired"]["host_certificates"]:
+        significant.update(_SEPARATE_CERTIFICATES)
 
     def is_dropped(name: str, value: str) -> bool:
         if name == "data-dir":
             return value != normal_path(options["data_dir"])
         if features_of({name: value}):
             return wanted.get(name, "") is not None and not features.issuperset(features_of({name: value}))
-        is_reserved = name in RESERVED_FLAGS or name.endswith("client-cert-auth")
-        return flags.newest_name(name) not in listed and (not is_reserved or (name in significant and value != "false"))
+        if flags.newest_name(name) in wanted_flags:
+            return False
+        if name in RESERVED_FLAGS or name.endswith("client-cert-auth"):
+            return name in significant and value != "false"
+        return True
 
     step = "Add the settings to the inventory. To drop one on purpose, set it to null in etcd_cluster_settings."
     settings = sorted(options["instance"]["settings"].items())

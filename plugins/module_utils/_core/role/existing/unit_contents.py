@@ -10,38 +10,59 @@ import typing as t
 
 from ...records.discovery import Data, InstanceData
 
-# What describes the unit or its start. The role sets these itself, or from other variables. systemd ignores X-*.
+# Directives that describe the unit or its start. The role sets them itself or from other variables.
+# systemd ignores X-*.
 OWNED = re.compile(
     "BusName|Description|Documentation|Group|GuessMainPID|NotifyAccess|PIDFile|RemainAfterExit|Type|User|X-.*"
 )
-# Their values are lists of words.
+# The dependency directives, whose values are lists of words.
 DEPENDENCY = re.compile("After|Before|BindsTo|Conflicts|PartOf|Requires|RequiresMountsFor|Requisite|Wants|WantedBy")
 # Directives that the role's unit already has.
 IMPLIED = (
-    *((key, target) for key in ("After", "Wants") for target in ("network.target", "network-online.target")),
+    ("After", "network.target"),
+    ("After", "network-online.target"),
+    ("Wants", "network.target"),
+    ("Wants", "network-online.target"),
     ("WantedBy", "multi-user.target"),
-    *(("DynamicUser", value) for value in ("no", "false")),
+    ("DynamicUser", "no"),
+    ("DynamicUser", "false"),
 )
 _SECTIONS = ("Unit", "Service", "Install")
 
 
+def split_directive(key: str, value: str) -> list[str]:
+    """Returns the separate words of a systemd dependency directive, or the whole value of any other directive."""
+    if DEPENDENCY.fullmatch(key):
+        return value.split()
+    return [value]
+
+
 def unit_settings_of(instance: InstanceData) -> Data:
-    """Every directive, also one that this code does not know. Drop-ins stay on the host."""
+    """Returns the value of etcd_cluster_unit_settings that reproduces another tool's systemd unit.
+
+    It also has directives that this code does not know, but not those of drop-ins, which stay on the host.
+    """
     sections: dict[str, dict[str, list[str]]] = {name: {} for name in _SECTIONS}
     for section, key, value in instance["directives"]:
-        values = [one for one in (value.split() if DEPENDENCY.fullmatch(key) else [value]) if (key, one) not in IMPLIED]
+        values = [part for part in split_directive(key, value) if (key, part) not in IMPLIED]
         if values and section in sections and not OWNED.fullmatch(key):
             sections[section].setdefault(key, []).extend(values)
-    found: Data = {key: _simplified(values) for key, values in sections.pop("Service").items()}
+    service_settings: Data = {key: _single_value_or_list(values) for key, values in sections.pop("Service").items()}
     if instance["variables"]:
-        found["Environment"] = [_assignment(*pair) for pair in sorted(instance["variables"].items())]
-    return {**found, **{name: keys for name, keys in sections.items() if keys}}
+        service_settings["Environment"] = [_assignment(*pair) for pair in sorted(instance["variables"].items())]
+    return {**service_settings, **{name: keys for name, keys in sections.items() if keys}}
 
 
-def _simplified(values: t.Sequence[str]) -> t.Any:
-    return values[0] if len(values) == 1 else values
+def _single_value_or_list(values: t.Sequence[str]) -> t.Any:
+    if len(values) == 1:
+        return values[0]
+    return values
 
 
 def _assignment(name: str, value: str) -> str:
+    """Returns NAME=value, escaped and quoted for systemd's Environment directive."""
     text = f"{name}={value}".replace("%", "%%")
-    return '"{}"'.format(re.sub(r'["\\]', r"\\\g<0>", text)) if re.search(r"""[\s"'\\]""", text) else text
+    if not re.search(r"""[\s"'\\]""", text):
+        return text
+    escaped = re.sub(r'["\\]', r"\\\g<0>", text)
+    return f'"{escaped}"'

@@ -23,54 +23,66 @@ def check_understood(options: Options, unknown: t.Iterable[InstanceData]) -> Ref
     operation = operation_of(options)
     if operation.only_reads and not managed_jobs(options, operation, is_foreign=True):
         return None
-    for one in _relevant(options, unknown):
-        return Refusal(codes.NOT_UNDERSTOOD, _cause(one), _next_step(one, options))
+    for instance in _possible_targets(options, unknown):
+        return Refusal(codes.NOT_UNDERSTOOD, _cause(instance), _next_step(instance, options))
     return None
 
 
 def unknown_warnings(options: Options, unknown: t.Iterable[InstanceData]) -> list[str]:
-    """For the runs that only read."""
-    return [
-        f"{_cause(one)[0].upper()}{_cause(one)[1:]}. {_next_step(one, options)}" for one in _relevant(options, unknown)
-    ]
+    """Returns a warning for each etcd with unknown settings that may be the target of a run that only reads."""
+    warnings = []
+    for instance in _possible_targets(options, unknown):
+        cause = _cause(instance)
+        warnings.append(f"{cause[0].upper()}{cause[1:]}. {_next_step(instance, options)}")
+    return warnings
 
 
-def _relevant(options: Options, unknown: t.Iterable[InstanceData]) -> t.Iterator[InstanceData]:
-    instance = options["instance"]
-    for one in (one for one in unknown if not one["managed"]):
-        if is_unit(one, options.get("service", "")):
-            # The default name means nothing to a run that operates a pod or a plain process.
-            is_beside = instance and instance["supervisor"] != one["supervisor"]
-            is_relevant = not is_beside and (not instance or bool(_missing_variables(one, options)))
-        elif options["is_deployed"] or instance.get("running"):
-            is_relevant = False
-        else:
-            is_relevant = "service" not in options["explicit"] or (not instance and (one["enabled"] or one["running"]))
-        if is_relevant:
-            yield one
+def _possible_targets(options: Options, unknown: t.Iterable[InstanceData]) -> t.Iterator[InstanceData]:
+    """Yields the other tools' etcd instances with unknown settings that the run may be meant for."""
+    for instance in unknown:
+        if not instance["managed"] and _may_be_target(instance, options):
+            yield instance
 
 
-def _missing_variables(one: InstanceData, options: Options) -> list[str]:
-    """What the user must set for a unit whose data directory is known. Its database may have supplied the rest."""
-    needed = [name for name in ("member_name", "peer_urls", "client_urls") if flags()[name] not in one["settings"]]
-    if any(url.startswith("https:") for url in options.get("client_urls", ())) and not one["client"]["ca_cert"]:
+def _may_be_target(instance: InstanceData, options: Options) -> bool:
+    """Returns whether the run may be meant for an etcd that neither discovery nor the variables fully describe."""
+    selected = options["instance"]
+    if is_unit(instance, options.get("service", "")):
+        if not selected:
+            return True
+        # The default unit name means nothing to a run that operates a pod or a plain process.
+        return selected["supervisor"] == instance["supervisor"] and bool(_missing_variables(instance, options))
+    if options["is_deployed"] or selected.get("running"):
+        return False
+    if "service" not in options["explicit"]:
+        return True
+    return not selected and (instance["enabled"] or instance["running"])
+
+
+def _missing_variables(instance: InstanceData, options: Options) -> list[str]:
+    """Returns the variables that the user must still set to describe a unit whose data directory is known."""
+    # The member's database may have supplied some of the settings.
+    needed = [name for name in ("member_name", "peer_urls", "client_urls") if flags()[name] not in instance["settings"]]
+    if any(url.startswith("https:") for url in options.get("client_urls", ())) and not instance["client"]["ca_cert"]:
         needed.append("host_ca_cert")
     return [f"etcd_cluster_{name}" for name in needed if name not in options["explicit"]]
 
 
-def _cause(one: InstanceData) -> str:
-    return f"cannot determine the etcd settings of {describe(one)}: {one['problem']}"
+def _cause(instance: InstanceData) -> str:
+    return f"cannot determine the etcd settings of {describe(instance)}: {instance['problem']}"
 
 
-def _next_step(one: InstanceData, options: Options) -> str:
-    kind, name = one["supervisor"]["kind"], one["supervisor"]["name"]
+def _next_step(instance: InstanceData, options: Options) -> str:
+    """Returns advice on how to make an etcd's unknown settings known, or how to keep the run away from that etcd."""
+    kind = instance["supervisor"]["kind"]
+    name = instance["supervisor"]["name"]
     if kind != SYSTEMD:
         return "Correct that. If the run is about another etcd, stop this one and set etcd_cluster_service."
     if options["instance"].get("problem"):
-        return f"Also set {', '.join(_missing_variables(one, options))} for this host."
-    start = "Correct that" if one["running"] else f"Run systemctl start {name}, so that its process can be read"
-    describe_it = f"set etcd_cluster_service={name} and etcd_cluster_data_dir to its data directory"
-    other = "To leave it alone, stop and disable it, and set etcd_cluster_service to another unit."
+        return f"Also set {', '.join(_missing_variables(instance, options))} for this host."
+    remedy = "Correct that" if instance["running"] else f"Run systemctl start {name}, so that its process can be read"
+    set_variables = f"set etcd_cluster_service={name} and etcd_cluster_data_dir to its data directory"
+    leave_alone = "To leave it alone, stop and disable it, and set etcd_cluster_service to another unit."
     if operation_of(options).on_foreign:
-        return f"{start}, or {describe_it} (and etcd_cluster_wal_dir, if it has one). {other}"
-    return f"{start}. {other}"
+        return f"{remedy}, or {set_variables} (and etcd_cluster_wal_dir, if it has one). {leave_alone}"
+    return f"{remedy}. {leave_alone}"
