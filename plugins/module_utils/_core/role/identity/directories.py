@@ -21,9 +21,10 @@ from ..run.operations import Guard, operation_of
 
 
 class Place(t.TypedDict):
-    """An existing directory.
+    """An existing CA directory or backup directory on the controller.
 
-    `contents` has one list with the keys of its CAs, or the members of each backup. `newest` dates the last backup.
+    For CAs, `contents` has one list with their keys. For backups, it has a list of members for each backup, and
+    `newest` is the time of the last backup.
     """
 
     path: str
@@ -32,7 +33,11 @@ class Place(t.TypedDict):
 
 
 class Candidates(t.TypedDict):
-    """`default` is the variable's default, `own` has the inventory's name, and a new cluster gets `new`."""
+    """The possible paths of a cluster's CA directory, or of its backup directory.
+
+    `default` is the variable's default, `own` includes the inventory's name, and `new` is what a new cluster gets.
+    `places` has the directories that exist.
+    """
 
     default: str
     own: str
@@ -41,7 +46,11 @@ class Candidates(t.TypedDict):
 
 
 class Survey(t.TypedDict):
-    """What one host and the controller show. `rivals` are other clusters that have the same default directories."""
+    """The evidence from one host and the controller on which CA and backup directories belong to the cluster.
+
+    `variables` names the directories to select. `rivals` are other clusters that have the same default directories.
+    `trusted` has the keys of the CAs that the host trusts.
+    """
 
     variables: list[str]
     ca: Candidates
@@ -51,11 +60,12 @@ class Survey(t.TypedDict):
 
 
 def member_labels(name: str, peer_urls: t.Iterable[str]) -> list[str]:
-    """Unlike the IDs, these survive a restore and a migration to TLS."""
+    """Returns NAME=ADDRESS for each peer URL. Unlike a member's ID, these survive a restore and a migration to TLS."""
     return [f"{name}={address}" for address in sorted(addresses(list(peer_urls)))]
 
 
 def _uses_deployed_name(options: Options) -> bool:
+    """Returns whether the run takes the cluster name from the hosts, as etcd_cluster_name is unset and optional."""
     return "name" not in options["explicit"] and Guard.DEFAULT_NAME in operation_of(options).exempt
 
 
@@ -65,119 +75,153 @@ def depends_on_other_hosts(options: Options) -> bool:
 
 
 def directory_name(options: Options) -> str:
-    """Returns the cluster name for the default directories. A run that needs no name and has none uses the host's."""
+    """Returns the cluster name for the default CA and backup directories: the inventory's, or else the deployed one."""
     if not _uses_deployed_name(options):
         return options["name"]
     # The name becomes a part of a path on the controller.
     problem = checks.cluster_name(options["unit_name"])
-    return options["name"] if problem else options["unit_name"]
+    if problem:
+        return options["name"]
+    return options["unit_name"]
 
 
 class Directories:
-    """Every host of the group gets the same result."""
+    """The selection of a cluster's CA and backup directories on the controller. Every host gets the same result."""
 
     def __init__(self, options: Options, group: t.Iterable[Options]) -> None:
+        """Combines the surveys of the best-informed hosts. `options` is this host's, and `group` has those of all."""
         hosts = [*group, options]
         # An unreachable host has no system facts, and a new one may lack the other cluster.
         surveyed = [host for host in hosts if host.get("survey")]
         reachable = [host for host in surveyed if host["system"]]
         informed = [host for host in reachable if not depends_on_other_hosts(host)]
         surveys = [t.cast(Survey, host["survey"]) for host in informed or reachable or surveyed]
-        self._survey = next((one for one in surveys if one["rivals"]), surveys[0])
-        self._options, self._operation = options, operation_of(options)
-        self._trusted = {key for one in surveys for key in one["trusted"]}
-        self._members = {
-            label for one in hosts for label in member_labels(one.get("member_name", ""), one.get("peer_urls", ()))
-        }
+        with_rivals = [survey for survey in surveys if survey["rivals"]]
+        self._survey = (with_rivals or surveys)[0]
+        self._options = options
+        self._operation = operation_of(options)
+        self._trusted: set[str] = set()
+        for survey in surveys:
+            self._trusted.update(survey["trusted"])
+        self._members: set[str] = set()
+        for host in hosts:
+            self._members.update(member_labels(host.get("member_name", ""), host.get("peer_urls", ())))
 
     def cas(self) -> list[str]:
-        """Several if the evidence does not decide."""
-        found = self._survey["ca"]
-        paths = [one["path"] for one in found["places"]]
+        """Returns a list with the cluster's CA directory, or with several if the evidence does not decide."""
+        candidates = self._survey["ca"]
+        existing = [place["path"] for place in candidates["places"]]
         trusted = self._trusted_cas()
-        if found["own"] in (trusted or paths):
-            return [found["own"]]
+        if candidates["own"] in (trusted or existing):
+            return [candidates["own"]]
         if self._trusted:
             # Without a match, the certificate plan refuses the run.
-            return trusted or [found["default"]]
-        if found["default"] in paths and not self._survey["rivals"]:
-            return [found["default"]]
+            return trusted or [candidates["default"]]
+        if candidates["default"] in existing and not self._survey["rivals"]:
+            return [candidates["default"]]
         # The clients of a cluster whose hosts were reinstalled still trust its CAs.
-        known = [path for path in paths if self._operation.adds_members and self._is_beside_backups(path)]
-        is_open = self._operation.restores and found["default"] in paths
-        return known or ([found["default"], found["new"]] if is_open else [found["new"]])
+        beside_backups = [path for path in existing if self._operation.adds_members and self._is_beside_backups(path)]
+        if beside_backups:
+            return beside_backups
+        if self._operation.restores and candidates["default"] in existing:
+            return [candidates["default"], candidates["new"]]
+        return [candidates["new"]]
 
     def _trusted_cas(self) -> list[str]:
-        """The directories with most of the trusted CAs. Of identical copies, the first counts."""
-        copies = {frozenset(one["contents"][0]): one["path"] for one in reversed(self._survey["ca"]["places"])}
-        most = max((len(keys & self._trusted) for keys in copies), default=0)
-        return sorted(path for keys, path in copies.items() if len(keys & self._trusted) == most > 0)
+        """Returns the directories that have the most of the CAs that the hosts trust. Empty if none has any."""
+        path_by_keys: dict[frozenset[str], str] = {}
+        for place in self._survey["ca"]["places"]:
+            # Of identical copies, the first counts.
+            path_by_keys.setdefault(frozenset(place["contents"][0]), place["path"])
+        most = max((len(keys & self._trusted) for keys in path_by_keys), default=0)
+        if most == 0:
+            return []
+        return sorted(path for keys, path in path_by_keys.items() if len(keys & self._trusted) == most)
 
     def _is_beside_backups(self, ca_dir: str) -> bool:
-        backups = "/etcd-backups/".join(ca_dir.rsplit("/etcd-ca/", 1))
-        return any(one["path"] == backups for one in self._with_backups())
+        """Returns whether the backup directory that corresponds to this CA directory has backups of the cluster."""
+        backup_dir = "/etcd-backups/".join(ca_dir.rsplit("/etcd-ca/", 1))
+        return any(place["path"] == backup_dir for place in self._with_backups())
 
     def _with_backups(self) -> list[Place]:
-        return [
-            one for one in self._survey["backups"]["places"] if any(map(self._members.intersection, one["contents"]))
-        ]
+        """Returns the directories that have a backup with at least one member of this cluster."""
+        places = self._survey["backups"]["places"]
+        return [place for place in places if any(self._members.intersection(members) for members in place["contents"])]
 
     def _is_shared(self, place: Place) -> bool:
-        """Without a rival, other members are former ones."""
-        return bool(self._survey["rivals"]) and any(map(self._members.isdisjoint, place["contents"]))
+        """Returns whether a backup directory has backups of another cluster."""
+        if not self._survey["rivals"]:
+            # Without another cluster, any other members in a backup are former members of this one.
+            return False
+        return any(self._members.isdisjoint(members) for members in place["contents"])
 
     def backups(self) -> str:
-        """A shared directory is left, because it has only one status file and one newest backup."""
-        found = self._survey["backups"]
-        paths = [one["path"] for one in found["places"]]
-        ours = [one for one in self._with_backups() if not self._is_shared(one)]
-        if found["own"] in paths:
-            return found["own"]
-        if ours:
-            return max(ours, key=lambda one: one["newest"])["path"]
-        return found["default"] if found["default"] in paths and not self._survey["rivals"] else found["new"]
+        """Returns the directory for the cluster's new backups."""
+        candidates = self._survey["backups"]
+        existing = [place["path"] for place in candidates["places"]]
+        # A directory has only one status file and one newest backup, so the cluster leaves one that is shared.
+        unshared = [place for place in self._with_backups() if not self._is_shared(place)]
+        if candidates["own"] in existing:
+            return candidates["own"]
+        if unshared:
+            return max(unshared, key=lambda place: place["newest"])["path"]
+        if candidates["default"] in existing and not self._survey["rivals"]:
+            return candidates["default"]
+        return candidates["new"]
 
     def ca_warnings(self) -> t.Iterator[str]:
-        found = self._survey["ca"]
-        paths = [one["path"] for one in found["places"]]
-        unused = [path for path in paths if path == found["default"] or self._operation.restores]
-        if unused and not self._trusted and self.cas()[0] not in paths:
+        """Yields a warning if the cluster gets a new CA directory, although there is one that the user may expect."""
+        candidates = self._survey["ca"]
+        existing = [place["path"] for place in candidates["places"]]
+        unused = [path for path in existing if path == candidates["default"] or self._operation.restores]
+        if unused and not self._trusted and self.cas()[0] not in existing:
+            owners = ", ".join(self._survey["rivals"]) or "another one"
             yield (
-                f"This cluster gets its own CA directory {found['new']}, because {' and '.join(unused)} may belong to "
-                f"{', '.join(self._survey['rivals']) or 'another one'}. To use those CAs, set etcd_cluster_ca_dir."
+                f"This cluster gets its own CA directory {candidates['new']}, because {' and '.join(unused)} may "
+                f"belong to {owners}. To use those CAs, set etcd_cluster_ca_dir."
             )
 
     def backup_warnings(self) -> t.Iterator[str]:
-        for path in (one["path"] for one in self._with_backups() if one["path"] != self.backups()):
+        """Yields a warning for each directory that has backups of the cluster, but gets no new ones."""
+        for place in self._with_backups():
+            path = place["path"]
+            if path == self.backups():
+                continue
             yield (
                 f"New backups of this cluster go to {self.backups()}. Its earlier ones in {path} are no longer pruned; "
                 "move or delete them."
             )
 
 
-def _selects(options: Options, name: str) -> bool:
+def _is_auto_selected(options: Options, name: str) -> bool:
+    """Returns whether the role, and not a variable, selects the directory `ca_dir` or `backup_dir`."""
     return name in options.get("survey", {}).get("variables", ())
 
 
 def with_directories(options: Options, group: t.Iterable[Options]) -> Options:
-    found = Directories(options, group)
-    paths: Data = {"ca_dir": found.cas()[0], "backup_dir": found.backups()}
-    return t.cast(Options, {**options, **{name: path for name, path in paths.items() if _selects(options, name)}})
+    """Returns a host's options with the CA and backup directories that fit the evidence of all hosts in `group`."""
+    directories = Directories(options, group)
+    paths: Data = {"ca_dir": directories.cas()[0], "backup_dir": directories.backups()}
+    selected = {name: path for name, path in paths.items() if _is_auto_selected(options, name)}
+    return t.cast(Options, {**options, **selected})
 
 
 def check_ca_directory(options: Options, group: t.Iterable[Options]) -> Refusal | list[str]:
-    """A refusal, or else the warnings."""
-    if not _selects(options, "ca_dir"):
+    """Returns a refusal if several CA directories may belong to the cluster, or else the warnings about the choice."""
+    if not _is_auto_selected(options, "ca_dir"):
         return []
-    found = Directories(options, group)
-    if len(found.cas()) > 1:
+    directories = Directories(options, group)
+    if len(directories.cas()) > 1:
         return Refusal(
             codes.AMBIGUOUS_IDENTITY,
-            f"the hosts do not show which CA directory belongs to this cluster: {' or '.join(found.cas())}",
+            f"the hosts do not show which CA directory belongs to this cluster: {' or '.join(directories.cas())}",
             "Set etcd_cluster_ca_dir to the right one. The role creates new CAs in one that does not exist.",
         )
-    return list(found.ca_warnings())
+    return list(directories.ca_warnings())
 
 
 def backup_warnings(options: Options) -> list[str]:
-    return list(Directories(options, ()).backup_warnings()) if _selects(options, "backup_dir") else []
+    """Returns a warning for each directory that has backups of the cluster, but that the role no longer selects."""
+    if not _is_auto_selected(options, "backup_dir"):
+        return []
+    return list(Directories(options, ()).backup_warnings())

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the hosts remember about their cluster, and the record that a run leaves on them."""
+"""The history record on each host, which has its cluster's name, IDs and CAs, and the variables of its deployment."""
 
 from __future__ import annotations
 
@@ -29,64 +29,85 @@ def history_file(run: Run) -> str:
     return f"{STATE_DIR}/{run.options['service']}.history.json"
 
 
-def _record(run: Run) -> HistoryRecord:
+def _stored_record(run: Run) -> HistoryRecord:
     return run.observed["history"]["record"] or NO_RECORD
 
 
-def _is_free(run: Run) -> bool:
-    """Whether the host has no data and should have none: it is new, or was wiped."""
+def _is_new_or_wiped(run: Run) -> bool:
+    """Returns whether the host has no data and should have none: it is new, or was wiped."""
     host = run.observed["host"]
     is_expected = host["past"]["unfinished"] or not run.options["is_deployed"]
     return host["data_dir"]["state"] in (ABSENT, EMPTY) and is_expected
 
 
 def _valid_record(run: Run) -> HistoryRecord:
-    """A record that has outlived its cluster's unit says nothing about other data."""
-    record, cluster_id = _record(run), run.observed["host"]["data_dir"]["cluster_id"]
+    """Returns the host's history record, or NO_RECORD if the record does not apply to its current data."""
+    record = _stored_record(run)
+    cluster_id = run.observed["host"]["data_dir"]["cluster_id"]
     unit_name = run.observed["history"]["unit_name"]
     has_unit = unit_name is not None and is_same_name(record["name"], unit_name)
+    # A record that has outlived its cluster's unit says nothing about other data.
     is_valid = has_unit or cluster_id in (None, record["cluster_id"])
-    return record if is_valid and not _is_free(run) else NO_RECORD
+    if is_valid and not _is_new_or_wiped(run):
+        return record
+    return NO_RECORD
 
 
 def evidence_of(run: Run) -> Evidence:
-    """Without a record of its data, the unit has the name, and the data that restores have kept shows the past."""
-    host, history, record = run.observed["host"], run.observed["history"], _valid_record(run)
+    """Returns what a host's data, unit and history record show about the cluster that it belongs to."""
+    host = run.observed["host"]
+    history = run.observed["history"]
+    record = _valid_record(run)
     cluster_id = host["data_dir"]["cluster_id"] or ""
     is_recorded = cluster_id in ("", record["cluster_id"])
+    # Without a record of the data, the unit has the name, and the data that restores have set aside has the past IDs.
+    name = "" if _is_new_or_wiped(run) else composed(record["name"] or history["unit_name"] or "")
+    replaced_ids = record["replaced_ids"] if is_recorded else history["set_aside_ids"]
     return Evidence(
         host=run.host,
         cluster_id=cluster_id,
         is_running=host["running"],
         revision=history["revision"],
-        name="" if _is_free(run) else composed(record["name"] or history["unit_name"] or ""),
+        name=name,
         recorded_id=record["cluster_id"],
-        replaced_ids=frozenset(record["replaced_ids"] if is_recorded else history["set_aside_ids"]) - {cluster_id},
+        replaced_ids=frozenset(replaced_ids) - {cluster_id},
         is_unfinished=host["past"]["unfinished"],
     )
 
 
 def evidence(run: Run) -> list[Evidence]:
+    """Returns what each reachable host shows about the cluster that it belongs to."""
     return [evidence_of(run.of(host)) for host in run.reachable]
 
 
 def identification(run: Run) -> Identification:
+    """Returns the clusters that the group's hosts belong to, and which of them is the current one."""
     return identify(evidence(run))
 
 
-def _own_hosts(run: Run) -> list[Run]:
-    """The hosts whose past is that of the group's cluster. A restore continues all that it replaces."""
-    found = identification(run)
-    unrelated = (one for one in found.others if not (run.operation.restores or found.successor_of(one)))
-    strangers = {one.host for cluster in unrelated for one in cluster.hosts}
-    hosts = [run.of(host) for host in run.reachable if host not in strangers]
+def _hosts_of_cluster(run: Run) -> list[Run]:
+    """Returns the hosts whose history is that of the group's cluster, or of a cluster that it has replaced."""
+    identified = identification(run)
+    unrelated_hosts: set[str] = set()
+    for cluster in identified.others:
+        # A restore continues the history of every cluster that it replaces.
+        if not (run.operation.restores or identified.successor_of(cluster)):
+            unrelated_hosts.update(host_evidence.host for host_evidence in cluster.hosts)
+    hosts = [run.of(host) for host in run.reachable if host not in unrelated_hosts]
     # A restore marks the hosts that have lost their data as new, and may have been interrupted since.
-    resumed = composed(run.options["name"]) if run.operation.restores else None
-    return [one for one in hosts if not _is_free(one) or composed(_record(one)["name"]) == resumed]
+    restored_name = None
+    if run.operation.restores:
+        restored_name = composed(run.options["name"])
+    return [
+        host for host in hosts if not _is_new_or_wiped(host) or composed(_stored_record(host)["name"]) == restored_name
+    ]
 
 
-def _own_record(run: Run) -> HistoryRecord:
-    return _record(run) if _is_free(run) else _valid_record(run)
+def _inherited_record(run: Run) -> HistoryRecord:
+    """Returns the host's history record, even if its data is wiped, or NO_RECORD if the record is for other data."""
+    if _is_new_or_wiped(run):
+        return _stored_record(run)
+    return _valid_record(run)
 
 
 def _ca_history(record: HistoryRecord) -> CaHistory:
@@ -94,29 +115,40 @@ def _ca_history(record: HistoryRecord) -> CaHistory:
 
 
 def host_cas(run: Run, read: Reader) -> list[HostCas]:
-    found = []
-    for one in _own_hosts(run):
-        texts = {path.rpartition("/")[2]: text for path, text in one.observed["contents"].items() if text}
-        files = {file: read(one.host, file, text) for file, text in texts.items()}
-        found.append(HostCas(one.host, files, _ca_history(_own_record(one))))
-    return found
+    """Returns the installed CA bundles and the recorded CA history of each host. `read` parses a bundle."""
+    cas_per_host = []
+    for host_run in _hosts_of_cluster(run):
+        texts = {path.rpartition("/")[2]: text for path, text in host_run.observed["contents"].items() if text}
+        files = {file: read(host_run.host, file, text) for file, text in texts.items()}
+        cas_per_host.append(HostCas(host_run.host, files, _ca_history(_inherited_record(host_run))))
+    return cas_per_host
 
 
 def recorded_inputs(run: Run) -> Inputs | None:
+    """Returns the variable names and files that the host has recorded for its deployment, or None without a record."""
     return _valid_record(run).get("inputs")
 
 
 def unloaded_variables(run: Run) -> dict[str, list[str]]:
-    """By host. Each host remembers its own variables."""
-    recorded = ((one, recorded_inputs(one)) for one in run.everywhere)
-    found = {one.host: unloaded(inputs, Sources(**one.options["sources"])) for one, inputs in recorded if inputs}
-    return {host: names for host, names in found.items() if names}
+    """Returns, by host, the variables that its deployment had and this run lacks. Hosts that lack none are omitted."""
+    names_by_host = {}
+    for host_run in run.everywhere:
+        inputs = recorded_inputs(host_run)
+        if not inputs:
+            continue
+        names = unloaded(inputs, Sources(**host_run.options["sources"]))
+        if names:
+            names_by_host[host_run.host] = names
+    return names_by_host
 
 
-def _due_inputs(run: Run) -> Inputs | None:
-    """Only a run that applies all variables shows which ones the cluster has."""
+def _inputs_to_record(run: Run) -> Inputs | None:
+    """Returns the variable names and files for the host's history record after this run, or None to record none."""
     if not run.operation.deploys:
-        return None if run.operation.removes_cluster else recorded_inputs(run)
+        # Only a run that applies all variables shows which ones the cluster has.
+        if run.operation.removes_cluster:
+            return None
+        return recorded_inputs(run)
     sources = Sources(**run.options["sources"])
     if run.operation.takes_over:
         saved = saved_variables(run)
@@ -125,19 +157,23 @@ def _due_inputs(run: Run) -> Inputs | None:
 
 
 def keeps_history(run: Run) -> bool:
-    """A run records the name and the CAs that it installs. Data that outlives its unit needs the name too."""
+    """Returns whether this run writes the history record on the hosts."""
+    # A run records the cluster name and the CAs that it installs. Data that outlives its unit needs the name too.
     leaves_data = run.operation.removes_cluster and not run.options["wipe_stale_data"]
     return run.desired["manages_certificates"] or leaves_data
 
 
 def due_record(run: Run, cluster_id: str | None, read: Reader) -> HistoryRecord | None:
-    """The record of this host after the run, if it differs. Every host gets what any of them remembers."""
+    """Returns the history record to write on this host, or None if it is current or the run writes none.
+
+    Every host gets the cluster IDs and CAs that any host has recorded. `read` parses a CA bundle.
+    """
     if not (cluster_id and keeps_history(run)):
         return None
     cas = _ca_history(_valid_record(run))
     if run.desired["manages_tls"] and run.desired["manages_certificates"]:
         directory = read_directory(run.ca["certificates"], read)
-        cas = _ca_history(_own_record(run)) if keeps_trust(run) else next_history(directory, host_cas(run, read))
+        cas = _ca_history(_inherited_record(run)) if keeps_trust(run) else next_history(directory, host_cas(run, read))
     record = HistoryRecord(
         name=run.options["name"],
         cluster_id=cluster_id,
@@ -146,22 +182,27 @@ def due_record(run: Run, cluster_id: str | None, read: Reader) -> HistoryRecord 
         incoming_cas=sorted(cas.incoming),
         retired_cas=sorted(cas.retired),
     )
-    inputs = _due_inputs(run)
+    inputs = _inputs_to_record(run)
     if inputs:
         record["inputs"] = inputs
-    return None if record == _record(run) else record
+    if record == _stored_record(run):
+        return None
+    return record
 
 
 def final_record(run: Run, read: Reader) -> HistoryRecord | None:
-    """`due_record` after the moves of a plan."""
+    """Returns the history record to write on this host once the plan is applied, or None if no write is due."""
     plan = run.maybe_plan
     if plan and (plan["bootstrap"] or plan["restore"] or run.member_name in joining_members(run)):
-        return None if run.check_mode else due_record(run, NEW_CLUSTER_ID, read)
+        if run.check_mode:
+            return None
+        return due_record(run, NEW_CLUSTER_ID, read)
     return due_record(run, run.observed["host"]["data_dir"]["cluster_id"], read)
 
 
 def past_ids(run: Run) -> t.Iterator[str]:
     """Yields the IDs that the cluster has or had."""
-    for one in _own_hosts(run):
-        found, record = evidence_of(one), _own_record(one)
-        yield from (found.cluster_id, *found.replaced_ids, record["cluster_id"], *record["replaced_ids"])
+    for host in _hosts_of_cluster(run):
+        observed = evidence_of(host)
+        record = _inherited_record(host)
+        yield from (observed.cluster_id, *observed.replaced_ids, record["cluster_id"], *record["replaced_ids"])

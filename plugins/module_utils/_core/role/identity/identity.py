@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Verifies that the group is the cluster that the run means. A guard applies unless the Operation is exempt."""
+"""Verifies that the group's hosts have the intended cluster. Each Operation lists the guards that do not stop it."""
 
 from __future__ import annotations
 
@@ -32,14 +32,16 @@ Response = t.Mapping[str, t.Any]
 
 
 class Problem(t.NamedTuple):
+    """A refusal, with the guard that has raised it. An operation that is exempt from the guard only gets a warning."""
+
     guard: Guard
     refusal: Refusal
 
 
-def verify(run: Run, found: t.Iterable[Problem]) -> Refusal | tuple[str, ...]:
-    """The first refusal, or else a warning for each problem that does not stop this operation."""
+def verify(run: Run, problems: t.Iterable[Problem]) -> Refusal | tuple[str, ...]:
+    """Returns the refusal of the first problem that stops this operation, or else a warning for each problem."""
     warnings: list[str] = []
-    for guard, refusal in found:
+    for guard, refusal in problems:
         if guard & run.operation.exempt:
             warnings.append(f"{refusal.code}: {refusal.message}.")
         elif refusal.is_accepted(run.options.get("accept", ())):
@@ -50,7 +52,8 @@ def verify(run: Run, found: t.Iterable[Problem]) -> Refusal | tuple[str, ...]:
 
 
 def host_problems(run: Run) -> t.Iterator[Problem]:
-    """What the disks and the processes show. Missing variables come first, because they cause other problems."""
+    """Yields the signs in the hosts' files and processes that the group is not the cluster that the run expects."""
+    # Missing variables come first, because they cause other problems.
     yield from variable_problems(run)
     for host, observed in run.reachable.items():
         error = observed["history"]["error"]
@@ -59,18 +62,19 @@ def host_problems(run: Run) -> t.Iterator[Problem]:
     duplicated = check_hosts_distinct((host, observed["host"]) for host, observed in run.reachable.items())
     if duplicated:
         yield Problem(Guard.ONE_CLUSTER, duplicated)
-    yield from _other_clusters(run)
-    yield from _other_names(run)
+    yield from _other_cluster_problems(run)
+    yield from _name_problems(run)
 
 
 def variable_problems(run: Run) -> t.Iterator[Problem]:
-    found = unloaded_variables(run)
+    """Yields a problem if this run has not loaded variables with which the cluster was deployed."""
+    names_by_host = unloaded_variables(run)
     # A cancellation changes no file.
-    if not found or (run.operation.downgrades and run.options["downgrade_cancel"]):
+    if not names_by_host or (run.operation.downgrades and run.options["downgrade_cancel"]):
         return
-    names = sorted({name for some in found.values() for name in some})
-    host, *_others = found
-    invocation = t.cast(Inputs, recorded_inputs(run.of(host)))["invocations"][0]
+    names = sorted(set().union(*names_by_host.values()))
+    first_host, *_others = names_by_host
+    invocation = t.cast(Inputs, recorded_inputs(run.of(first_host)))["invocations"][0]
     step = "Run this again with the same inventories and files of variables."
     if invocation["playbooks"]:
         step = (
@@ -79,7 +83,7 @@ def variable_problems(run: Run) -> t.Iterator[Problem]:
         )
     refusal = Refusal(
         codes.VARIABLES_NOT_LOADED,
-        f"this run has not loaded {', '.join(names)}, which the deployment of {', '.join(found)} had "
+        f"this run has not loaded {', '.join(names)}, which the deployment of {', '.join(names_by_host)} had "
         f"(ansible-playbook {command_of(invocation)})",
         advise(
             "{} If you have deleted them on purpose, or merged them into the inventory's values, use {}.",
@@ -92,103 +96,135 @@ def variable_problems(run: Run) -> t.Iterator[Problem]:
 
 
 def lacks_variables(run: Run) -> bool:
-    """A comparison with the inventory would then show only differences that nobody wants."""
+    """Returns whether this run lacks variables of the deployment, and the user has not accepted that.
+
+    A comparison with the inventory would then show only differences that nobody wants.
+    """
     return bool(unloaded_variables(run)) and codes.VARIABLES_NOT_LOADED not in run.options.get("accept", ())
 
 
 def _may_wipe(run: Run, hosts: t.Iterable[str]) -> bool:
-    """Whether the user has agreed that these hosts lose their data and join as new members."""
-    rebuilt = run.host_of.get(run.options["member"]) if run.operation.replaces_member else None
-    return (run.operation.reconciles or run.operation.replaces_member) and all(
-        not run.reachable[host]["host"]["running"] and (run.options["wipe_stale_data"] or host == rebuilt)
-        for host in hosts
-    )
+    """Returns whether the user has agreed that these hosts lose their data and join as new members."""
+    rebuilt = None
+    if run.operation.replaces_member:
+        rebuilt = run.host_of.get(run.options["member"])
+    if not (run.operation.reconciles or run.operation.replaces_member):
+        return False
+    for host in hosts:
+        if run.reachable[host]["host"]["running"]:
+            return False
+        if not run.options["wipe_stale_data"] and host != rebuilt:
+            return False
+    return True
 
 
-def _other_clusters(run: Run) -> t.Iterator[Problem]:
+def _other_cluster_problems(run: Run) -> t.Iterator[Problem]:
+    """Yields a problem if the group's hosts have the data of several clusters, unless the run may wipe the others."""
     # No client has used the data of an interrupted restore, which this run finishes or replaces.
-    found = identify(one for one in evidence(run) if not (run.operation.restores and one.is_unfinished))
-    if not found.others or (found.runs_only_current and _may_wipe(run, found.other_hosts)):
+    identified = identify(host for host in evidence(run) if not (run.operation.restores and host.is_unfinished))
+    if not identified.others or (identified.runs_only_current and _may_wipe(run, identified.other_hosts)):
         return
-    if is_restore_unfinished(found):
+    if is_restore_unfinished(identified):
         is_staged = any(host["data_dir"]["state"] == STAGED for host in run.hosts)
         code = codes.RESTORE_INTERRUPTED if is_staged else codes.CLUSTER_ID_MISMATCH
-        yield Problem(
-            Guard.ONE_CLUSTER, found.refusal("A restore was interrupted. " + terms.FINISH_RESTORE)._replace(code=code)
-        )
+        refusal = identified.refusal("A restore was interrupted. " + terms.FINISH_RESTORE)
+        yield Problem(Guard.ONE_CLUSTER, refusal._replace(code=code))
         return
-    are_stopped = not any(one.is_running for one in found.others) and not _recovers_predecessor(run, found)
-    yield Problem(Guard.STOPPED_CLUSTERS if are_stopped else Guard.ONE_CLUSTER, found.refusal(separation(run, found)))
+    if any(cluster.is_running for cluster in identified.others) or _recovers_predecessor(run, identified):
+        guard = Guard.ONE_CLUSTER
+    else:
+        guard = Guard.STOPPED_CLUSTERS
+    yield Problem(guard, identified.refusal(separation(run, identified)))
 
 
-def _recovers_predecessor(run: Run, found: Identification) -> bool:
-    survivor = run.host_of.get(run.options["recover_from"]) if run.operation.uses_survivor else None
-    return any(one.host == survivor for cluster in found.others if found.successor_of(cluster) for one in cluster.hosts)
+def _recovers_predecessor(run: Run, identified: Identification) -> bool:
+    """Returns whether `recover` would use the data of a cluster that a newer cluster in the group has replaced."""
+    if not run.operation.uses_survivor:
+        return False
+    survivor = run.host_of.get(run.options["recover_from"])
+    for cluster in identified.others:
+        if identified.successor_of(cluster) and any(host.host == survivor for host in cluster.hosts):
+            return True
+    return False
 
 
-def _other_names(run: Run) -> t.Iterator[Problem]:
-    """Together with this, a confirmation that matches the inventory also matches the hosts."""
-    found, name = identification(run), composed(run.options.get("name", ""))
+def _name_problems(run: Run) -> t.Iterator[Problem]:
+    """Yields a problem if the hosts know their cluster by a name other than etcd_cluster_name.
+
+    Because of this check, a name that the user confirms needs to be compared only with the inventory.
+    """
+    identified = identification(run)
+    name = composed(run.options.get("name", ""))
     # The data of stopped clusters is wiped with consent or left alone, unless this run would act on it.
-    is_spared = found.runs_only_current and not (run.operation.restores or run.operation.removes_member)
-    spared = found.other_hosts if is_spared else set()
-    others = [one for one in evidence(run) if one.name not in ("", name) and one.host not in spared]
-    if not others:
+    is_spared = identified.runs_only_current and not (run.operation.restores or run.operation.removes_member)
+    spared = identified.other_hosts if is_spared else set()
+    mismatched = [host for host in evidence(run) if host.name not in ("", name) and host.host not in spared]
+    if not mismatched:
         return
-    hosts = ", ".join(sorted(one.host for one in others if one.name == others[0].name))
+    hosts = ", ".join(sorted(host.host for host in mismatched if host.name == mismatched[0].name))
     rename = terms.playbook("deploy", accept=codes.CLUSTER_NAME_MISMATCH)
     refusal = Refusal(
         codes.CLUSTER_NAME_MISMATCH,
-        f"etcd_cluster_name is {name}, but the cluster on {hosts} is named {others[0].name}",
+        f"etcd_cluster_name is {name}, but the cluster on {hosts} is named {mismatched[0].name}",
         advise(
             "Correct the hosts of the group {}, or set etcd_cluster_name to {}. To rename the cluster, move its CA and "
             "backup directories to the new name, and run {}.",
             run.options["group"],
-            others[0].name,
+            mismatched[0].name,
             rename,
         ),
         binding=not run.operation.reconciles,
     )
-    yield Problem(Guard.NAME if "name" in run.options["explicit"] else Guard.DEFAULT_NAME, refusal)
+    guard = Guard.NAME if "name" in run.options["explicit"] else Guard.DEFAULT_NAME
+    yield Problem(guard, refusal)
 
 
 def ca_problems(run: Run, read: Reader) -> t.Iterator[Problem]:
-    """What a comparison with the controller's CAs shows."""
-    reason = next(stale_reasons(read_directory(run.ca["certificates"], read), host_cas(run, read)), "")
-    if reason:
-        place = run.options["ca_dir"] if run.desired["private_ca"] else "the inventory"
-        without = " Without the current ones, set etcd_cluster_ca_dir to a new directory: only signing needs them."
-        step = advise(
-            "Use the current CAs, from the controller that changed them last; {} on the hosts lists them. To "
-            "undo that change on purpose, use {}.{}",
-            history_file(run),
-            terms.accept(codes.CA_STALE),
-            without if run.desired["private_ca"] else "",
-        )
-        yield Problem(Guard.CAS, Refusal(codes.CA_STALE, f"the CAs in {place} are stale: {reason}", step))
+    """Yields a problem if the controller's CAs are older than those on the hosts. `read` parses a CA bundle."""
+    controller_cas = read_directory(run.ca["certificates"], read)
+    reason = next(stale_reasons(controller_cas, host_cas(run, read)), "")
+    if not reason:
+        return
+    if run.desired["private_ca"]:
+        place = run.options["ca_dir"]
+        alternative = " Without the current ones, set etcd_cluster_ca_dir to a new directory: only signing needs them."
+    else:
+        place = "the inventory"
+        alternative = ""
+    step = advise(
+        "Use the current CAs, from the controller that changed them last; {} on the hosts lists them. To "
+        "undo that change on purpose, use {}.{}",
+        history_file(run),
+        terms.accept(codes.CA_STALE),
+        alternative,
+    )
+    yield Problem(Guard.CAS, Refusal(codes.CA_STALE, f"the CAs in {place} are stale: {reason}", step))
 
 
 def response_problems(run: Run, response: Response) -> t.Iterator[Problem]:
-    """What the API shows. A rejection keeps the code of its error."""
-    yield from _rejection(run, response)
-    current, responding = identification(run).current, response.get("cluster_id")
+    """Yields a problem if etcd has rejected the query, or if the responding cluster is not that of the hosts' data."""
+    yield from _rejection_problems(run, response)
+    current = identification(run).current
+    responding = response.get("cluster_id")
     if current is None or responding in (None, current.cluster_id):
         return
-    is_given_up = responding not in current.replaced_ids and _may_wipe(run, (one.host for one in current.hosts))
+    may_discard_data = responding not in current.replaced_ids and _may_wipe(run, (host.host for host in current.hosts))
     # The plan of a restore refuses members outside the group.
-    if not (is_given_up or run.operation.restores):
+    if not (may_discard_data or run.operation.restores):
         message = f"cluster {responding} responds, but the data on {current.labels} is of cluster {current.cluster_id}"
         step = "Correct the group, etcd_cluster_endpoints or the ports, so that they belong to one cluster."
         yield Problem(Guard.ONE_CLUSTER, Refusal(codes.CLUSTER_ID_MISMATCH, message, step))
 
 
-def _rejection(run: Run, response: Response) -> t.Iterator[Problem]:
+def _rejection_problems(run: Run, response: Response) -> t.Iterator[Problem]:
+    """Yields a problem, with the error's own code, if etcd has rejected the login or the TLS handshake."""
     error = response.get("error") or response.get("rejection")
     # Members that are only started may get the certificates that the running ones lack.
-    if not error or error["code"] not in (REJECTIONS if response.get("complete", True) else LOGIN_ERRORS):
+    blocking_codes = REJECTIONS if response.get("complete", True) else LOGIN_ERRORS
+    if not error or error["code"] not in blocking_codes:
         return
     step: Text = login_step(run) if error["code"] in PASSWORD_ERRORS else error["next_step"]
-    # These need the cluster only for their backup.
+    # These operations need the cluster only for their backup.
     if run.operation.backs_up_first and not run.options["backup_before_change"]:
         return
     yield Problem(Guard.LOGIN, Refusal(error["code"], error["message"], with_backup_waiver(run, step)))

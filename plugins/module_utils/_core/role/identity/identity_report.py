@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How `status` and `check` show what the identification has found."""
+"""The output of `status` and `check` for a group whose hosts do not all belong to the expected cluster."""
 
 from __future__ import annotations
 
@@ -21,7 +21,10 @@ _COLUMNS = 80
 
 
 def context_of(run: Run) -> str:
-    return FOREIGN if any(is_foreign(one.options) for one in run.everywhere) else PLAYBOOK
+    """Returns the context for the wording of advice: FOREIGN if another tool manages a member, or else PLAYBOOK."""
+    if any(is_foreign(host.options) for host in run.everywhere):
+        return FOREIGN
+    return PLAYBOOK
 
 
 def _finding(refusal: Refusal) -> Finding:
@@ -31,15 +34,18 @@ def _finding(refusal: Refusal) -> Finding:
 
 
 def clusters_text(run: Run) -> str:
-    """Replaces the report if no single cluster can be queried for it. Otherwise it is empty."""
-    found = identification(run)
-    if not found.others or found.runs_only_current:
+    """Returns a list of the group's clusters if no single one can be queried for a report, or else an empty string."""
+    identified = identification(run)
+    if not identified.others or identified.runs_only_current:
         return ""
-    lines = [f"etcd: {len(found.clusters)} DIFFERENT CLUSTERS in the group {run.options['group']}", ""]
-    lines += [*map(found.describe, found.clusters), ""]
-    for one in host_problems(run):
-        is_listed = one.refusal.code == codes.CLUSTER_ID_MISMATCH
-        finding = _finding(one.refusal._replace(message="they share no writes") if is_listed else one.refusal)
+    lines = [f"etcd: {len(identified.clusters)} DIFFERENT CLUSTERS in the group {run.options['group']}", ""]
+    lines += [*map(identified.describe, identified.clusters), ""]
+    for problem in host_problems(run):
+        refusal = problem.refusal
+        if refusal.code == codes.CLUSTER_ID_MISMATCH:
+            # The lines above already list the clusters.
+            refusal = refusal._replace(message="they share no writes")
+        finding = _finding(refusal)
         lines += textwrap.wrap(
             f"! {finding.text(context_of(run))}", _COLUMNS, subsequent_indent="  ", break_on_hyphens=False
         )
@@ -47,7 +53,8 @@ def clusters_text(run: Run) -> str:
 
 
 def identity_findings(run: Run, response: Response) -> list[Finding]:
-    """A rejected query is reported as such."""
+    """Returns a finding for each sign that the group is not the expected cluster, unless the user has accepted it."""
     problems = (*host_problems(run), *response_problems(run, response))
-    refusals = (one.refusal for one in problems if one.guard not in (Guard.DEFAULT_NAME, Guard.LOGIN))
-    return [_finding(one) for one in refusals if not one.is_accepted(run.options.get("accept", ()))]
+    # A rejected query is reported separately.
+    refusals = (problem.refusal for problem in problems if problem.guard not in (Guard.DEFAULT_NAME, Guard.LOGIN))
+    return [_finding(refusal) for refusal in refusals if not refusal.is_accepted(run.options.get("accept", ()))]
