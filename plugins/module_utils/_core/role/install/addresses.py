@@ -30,51 +30,68 @@ _LISTENERS = ("listen_peer_urls", "listen_client_urls", "metrics_urls")
 def describe_addressing(
     options: Variables, entry_point: str, host: HostNetwork, kept: str, selected: str
 ) -> Addressing:
-    """The option `addressing`. `options` were parsed with the placeholder as the default address.
+    """Returns the facts from which a host's address is selected: its network, and which URLs depend on the address.
 
-    `kept` is the address of the host's member, and `selected` the result of `selected_address`. Either may be empty.
+    `options` were parsed with a placeholder as the default address. `kept` is the address of the host's existing
+    member, and `selected` is the result of `selected_address`. Either may be empty.
     """
     is_unset = options.get("address") == PLACEHOLDER
-    derived = [name for name in ("peer_urls", "client_urls", *_LISTENERS) if PLACEHOLDER in _hosts(options, name)]
+    derived = [name for name in ("peer_urls", "client_urls", *_LISTENERS) if PLACEHOLDER in _url_hosts(options, name)]
+    # The URLs that must be on the members' network. Without any, the address is only a name in the certificates.
+    follows = ""
+    if is_unset and derived and OPERATIONS[entry_point].adds_members:
+        follows = derived[0]
     return {
-        "host": {"interfaces": host.interfaces, "login": _canonical(host.login), "gathered": host.gathered},
+        "host": {"interfaces": host.interfaces, "login": _canonical_ip(host.login), "gathered": host.gathered},
         "kept": kept,
         "selected": selected,
         "is_unset": is_unset,
-        # The URLs that must be on the members' network. Without any, the address is only a name in the certificates.
-        "follows": derived[0] if is_unset and derived and OPERATIONS[entry_point].adds_members else "",
+        "follows": follows,
         "must_be_local": any(name in derived for name in _LISTENERS),
     }
 
 
-def replaced_address(instance: InstanceData, found: Discovery) -> str:
-    """The address of another tool's member that is taken over; empty unless it is an IP address of the host."""
-    host = HostNetwork(found.get("interfaces"))
-    return next((ip for ip in _hosts(instance, "peer_urls") if is_routable(ip) and not host.lacks(ip)), "")
+def replaced_address(instance: InstanceData, discovery: Discovery) -> str:
+    """Returns the peer address of another tool's member, or an empty string unless it is a routable IP of the host."""
+    host = HostNetwork(discovery.get("interfaces"))
+    for ip in _url_hosts(instance, "peer_urls"):
+        if is_routable(ip) and not host.lacks(ip):
+            return ip
+    return ""
 
 
 def first_guess(addressing: Addressing, network: str) -> str:
-    """Empty if the address is set, or the host has none. A guess that cannot be used is refused later."""
+    """Returns the address that a host uses until it is compared with the other hosts.
+
+    Empty if the inventory sets the address, or if the host has none. `network` is etcd_cluster_network.
+    """
     if not addressing["is_unset"]:
         return ""
-    new = _new_member("", addressing)
-    is_valid = not checks.network(network)
-    found = addressing["selected"] or addressing["kept"] or select_address(new, network if is_valid else "", ())
-    if isinstance(found, Refusal):
-        return next(filter(None, (new.default, *(one.ip for one in new.host.addresses), new.host.login)), "")
-    return str(found)
+    member = _new_member("", addressing)
+    network_problem = checks.network(network)
+    if network_problem:
+        network = ""
+    address = addressing["selected"] or addressing["kept"] or select_address(member, network, ())
+    if not isinstance(address, Refusal):
+        return str(address)
+    # A guess that cannot be used is refused later.
+    fallbacks = (member.default, *(local.ip for local in member.host.addresses), member.host.login)
+    return next((fallback for fallback in fallbacks if fallback), "")
 
 
 def is_tentative(addressing: Addressing) -> bool:
-    """Whether it is too early to check given certificates against the address."""
+    """Returns whether the host's address is still a guess, so that the user's certificates cannot be checked yet."""
     return bool(addressing["follows"]) and not (addressing["kept"] or addressing["selected"])
 
 
 def address_warnings(options: Options) -> t.Iterator[str]:
-    addressing, network = options["addressing"], options.get("network")
-    host, kept = HostNetwork(**addressing["host"]), addressing["kept"]
+    """Yields a warning if an existing member keeps an address outside etcd_cluster_network."""
+    addressing = options["addressing"]
+    network = options.get("network")
+    host = HostNetwork(**addressing["host"])
+    kept = addressing["kept"]
     is_kept = addressing["follows"] and host.interfaces and options["address"] == kept
-    if network and is_kept and kept not in [one.ip for one in addresses_on(host, network)]:
+    if network and is_kept and kept not in [address.ip for address in addresses_on(host, network)]:
         yield (
             f"{options['member_name']} is configured with {kept}, which is not on {network}. etcd_cluster_network "
             "applies only to new members. To move an existing one, set etcd_cluster_address, and change any "
@@ -83,26 +100,30 @@ def address_warnings(options: Options) -> t.Iterator[str]:
 
 
 def needs_address(run: Run) -> bool:
-    """Whether this host must select its address before the plan."""
+    """Returns whether this host must select its address before the plan."""
     options = run.options
-    if not _is_new(options, run.observed) or options["addressing"]["selected"]:
+    if not _has_unsettled_address(options, run.observed) or options["addressing"]["selected"]:
         return False
     is_unchecked = run.desired["given_certificates"] and is_tentative(options["addressing"])
     return bool(is_unchecked or member_host_names(run) or selected_address(run, {}) != options["address"])
 
 
 def member_host_names(run: Run) -> list[str]:
-    """The names that this host must resolve to find the members' network."""
-    return [name for _options, names in _members(run) for name in names if not is_routable(name)]
+    """Returns the DNS names that this host must resolve to find the network of the existing members."""
+    names = []
+    for _options, addresses in _member_addresses(run):
+        names += [address for address in addresses if not is_routable(address)]
+    return names
 
 
 def check_own_address(run: Run) -> t.Iterator[Refusal]:
     """Refuses an address from the inventory on which etcd could not listen."""
     options = run.options
-    address, host = options["address"], HostNetwork(**options["addressing"]["host"])
+    address = options["address"]
+    host = HostNetwork(**options["addressing"]["host"])
     if "address" not in options["explicit"] or not is_routable(address) or not host.lacks(address):
         return
-    if address in _hosts(options, "listen_peer_urls") + _hosts(options, "listen_client_urls"):
+    if address in _url_hosts(options, "listen_peer_urls") + _url_hosts(options, "listen_client_urls"):
         yield Refusal(
             codes.ADDRESS_UNUSABLE,
             f"etcd_cluster_address is {address}, but {run.host} cannot listen on it: {host}",
@@ -111,45 +132,73 @@ def check_own_address(run: Run) -> t.Iterator[Refusal]:
         )
 
 
-def _is_new(options: Options, observed: Observed) -> bool:
-    """Whether the host's address is still to be selected. A join that has failed leaves no claim to an address."""
-    addressing, host = options["addressing"], observed["host"]
+def _has_unsettled_address(options: Options, observed: Observed) -> bool:
+    """Returns whether the role has yet to select the address of the host's member."""
+    addressing = options["addressing"]
+    host = observed["host"]
     if not addressing["follows"]:
         return False
     if host["data_dir"]["state"] == "data":
         # Behind NAT, a member never has the address that it advertises.
         return not addressing["kept"] and bool(addressing["must_be_local"])
+    # A join that has failed leaves no claim to an address.
     return not addressing["kept"] or bool(host["past"]["unfinished"])
 
 
-def _members(run: Run) -> t.Iterator[tuple[Options, list[str]]]:
-    """The options of each existing member, with the IP addresses or else the names at which it is reached."""
+def _member_addresses(run: Run) -> t.Iterator[tuple[Options, list[str]]]:
+    """Yields the options of each existing member, with the IP addresses or else the names at which it is reached.
+
+    Yields nothing if etcd_cluster_network is set.
+    """
     if run.options["network"]:
         return
     kind = run.options["addressing"]["follows"]
     for host, options in run.options_of.items():
         observed = run.reachable.get(host)
-        if not observed or _is_new(options, observed):
+        if not observed or _has_unsettled_address(options, observed):
             continue
         if options["is_deployed"] or observed["host"]["data_dir"]["state"] == "data":
             advertised = "client_urls" if kind.endswith("client_urls") else "peer_urls"
-            hosts = _hosts(options, advertised)
-            names = [name for name in hosts if not _canonical(name) and name != "localhost"]
-            listeners = _hosts(options, f"listen_{advertised}") if names else []
-            yield options, list(filter(is_routable, hosts)) or list(filter(is_routable, listeners)) or names
+            yield options, _advertised_addresses(options, advertised)
+
+
+def _advertised_addresses(options: Options, variable: str) -> list[str]:
+    """Returns the routable IP addresses in a member's `peer_urls` or `client_urls`.
+
+    If these URLs have DNS names instead, returns the routable addresses that the member listens on, or else the names.
+    """
+    hosts = _url_hosts(options, variable)
+    advertised_ips = [host for host in hosts if is_routable(host)]
+    names = [host for host in hosts if not _canonical_ip(host) and host != "localhost"]
+    if advertised_ips or not names:
+        return advertised_ips
+    listen_ips = [host for host in _url_hosts(options, f"listen_{variable}") if is_routable(host)]
+    return listen_ips or names
 
 
 def selected_address(run: Run, resolved: t.Mapping[str, t.Sequence[str]]) -> str | Refusal:
-    """`resolved` has the IP addresses of `member_host_names`."""
+    """Returns this host's address on the network of the existing members, or a refusal if none can be selected.
+
+    `resolved` maps the members' DNS names to their IP addresses.
+    """
     peers = []
-    for options, names in _members(run):
-        ips = {_canonical(ip) for name in names for ip in resolved.get(name, [name]) if is_routable(ip)}
-        peers += [Peer(tuple(sorted(ips)), HostNetwork(**options["addressing"]["host"]))] if ips else []
-    new, network = _new_member(run.host, run.options["addressing"]), run.options["network"]
-    # Members without a host in the group are known only by the endpoints, which may also be those of a proxy.
-    others = [Peer((ip,), HostNetwork(None)) for ip in _endpoint_ips(run.options) if not peers]
-    found = select_address(new, network, peers or others)
-    return select_address(new, network, ()) if others and isinstance(found, Refusal) else found
+    for options, addresses in _member_addresses(run):
+        ips: set[str] = set()
+        for address in addresses:
+            ips.update(_canonical_ip(ip) for ip in resolved.get(address, [address]) if is_routable(ip))
+        if ips:
+            peers.append(Peer(tuple(sorted(ips)), HostNetwork(**options["addressing"]["host"])))
+    member = _new_member(run.host, run.options["addressing"])
+    network = run.options["network"]
+    # Members without a host in the group are known only by the endpoints.
+    endpoint_peers = [Peer((ip,), HostNetwork(None)) for ip in _endpoint_ips(run.options)]
+    if peers or not endpoint_peers:
+        return select_address(member, network, peers)
+    selected = select_address(member, network, endpoint_peers)
+    if isinstance(selected, Refusal):
+        # The endpoints may be those of a proxy.
+        return select_address(member, network, ())
+    return selected
 
 
 def _endpoint_ips(options: Options) -> list[str]:
@@ -161,12 +210,13 @@ def _new_member(name: str, addressing: Addressing) -> NewMember:
     return NewMember(name, HostNetwork(**addressing["host"]), addressing["must_be_local"], addressing["kept"])
 
 
-def _hosts(options: t.Mapping[str, t.Any], name: str) -> list[str]:
+def _url_hosts(options: t.Mapping[str, t.Any], name: str) -> list[str]:
+    """Returns the host part of each URL in the option `name`."""
     return hosts_in(",".join(options.get(name, ())))
 
 
-def _canonical(host: str) -> str:
-    """An IP address as the kernel spells it; empty for anything else."""
+def _canonical_ip(host: str) -> str:
+    """Returns an IP address as the kernel spells it, or an empty string if `host` is not an IP address."""
     try:
         return str(ipaddress.ip_address(host))
     except ValueError:

@@ -49,25 +49,31 @@ _LOGIN = 'has --user "$@" || [ -n "$ETCDCTL_USER" ] || set -- --user=root "$@"\n
 
 
 def script_path(run: Run) -> str:
-    """Empty if another tool manages the member, or if the host has no place for the script."""
-    return "" if run.desired["is_foreign"] else run.options["scripts"].get(run.options["service"], "")
+    """Returns the path of the etcdctl wrapper script. Empty for another tool's member, or without a place for it."""
+    if run.desired["is_foreign"]:
+        return ""
+    return run.options["scripts"].get(run.options["service"], "")
 
 
 def script_text(run: Run) -> str:
+    """Returns the shell script that runs etcdctl with this cluster's endpoints, certificates and login."""
     options = run.options
     flags = {_FLAGS[name]: path for name, path in installed_credentials(run).items()}
     if flags and not options["validate_certs"]:
         flags["insecure-skip-tls-verify"] = "true"
-    defaults = (f'has --{flag} "$@" || set -- --{flag}={quote(value)} "$@"\n' for flag, value in flags.items())
-    endpoints = (
-        voter_endpoints(run, run.removal["members"]) if run.operation.removes_member else inventory_endpoints(run)
-    )
+    defaults = [f'has --{flag} "$@" || set -- --{flag}={quote(value)} "$@"\n' for flag, value in flags.items()]
+    if run.operation.removes_member:
+        endpoints = voter_endpoints(run, run.removal["members"])
+    else:
+        endpoints = inventory_endpoints(run)
+    if run.root_password:
+        defaults.append(_LOGIN)
     return _SCRIPT.format(
         header=ROLE_HEADER,
         service=options["service"],
         endpoints=quote(",".join(endpoints)),
         own=quote(inventory_endpoints(run, run.member_name)[0]),
-        defaults="".join(defaults) + (_LOGIN if run.root_password else ""),
+        defaults="".join(defaults),
         program=quote(f"{options['program_dir']}/etcdctl"),
     )
 
@@ -77,11 +83,15 @@ def lacks_script(run: Run) -> bool:
 
 
 def due_script(run: Run) -> FileData | None:
-    """The file to write. Only a deployment installs it. Other changes keep an existing one current."""
-    path, operation = script_path(run), run.operation
+    """Returns the etcdctl wrapper script to write, or None if it is current or this run does not maintain it."""
+    path = script_path(run)
+    operation = run.operation
+    # Only a deployment installs the script. Other changes keep an existing one current.
     updates = (operation.changes_version or operation.removes_member) and not lacks_script(run)
     if not path or not (operation.deploys or updates):
         return None
     text = script_text(run)
     is_current = run.observed["files"][path] == hashlib.sha256(text.encode()).hexdigest()
-    return None if is_current else {"path": path, "content": text, "mode": "0755"}
+    if is_current:
+        return None
+    return {"path": path, "content": text, "mode": "0755"}

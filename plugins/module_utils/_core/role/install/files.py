@@ -24,12 +24,14 @@ from .jobs import job_files
 
 
 def _trust_mark(run: Run) -> dict[str, str]:
-    """The environment variable that records which CA bundles a process was started with."""
-    return {TRUST_MARK: run.ca["trust_mark"]} if run.desired["manages_tls"] else {}
+    """Returns the environment variable that records which CA bundles etcd starts with. Empty without managed TLS."""
+    if run.desired["manages_tls"]:
+        return {TRUST_MARK: run.ca["trust_mark"]}
+    return {}
 
 
 def process_marks(run: Run) -> dict[str, str]:
-    """The environment variables of a process that was started with the desired unit and CA bundles."""
+    """Returns the environment variables that show that etcd was started with the desired unit and CA bundles."""
     if run.desired["is_foreign"]:
         return {}
     unit_mark = run.options["evaluated"].get(f"{PREFIX}unit_mark", "")
@@ -37,31 +39,41 @@ def process_marks(run: Run) -> dict[str, str]:
 
 
 def extra_environment(run: Run) -> dict[str, str]:
-    """The variables in the settings file that are not flags."""
+    """Returns the environment variables for the member's settings file that are not etcd flags."""
     release = run.desired["version"] or run.observed["version"] or ""
     return {**_next_trust_mark(run), **architecture_environment(run.options["system"]["architecture"], release)}
 
 
 def _next_trust_mark(run: Run) -> dict[str, str]:
-    """A run that installs no CA bundles keeps the mark of the running process."""
+    """Returns the environment variable, if any, that identifies the CA bundles for the member's next start."""
     if run.options["tls"] and not run.desired["manages_certificates"] and run.observed["host"]["running"]:
+        # A run that installs no CA bundles keeps the mark of the running process.
         return {name: value for name, value in run.observed["service"]["marks"].items() if name == TRUST_MARK}
     trust = run.observed["trust"]
-    return {TRUST_MARK: trust["mark"]} if trust else _trust_mark(run)
+    if trust:
+        return {TRUST_MARK: trust["mark"]}
+    return _trust_mark(run)
 
 
 def auxiliary_files(run: Run) -> list[str]:
-    """The files that the member does not depend on, and that also the playbooks for an outage may update."""
-    of_jobs = (path for job in run.desired["jobs"].values() for path in job_files(job))
-    return [*of_jobs, marker_path(run), *filter(None, [script_path(run)])]
+    """Returns the role's files that the member does not depend on. Even the playbooks for an outage may update them."""
+    paths = []
+    for job in run.desired["jobs"].values():
+        paths += job_files(job)
+    paths.append(marker_path(run))
+    etcdctl_script = script_path(run)
+    if etcdctl_script:
+        paths.append(etcdctl_script)
+    return paths
 
 
 def auxiliary_directories(run: Run) -> list[str]:
+    """Returns the directories that the member does not depend on: etcd_cluster_textfile_dir, if it is set."""
     return list(filter(None, [run.options.get("textfile_dir")]))
 
 
 def inspected_files(run: Run) -> list[str]:
-    """The files whose checksum or existence the role needs."""
+    """Returns the files whose checksum or existence the role needs."""
     desired = run.desired
     paths = desired["settings_file"], desired["change_record"], desired["unit_file"]
     return [
@@ -77,6 +89,7 @@ def inspected_files(run: Run) -> list[str]:
 
 
 def inspected_directories(run: Run) -> list[str]:
+    """Returns the directories whose existence, owner and mode the role needs to know."""
     managed = [directory["path"] for directory in run.desired["directories"]]
     return [*managed, *auxiliary_directories(run), run.desired["staging_dir"], _obsolete_directory(run)]
 
@@ -90,21 +103,30 @@ def uninstall_markers(run: Run) -> list[str]:
 
 
 def recovery_marker(run: Run) -> str:
-    """Exists from just before `recover` replaces the data until the clients and timers are set up."""
+    """Returns the path of the file that marks an unfinished `recover`.
+
+    The file exists from just before the data is replaced until the clients and timers are set up.
+    """
     return f"{STATE_DIR}/{run.options['service']}.recovering"
 
 
 def _obsolete_markers(run: Run) -> list[str]:
-    return [*uninstall_markers(run), *([] if run.operation.uses_survivor else [recovery_marker(run)])]
+    """Returns the marker files of `uninstall` and `recover` that this run deletes. `recover` keeps its own."""
+    if run.operation.uses_survivor:
+        return uninstall_markers(run)
+    return [*uninstall_markers(run), recovery_marker(run)]
 
 
 def _obsolete_directory(run: Run) -> str:
+    """Returns the directory in which an earlier release of the collection may have left private keys."""
     return f"{run.desired['pki']}/new"
 
 
 def file_changes(run: Run) -> t.Iterator[str]:
-    """What staging would change apart from the certificates, as lines of the plan."""
-    checksums, access, desired = run.observed["files"], run.observed["access"], run.desired
+    """Yields a line of the plan for each file or directory that would change on the host, except certificates."""
+    checksums = run.observed["files"]
+    access = run.observed["access"]
+    desired = run.desired
     for directory in desired["directories"]:
         if access[directory["path"]]:
             yield from _access_change(run, directory, "0755")
@@ -125,31 +147,48 @@ def file_changes(run: Run) -> t.Iterator[str]:
         yield f"- delete {_obsolete_directory(run)}"
 
 
-def _access_change(run: Run, item: FileData, mode: str) -> list[str]:
-    found, wanted = run.observed["access"][item["path"]], _access(item, mode)
-    return [] if found == wanted else [f"~ {item['path']}: {found} -> {wanted}"]
+def _access_change(run: Run, file: FileData, default_mode: str) -> list[str]:
+    """Returns the plan's line for a file or directory whose owner, group or mode changes, or an empty list."""
+    current = run.observed["access"][file["path"]]
+    wanted = _desired_access(file, default_mode)
+    if current == wanted:
+        return []
+    return [f"~ {file['path']}: {current} -> {wanted}"]
 
 
-def _access(item: FileData, mode: str) -> str:
-    return f"{item.get('owner', 'root')}:{item.get('group', 'root')} {item.get('mode', mode)}"
+def _desired_access(file: FileData, default_mode: str) -> str:
+    return f"{file.get('owner', 'root')}:{file.get('group', 'root')} {file.get('mode', default_mode)}"
 
 
 def staged_directories(run: Run) -> list[FileData]:
-    """A member that only gets certificates may have lost their directory too."""
-    directories, pki = run.desired["directories"], run.desired["pki"]
+    """Returns the directories that the run creates or corrects on the host before it stages files."""
+    directories = run.desired["directories"]
+    pki = run.desired["pki"]
     if run.certificates_only:
-        return [one for one in directories if one["path"] == pki and not run.observed["access"][pki]]
-    return directories if "unit" in changed_parts(run) else []
+        # A member that only gets certificates may have lost their directory too.
+        return [directory for directory in directories if directory["path"] == pki and not run.observed["access"][pki]]
+    if "unit" in changed_parts(run):
+        return directories
+    return []
 
 
 def staged_files(run: Run, live_settings: str = "") -> list[FileData]:
-    """`live_settings` is the text of the settings file, if only its mark of the trusted CAs is to change."""
+    """Returns the certificate and configuration files to stage on the host.
+
+    `live_settings` is the text of the current settings file, if only its digest of the trusted CAs is to change.
+    """
     certificates = _certificate_files(run) if stages_certificates(run) else []
     return certificates + _configuration_files(run, live_settings)
 
 
 def _configuration_files(run: Run, live_settings: str = "") -> list[FileData]:
-    desired, options, parts = run.desired, run.options, changed_parts(run)
+    """Returns the settings file, the systemd unit and the needrestart rule, as far as this run changes them.
+
+    `live_settings` is the text of the current settings file, if only its digest of the trusted CAs is to change.
+    """
+    desired = run.desired
+    options = run.options
+    parts = changed_parts(run)
     files: list[FileData] = []
     settings: FileData = {"path": desired["settings_file"], "group": options["system_group"], "mode": "0640"}
     if "settings" in parts:
@@ -167,7 +206,9 @@ def _configuration_files(run: Run, live_settings: str = "") -> list[FileData]:
 
 
 def _certificate_files(run: Run) -> list[FileData]:
-    pki, planned = run.desired["pki"], planned_certificates(run)
+    """Returns the CA bundles, certificates and key files to install. `staged_keys` provides the keys' contents."""
+    pki = run.desired["pki"]
+    planned = planned_certificates(run)
     files: list[FileData] = []
     if planned["installs_ca"]:
         files += [{"path": f"{pki}/{ca}.crt", "content": run.ca["bundles"][ca]} for ca in ("ca", "peer-ca")]
@@ -182,6 +223,7 @@ def _certificate_files(run: Run) -> list[FileData]:
 
 
 def first_start_file(run: Run, variables: t.Mapping[str, t.Any]) -> FileData:
+    """Returns the environment file with the settings that a member needs only once, to bootstrap or join."""
     lines = [
         "# Made by the role quorum.etcd.etcd_cluster, which overwrites changes.",
         "# Deleted by the unit as soon as the member is ready for the first time.",
@@ -192,26 +234,33 @@ def first_start_file(run: Run, variables: t.Mapping[str, t.Any]) -> FileData:
 
 
 def preflight_options(run: Run) -> Data:
-    """The options of member_preflight, which tests the staged files with a temporary etcd."""
-    options, desired, parts = run.options, run.desired, changed_parts(run)
-    files = desired["tls_files"].get("client")
-    client = {"client_cert": files["certificate"], "client_key": files["key"]} if files else {}
-    return {
+    """Returns the options of member_preflight, which tests the staged files with a temporary etcd."""
+    options = run.options
+    desired = run.desired
+    parts = changed_parts(run)
+    client_files = desired["tls_files"].get("client")
+    arguments: Data = {
         "program": desired["binary"],
         "user": options["system_user"],
         "group": options["system_group"],
         "settings_file": desired["settings_file"],
         "service": options["service"],
         "wait_timeout": options["wait_timeout"],
-        **client,
-        **({"copy_tls_files": False} if desired["host_certificates"] else {}),
-        **({"environment": run.environment} if "settings" in parts else {}),
-        **({"unit": run.unit_text} if "unit" in parts else {}),
     }
+    if client_files:
+        arguments["client_cert"] = client_files["certificate"]
+        arguments["client_key"] = client_files["key"]
+    if desired["host_certificates"]:
+        arguments["copy_tls_files"] = False
+    if "settings" in parts:
+        arguments["environment"] = run.environment
+    if "unit" in parts:
+        arguments["unit"] = run.unit_text
+    return arguments
 
 
 def staged_keys(run: Run) -> dict[str, str]:
-    """Private keys by path. They are kept apart from `staged_files` so that Ansible hides them."""
+    """Returns the new private keys by path. They are kept apart from the other files so that Ansible hides them."""
     if not (stages_certificates(run) and planned_certificates(run)["renews"]):
         return {}
     keys = run.given_keys or run.issued["private_keys"]
@@ -219,8 +268,10 @@ def staged_keys(run: Run) -> dict[str, str]:
 
 
 def staged_binaries(run: Run, unpacked: t.Iterable[str]) -> list[FileData]:
-    """The renames that install the binaries of an archive, or those of packages."""
-    root = run.options["program_dir"] if run.options["install_from"] == "archive" else ""
+    """Returns the renames that install etcd, etcdctl and etcdutl from an unpacked archive or package."""
+    root = ""
+    if run.options["install_from"] == "archive":
+        root = run.options["program_dir"]
     return [
         {"path": f"{root}/{name}", "source": f"{run.desired['unpacked_dir']}/{name}"}
         for name in sorted(unpacked, reverse=True)
@@ -229,9 +280,14 @@ def staged_binaries(run: Run, unpacked: t.Iterable[str]) -> list[FileData]:
 
 
 def obsolete_files(run: Run, has_unpacked: bool) -> list[str]:
-    """Other playbooks' markers, keys that an earlier release may have left, and an archive's emptied directories."""
-    directory, desired = _obsolete_directory(run), run.desired
-    keys = [f"{directory}/{name}{suffix}" for name in LEAF_FILES for suffix in ("", ".new")]
-    is_emptied = has_unpacked and run.options["install_from"] == "archive"
-    emptied = (desired["unpacked_dir"], desired["staging_dir"]) if is_emptied else ()
-    return [*_obsolete_markers(run), *keys, directory, *emptied]
+    """Returns the paths to delete with a change: other playbooks' markers, old keys, and an archive's directories."""
+    paths = _obsolete_markers(run)
+    # An earlier release may have left keys here.
+    directory = _obsolete_directory(run)
+    for name in LEAF_FILES:
+        paths += [f"{directory}/{name}", f"{directory}/{name}.new"]
+    paths.append(directory)
+    if has_unpacked and run.options["install_from"] == "archive":
+        # These are empty once the binaries are installed.
+        paths += [run.desired["unpacked_dir"], run.desired["staging_dir"]]
+    return paths

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a run flushes to disk when it releases a host's lease.
+"""The files that a run flushes to disk when it releases a host's lease.
 
 The collection's modules flush their own writes. That leaves those of other programs, and those of a run that was killed
 before its flush. Such a run has not released its lease, so the next one takes it even if nothing else is left to do.
@@ -28,24 +28,27 @@ _FIREWALLS = ("/etc/firewalld", "/etc/ufw")
 
 
 def left_to_flush(run: Run) -> dict[str, list[str]]:
-    """Returns the option `flush` of etcd_host_lease. It spares the data disk unless the run restores."""
+    """Returns the paths and directory trees to flush at the end of a run, as the option `flush` of etcd_host_lease."""
     desired = run.desired
     directory = desired["binary"].rpartition("/")[0]
-    paths = [
-        *inspected_files(run),
-        *(f"{directory}/{name}" for name in _BINARIES),
-        *(_PACKAGE_HOLDS if desired["packages"] else ()),
-        # The unit deletes these when the member is ready.
-        desired["first_start_file"],
-        desired["unfinished_file"],
-        *([desired["snapshot_copy"]] if run.operation.restores else ()),
-        STATE_DIR,
-    ]
-    return {"paths": paths, "trees": [_UNITS, *(_FIREWALLS if opens_firewall(run) else ())]}
+    paths = [*inspected_files(run), *(f"{directory}/{name}" for name in _BINARIES)]
+    if desired["packages"]:
+        paths += _PACKAGE_HOLDS
+    # The unit deletes these when the member is ready.
+    paths += [desired["first_start_file"], desired["unfinished_file"]]
+    # Any other run spares the data disk.
+    if run.operation.restores:
+        paths.append(desired["snapshot_copy"])
+    paths.append(STATE_DIR)
+    trees = [_UNITS]
+    if opens_firewall(run):
+        trees += _FIREWALLS
+    return {"paths": paths, "trees": trees}
 
 
 def requires_flush(run: Run) -> bool:
-    """Returns False for the operations whose result is in etcd itself, and which must work beside a failed disk."""
+    """Returns whether the run fails if a host cannot flush its files to disk."""
+    # The result of these operations is in etcd itself, and they must work even if a host's disk has failed.
     return not (run.operation.removes_member or run.operation.copies_keys)
 
 

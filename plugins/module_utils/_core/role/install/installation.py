@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where a host gets its etcd binaries, and what prevents their installation."""
+"""The source of a host's etcd binaries, either packages or an archive, and the checks of that source."""
 
 from __future__ import annotations
 
@@ -23,17 +23,23 @@ _ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64", "arm64": "arm64", "ppc6
 
 
 class PackageTool(t.NamedTuple):
-    """Unlike apt and dnf, these commands never remove another package. dpkg's purge would delete the data."""
+    """The rpm or dpkg commands that find and remove a package.
+
+    Unlike apt and dnf, they never remove another package. They do not purge, because dpkg would delete the data.
+    """
 
     owner: tuple[str, ...] = ("rpm", "--query", "--file")
     test_removal: tuple[str, ...] = ("rpm", "--erase", "--test")
     remove: tuple[str, ...] = ("rpm", "--erase")
-    # If it is not the family's `release`.
+    # The command that releases a held package, if it is not the family's `release`.
     unhold: tuple[str, ...] = ()
 
 
 class Family(t.NamedTuple):
-    """Without `packages`, the family has no etcd that the role supports. Package names follow `hold` and `release`."""
+    """A family of Linux distributions: its etcd packages, and the commands that hold and release their version.
+
+    `packages` is empty if the family has no etcd that the role supports. Package names are appended to the commands.
+    """
 
     packages: tuple[str, ...] = ()
     hold: tuple[str, ...] = ()
@@ -61,20 +67,25 @@ _VERSION_OR_SUITE = re.compile(r"[=/<>].*|-[0-9].*")
 
 
 def family_of(system: System) -> Family:
+    """Returns the distribution family of a host, without packages if its release has no supported etcd."""
     ids = system.get("ids") or [""]
     family = next((_FAMILIES[name] for name in ids if name in _FAMILIES), Family())
     major = system.get("version", "").partition(".")[0]
     is_too_old = major.isdecimal() and int(major) < _FIRST_RELEASES.get(ids[0], 0)
-    return family._replace(packages=()) if is_too_old else family
+    if is_too_old:
+        return family._replace(packages=())
+    return family
 
 
 def with_packages(command: t.Sequence[str], packages: t.Iterable[str]) -> list[str]:
-    """The command followed by the bare package names. Empty if there is no command."""
-    return [*command, *(_VERSION_OR_SUITE.sub("", package) for package in packages)] if command else []
+    """Returns the command followed by the package names without versions, or an empty list if there is no command."""
+    if not command:
+        return []
+    return [*command, *(_VERSION_OR_SUITE.sub("", package) for package in packages)]
 
 
 def host_defaults(options: Variables, host: HostFacts, entry_point: str) -> Data:
-    """The defaults that differ on this host, by their names without the prefix."""
+    """Returns the defaults of role variables that differ on this host, named without the prefix etcd_cluster_."""
     defaults: Data = {"packages": list(family_of(host["system"]).packages)}
     # Setting a version changes the default directory. A binary there would upgrade the member without any check.
     if options.get("version") and not OPERATIONS[entry_point].changes_version:
@@ -83,27 +94,33 @@ def host_defaults(options: Variables, host: HostFacts, entry_point: str) -> Data
 
 
 def installation_state(options: Options, target: str, binary: str) -> InstallationData:
-    """A part of the desired state. `target` is the version of an upgrade or downgrade."""
-    family, source = family_of(options["system"] or {}), options["install_from"]
+    """Returns the part of the desired state that says how etcd is installed at the path `binary`.
+
+    `target` is the version of an upgrade or downgrade, and is otherwise empty.
+    """
+    family = family_of(options["system"] or {})
+    source = options["install_from"]
     packages = options["packages"] if source == "package" else []
-    holds = packages and options["hold_packages"]
-    moves = target and normal_path(options["unit_binary"] or binary) != normal_path(binary)
+    holds_packages = packages and options["hold_packages"]
+    moves_binary = target and normal_path(options["unit_binary"] or binary) != normal_path(binary)
     return {
         "packages": packages,
-        "hold_command": list(family.hold) if holds else [],
-        "release_command": with_packages(family.release, packages) if holds else [],
+        "hold_command": list(family.hold) if holds_packages else [],
+        "release_command": with_packages(family.release, packages) if holds_packages else [],
         "archive_version": target or options["version"],
         "uses_mirror": source == "archive" and not options["archive"],
         # The binary that the unit starts, if the new version is installed in another directory.
-        "former_binary": options["unit_binary"] if moves else "",
+        "former_binary": options["unit_binary"] if moves_binary else "",
     }
 
 
 def hold_command(run: Run) -> list[str]:
+    """Returns the command that holds the etcd packages at their version, or an empty list if they are not held."""
     return with_packages(run.desired["hold_command"], run.desired["packages"])
 
 
-def _release(options: Options) -> Data:
+def _release_options(options: Options) -> Data:
+    """Returns the options with which release_archive downloads the etcd archive for a host."""
     return {
         "version": options["desired"]["archive_version"],
         "architecture": _ARCHITECTURES.get(options["system"]["architecture"], ""),
@@ -114,21 +131,28 @@ def _release(options: Options) -> Data:
 
 
 def releases(run: Run) -> list[Data]:
-    """The options of release_archive for each distinct archive that the hosts of the group use."""
-    wanted = [_release(one.options) for one in run.everywhere if one.desired["uses_mirror"]]
-    return [one for index, one in enumerate(wanted) if one["architecture"] and one not in wanted[:index]]
+    """Returns the options of release_archive for each distinct archive that the hosts of the group use."""
+    wanted = [_release_options(host.options) for host in run.everywhere if host.desired["uses_mirror"]]
+    distinct = []
+    for release in wanted:
+        if release["architecture"] and release not in distinct:
+            distinct.append(release)
+    return distinct
 
 
 def archive(run: Run) -> Download:
-    """The path or URL of this host's archive, and its checksum."""
+    """Returns the path or URL of the etcd release archive for this host, and its checksum."""
     if not run.desired["uses_mirror"]:
         return {"path": run.options["archive"], "checksum": run.options["archive_checksum"], "release": {}}
-    return next(one for one in run.downloads["archives"] if one["release"] == _release(run.options))
+    return next(
+        download for download in run.downloads["archives"] if download["release"] == _release_options(run.options)
+    )
 
 
 def check_source(run: Run) -> t.Iterator[Refusal]:
-    """A host that lacks etcd, or that changes its version, needs a source that has one."""
-    options, system = run.options, run.options["system"]
+    """Refuses to install etcd or change its version if no archive or package exists for the host."""
+    options = run.options
+    system = run.options["system"]
     if run.observed["version"] and not run.desired["version"]:
         return
     if run.desired["uses_mirror"] and system["architecture"] not in _ARCHITECTURES:
@@ -147,15 +171,15 @@ def check_source(run: Run) -> t.Iterator[Refusal]:
 
 
 def version_difference(run: Run) -> t.Iterator[str]:
-    """Only `upgrade` and `downgrade` replace a binary."""
+    """Yields a note if members differ from etcd_cluster_version, which only `upgrade` and `downgrade` correct."""
     wanted = run.options.get("version")
-    others = [
+    mismatches = [
         f"{host['name']} has {host['release']}"
         for host in run.hosts
         if wanted and host["release"] and not same_release(host["release"], wanted)
     ]
-    if others:
+    if mismatches:
         yield (
-            f"etcd_cluster_version is {wanted}, but {', '.join(others)}. Run quorum.etcd.upgrade or "
+            f"etcd_cluster_version is {wanted}, but {', '.join(mismatches)}. Run quorum.etcd.upgrade or "
             "quorum.etcd.downgrade to change that."
         )

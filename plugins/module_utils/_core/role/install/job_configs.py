@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The settings with which each job runs."""
+"""The configuration of each job that a systemd timer runs: backup, WAL archive, maintenance and metrics."""
 
 from __future__ import annotations
 
@@ -15,25 +15,28 @@ from ..run.state import Run
 
 # These describe the cluster. Other codes are accepted for one incident, and must not last.
 _LASTING_CODES = (codes.WOULD_STOP_WRITES, codes.QUOTA_UNKNOWN, codes.VERSION_BUG)
+_MIN_BACKUP_TIMEOUT_SECONDS = 30
 
 
 def backup_config(run: Run) -> Data:
-    """The configuration of the scheduled backup."""
-    options, pki, client = run.options, run.desired["pki"], stored_connection(run, run.host)
-    client["request_timeout"] = max(client["request_timeout"], 30)
+    """Returns the configuration of the scheduled backup."""
+    options = run.options
+    pki = run.desired["pki"]
+    connection = stored_connection(run, run.host)
+    connection["request_timeout"] = max(connection["request_timeout"], _MIN_BACKUP_TIMEOUT_SECONDS)
     # An adoption connects with the files of the previous tool.
     if run.desired["manages_tls"] and "host_ca_cert" not in options["explicit"]:
-        client["ca_cert"] = f"{pki}/ca.crt"
-    if run.desired["manages_tls"] and "password" in client:
+        connection["ca_cert"] = f"{pki}/ca.crt"
+    if run.desired["manages_tls"] and "password" in connection:
         # With authentication, the gateway rejects a common name, which a server certificate may have. The client
         # certificate has none, and the unit passes its key on standard input.
-        client.update(client_cert=f"{pki}/client.crt", client_key="-")
+        connection.update(client_cert=f"{pki}/client.crt", client_key="-")
     elif run.desired["manages_tls"]:
-        client.update(client_cert=f"{pki}/server.crt", client_key=f"{pki}/server.key")
+        connection.update(client_cert=f"{pki}/server.crt", client_key=f"{pki}/server.key")
     return {
         "keep": options["backup_keep"],
         "keep_days": options["backup_keep_days"],
-        "connection": client,
+        "connection": connection,
         "stall_timeout": options["stall_timeout"],
         "rehearse_with": run.desired["binary"] if options["backup_rehearse"] else "",
         "member_paths": run.desired["disks"],
@@ -56,15 +59,16 @@ def _archive_config(run: Run) -> Data:
     }
 
 
-def _as_root(run: Run) -> Data:
-    client = {**stored_connection(run, run.host), **installed_credentials(run)}
-    return {"connection": client, "member": run.member_name, "service": run.options["service"]}
+def _root_job_config(run: Run) -> Data:
+    """Returns the settings that the jobs that run as root share: the connection to etcd, the member and its unit."""
+    connection = {**stored_connection(run, run.host), **installed_credentials(run)}
+    return {"connection": connection, "member": run.member_name, "service": run.options["service"]}
 
 
 def _maintain_config(run: Run) -> Data:
     options = run.options
     return {
-        **_as_root(run),
+        **_root_job_config(run),
         "data_dir": options["data_dir"],
         "compact": options["compact"],
         "defrag_threshold": options["defrag_threshold"],
@@ -75,19 +79,20 @@ def _maintain_config(run: Run) -> Data:
 
 
 def textfile(run: Run) -> str:
+    """Returns the path of the Prometheus text file that the metrics job writes."""
     return f"{run.options['textfile_dir'].rstrip('/')}/quorum-etcd-{run.options['service']}.prom"
 
 
 def _metrics_config(run: Run) -> Data:
-    others = (run.desired["jobs"][name] for name in (BACKUP, ARCHIVE, MAINTAIN))
+    monitored_jobs = (run.desired["jobs"][name] for name in (BACKUP, ARCHIVE, MAINTAIN))
     return {
-        **_as_root(run),
+        **_root_job_config(run),
         "cluster": run.options["name"],
         "textfile_dir": run.options["textfile_dir"],
         "file": textfile(run),
         "certificates": run.desired["certificate_files"],
         "renew_before_days": run.options["renew_before_days"],
-        "jobs": {job["name"]: {"timer": job["timer_file"], "config": job["config_file"]} for job in others},
+        "jobs": {job["name"]: {"timer": job["timer_file"], "config": job["config_file"]} for job in monitored_jobs},
     }
 
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The files of a host's jobs, and the jobs that a run installs or removes."""
+"""The jobs that systemd timers run on a host, such as backups: their files, and which a run installs or removes."""
 
 from __future__ import annotations
 
@@ -18,12 +18,14 @@ from ..run.operations import Operation
 from ..run.state import Run
 from .job_configs import CONFIGS
 
-# What a job that is due needs.
-INSTALL, UPDATE, START = "install", "update", "start"
+# The changes that a job may need.
+INSTALL = "install"
+UPDATE = "update"
+START = "start"
 
 
 def desired_job(options: Options, name: str) -> JobData:
-    """Describes the units and the files of a job, even if the variables do not enable it."""
+    """Returns the units, files and schedule of a timer job. Its `calendar` is empty if the job is disabled."""
     unit = f"{options['service']}-{name}"
     value = str(options.get(KINDS[name].variable) or "")
     directory = options["backup_host_dir"] if name == BACKUP else f"{STATE_DIR}/{unit}"
@@ -53,45 +55,57 @@ def desired_job(options: Options, name: str) -> JobData:
 
 
 def managed_jobs(options: Options, operation: Operation, is_foreign: bool) -> list[str]:
-    """Another tool's cluster has no `deploy`. The playbooks that stand in for it must not remove a job by omission."""
-    if is_foreign:
-        kinds = (item for item in KINDS.items() if operation.name in item[1].entry_points)
-        names = [name for name, kind in kinds if kind.variable in options["explicit"]]
-        if BACKUP in names and ARCHIVE not in names and not options["backup_schedule"]:
-            # The archive cannot run without the backup job.
-            names.append(ARCHIVE)
-        return names
-    return list(KINDS) if operation.deploys or not operation.on_foreign else []
+    """Returns the names of the timer jobs that the operation may install, update or remove."""
+    if not is_foreign:
+        if operation.deploys or not operation.on_foreign:
+            return list(KINDS)
+        return []
+    # Another tool's cluster has no `deploy`. The playbooks that stand in for it must not remove a job by omission.
+    names = []
+    for name, kind in KINDS.items():
+        if operation.name in kind.entry_points and kind.variable in options["explicit"]:
+            names.append(name)
+    if BACKUP in names and ARCHIVE not in names and not options["backup_schedule"]:
+        # The archive cannot run without the backup job.
+        names.append(ARCHIVE)
+    return names
 
 
 def inspection(run: Run) -> Data:
-    """The options of etcd_host_info. Another tool's timer may have the name of a job."""
-    own = {name: job for name, job in run.desired["jobs"].items() if job["timer_file"] not in job["conflicts"]}
-    backup = own.pop(BACKUP, None)
+    """Returns the options with which etcd_host_info inspects the role's timer jobs."""
+    # Another tool's timer may have the name of a job.
+    own_jobs = {name: job for name, job in run.desired["jobs"].items() if job["timer_file"] not in job["conflicts"]}
+    backup = own_jobs.pop(BACKUP, None)
     return {
         "backup_timer": backup["timer_file"] if backup else None,
         "backup_dir": run.options["backup_host_dir"],
         "jobs": [
-            {"name": name, "timer": job["timer_file"], "directory": job["directory"]} for name, job in own.items()
+            {"name": name, "timer": job["timer_file"], "directory": job["directory"]} for name, job in own_jobs.items()
         ],
     }
 
 
 def timer_of(run: Run, job: JobData) -> Timer | None:
-    return run.observed["backups"] if job["name"] == BACKUP else run.observed["jobs"].get(job["name"])
+    """Returns the state of a job's systemd timer on the host, or None if the role has not installed the timer."""
+    if job["name"] == BACKUP:
+        return run.observed["backups"]
+    return run.observed["jobs"].get(job["name"])
 
 
 def has_jobs(run: Run) -> bool:
+    """Returns whether any timer job is enabled in the variables or installed on the host."""
     return any(job["calendar"] or timer_of(run, job) for job in run.desired["jobs"].values())
 
 
 def installed(run: Run) -> list[JobData]:
+    """Returns the jobs that have both a timer and a configuration file on the host."""
     with_timer = (job for job in run.desired["jobs"].values() if timer_of(run, job))
     return [job for job in with_timer if run.observed["files"][job["config_file"]]]
 
 
 def public_files(run: Run, job: JobData) -> list[Data]:
-    unit, timer = next(one["texts"] for one in run.job_units if one["name"] == job["name"])
+    """Returns a job's files that contain no secrets: its program, its service unit and its timer."""
+    unit, timer = next(units["texts"] for units in run.job_units if units["name"] == job["name"])
     return [
         {"path": job["program_file"], "program": run.job_program},
         {"path": job["unit_file"], "content": unit},
@@ -100,14 +114,14 @@ def public_files(run: Run, job: JobData) -> list[Data]:
 
 
 def config_text(run: Run, job: JobData) -> str:
-    """It is written last, and contains a checksum of the other files."""
+    """Returns the text of a job's configuration file, which is written last and has a checksum of its other files."""
     shared = {"job": job["name"], "directory": job["directory"], "files": _checksum(json.dumps(public_files(run, job)))}
     text = json.dumps({**CONFIGS[job["name"]](run), **shared}, indent=4, sort_keys=True)
     return f"{ROLE_HEADER}, which overwrites changes.\n{text}\n"
 
 
 def password_in(text: str) -> str | None:
-    """The root password in a text of `config_text`. None if that is unreadable, and empty if it has none."""
+    """Returns the root password in a job's configuration file: empty if it has none, or None if it is malformed."""
     try:
         return str(json.loads(text[text.index("{") :])["connection"].get("password", ""))
     except (ValueError, KeyError, AttributeError):
@@ -119,11 +133,12 @@ def _checksum(text: str) -> str:
 
 
 def managed(run: Run) -> list[JobData]:
+    """Returns the timer jobs that this run may install, update or remove."""
     return [run.desired["jobs"][name] for name in run.desired["managed_jobs"]]
 
 
 def is_applied(run: Run, name: str) -> bool:
-    """Whether the run installs, updates or removes this job according to its variables."""
+    """Returns whether the run installs, updates or removes this job according to its variables."""
     return name in run.desired["managed_jobs"] and (run.operation.deploys or run.desired["is_foreign"])
 
 
@@ -132,12 +147,13 @@ def timer_label(job: JobData) -> str:
 
 
 def to_install(run: Run) -> list[JobData]:
-    """Also those whose last run has failed, so that they are tested again."""
+    """Returns the enabled jobs that are missing, outdated or stopped, or that have failed and need another test."""
     return [job for job in managed(run) if job["calendar"] and not _is_current(run, job)]
 
 
 def is_dormant(run: Run, job: JobData) -> bool:
-    """Whether the timer waits for a stopped member. A deployment starts its members before it installs timers."""
+    """Returns whether a job's timer stays inactive until its stopped member starts."""
+    # Only another tool's member can be stopped here: a deployment starts its members before it installs timers.
     follows_member = job["works_on_member"] and run.desired["unit"]
     return bool(follows_member and run.desired["is_foreign"] and not run.observed["host"]["running"])
 
@@ -151,73 +167,95 @@ def is_missing(run: Run, job: JobData) -> bool:
 
 
 def has_current_files(run: Run, job: JobData) -> bool:
-    texts = {one["path"]: one["content"] for one in public_files(run, job) if "content" in one}
+    texts = {file["path"]: file["content"] for file in public_files(run, job) if "content" in file}
     texts[job["config_file"]] = config_text(run, job)
     return all(run.observed["files"][path] == _checksum(text) for path, text in texts.items())
 
 
 def due_change(run: Run, job: JobData) -> str:
-    """Returns what changes for a job of `to_install`. One with current files is stopped, or has failed."""
+    """Returns INSTALL, UPDATE or START for a timer job that is known to need a change."""
     if is_missing(run, job):
         return INSTALL
-    return START if has_current_files(run, job) else UPDATE
+    if has_current_files(run, job):
+        # The job is stopped, or has failed.
+        return START
+    return UPDATE
 
 
 def _is_current(run: Run, job: JobData) -> bool:
+    """Returns whether a job needs no change: it has current files, and its timer works or waits for its member."""
     timer = timer_of(run, job)
     if not timer or timer["starts_member"]:
         return False
-    if not (timer["enabled"] if is_dormant(run, job) else timer["active"] and timer["working"]):
+    is_scheduled = timer["enabled"] if is_dormant(run, job) else timer["active"] and timer["working"]
+    if not is_scheduled:
         return False
     return not is_missing(run, job) and has_current_files(run, job)
 
 
 def to_correct(run: Run) -> list[tuple[JobData, Timer]]:
-    """The timers of earlier releases, which start etcd. This needs none of their variables."""
-    found = ((job, timer_of(run, job)) for job in run.desired["jobs"].values())
-    return [(job, timer) for job, timer in found if timer and timer["starts_member"]]
+    """Returns each job, with its timer, that an earlier release has installed so that the timer also starts etcd.
+
+    The correction needs none of the job's variables.
+    """
+    timers = ((job, timer_of(run, job)) for job in run.desired["jobs"].values())
+    return [(job, timer) for job, timer in timers if timer and timer["starts_member"]]
 
 
 def timer_correction(job: JobData) -> Data:
-    """The options of ansible.builtin.replace that give a timer the dependencies of job.timer.j2."""
+    """Returns the options of ansible.builtin.replace that give a timer the dependencies of job.timer.j2."""
     return {"path": job["timer_file"], "regexp": "^BindsTo=(.*)$", "replace": r"PartOf=\1\nStopWhenUnneeded=yes"}
 
 
 def rehearsal_correction(run: Run, is_switched: bool) -> Data | None:
-    """The options of ansible.builtin.replace that make a backup rehearse with its member's binary, if it rehearses.
+    """Returns the options of ansible.builtin.replace that make the backup job test restores with the new etcd binary.
 
-    A version change applies no other variable of a job. An interrupted one may have switched the member already.
+    None if no edit is due. The edit has no effect on a job that tests no restores, and is the only one that a version
+    change makes to a job. `is_switched` is whether this run has switched the member to the new binary.
     """
-    job, desired = run.desired["jobs"][BACKUP], run.desired
-    if not (desired["version"] and job in installed(run)) or (desired["former_binary"] and not is_switched):
+    desired = run.desired
+    job = desired["jobs"][BACKUP]
+    if not desired["version"] or job not in installed(run):
+        return None
+    # An interrupted run may have switched the member already, which then has no former binary.
+    if desired["former_binary"] and not is_switched:
         return None
     return _config_edit(job, "rehearse_with", desired["binary"])
 
 
 def password_edits(run: Run) -> list[Data]:
-    """The options of ansible.builtin.replace that give the root password to each job that stores one."""
+    """Returns the options of ansible.builtin.replace that give the root password to each job that stores one."""
     # The archive reads the settings of the backup.
     with_login = [job for job in installed(run) if job["name"] != ARCHIVE]
     return [_config_edit(job, "password", run.root_password) for job in with_login if run.root_password]
 
 
 def _config_edit(job: JobData, name: str, value: str) -> Data:
-    """Replaces a string that is not empty."""
+    """Returns the options of ansible.builtin.replace that set a string in a job's configuration, unless it is empty."""
     replacement = json.dumps(value).replace("\\", "\\\\")
     return {"path": job["config_file"], "regexp": f'(?<="{name}": )".+"', "replace": replacement}
 
 
 def to_remove(run: Run) -> list[JobData]:
+    """Returns the installed timer jobs that the variables no longer enable."""
     return [job for job in managed(run) if timer_of(run, job) and not job["calendar"]]
 
 
 def written_textfile(run: Run, job: JobData) -> str:
-    """Only the metrics export records one."""
-    return str((run.observed["jobs"].get(job["name"]) or {}).get("file", ""))
+    """Returns the path of the Prometheus text file that the job has written. Empty for all but the metrics job."""
+    state = run.observed["jobs"].get(job["name"]) or {}
+    return str(state.get("file", ""))
 
 
 def removal(run: Run, job: JobData) -> Data:
-    """The options of host_cleanup. Backups are kept. The timer is last, because it shows that work remains."""
-    state = [] if job["name"] == BACKUP else [*filter(None, [written_textfile(run, job)]), job["directory"]]
+    """Returns the options with which host_cleanup removes a job's units, files and state. Backups are kept."""
+    paths = []
+    if job["name"] != BACKUP:
+        metrics_file = written_textfile(run, job)
+        if metrics_file:
+            paths.append(metrics_file)
+        paths.append(job["directory"])
     timer = f"{job['unit']}.timer"
-    return {"units": [timer, f"{job['unit']}.service"], "paths": [*state, TIMER_STAMP.format(timer), *job_files(job)]}
+    # The timer file is last, because it shows that work remains.
+    paths += [TIMER_STAMP.format(timer), *job_files(job)]
+    return {"units": [timer, f"{job['unit']}.service"], "paths": paths}
