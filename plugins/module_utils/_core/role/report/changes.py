@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a run has changed, for its summary."""
+"""The list of changes that a run has made, for the summary at the end of a playbook."""
 
 from __future__ import annotations
 
@@ -20,9 +20,9 @@ from ..run.state import Run, label
 from .differences import HISTORY
 
 _JOINED = ("bootstrap", "restore", "add_learner", "add_voter", "promote")
-# Mentioned only if nothing else has changed.
+# The actions that are mentioned only if nothing else has changed.
 _MINOR = ("script", "history")
-# In the order of the summary.
+# The wording of each action, in the order of the summary.
 _WORDS = {
     "bootstrap": "Bootstrapped",
     "restore": "Restored",
@@ -52,8 +52,8 @@ _RESULTS: dict[str, t.Callable[[Run], OutcomeData | None]] = {
     "Changed the root password.": lambda run: run.enabled if has_changed_password(run) else None,
     "Reset the root password.": lambda run: run.password_reset,
     "Updated the clients.": lambda run: run.client_results,
-    "Freed database space.": lambda run: _maintenance(run, COMPACT, DEFRAGMENT),
-    "Disarmed the alarms.": lambda run: _maintenance(run, DISARM_NOSPACE, DISARM_CORRUPT),
+    "Freed database space.": lambda run: _alarm_result_with(run, COMPACT, DEFRAGMENT),
+    "Disarmed the alarms.": lambda run: _alarm_result_with(run, DISARM_NOSPACE, DISARM_CORRUPT),
     "Defragmented the databases above the threshold.": lambda run: run.defrag,
     "Canceled the downgrade.": lambda run: run.cancelled,
 }
@@ -63,43 +63,55 @@ def has_changed_password(run: Run) -> bool:
     return bool(run.enabled and run.enabled.get("password_changed"))
 
 
-def _maintenance(run: Run, *actions: str) -> OutcomeData | None:
-    """Returns the result of etcd_alarm if it has taken one of these actions."""
-    done = run.alarms.get("done", ()) if run.alarms else ()
-    return run.alarms if any(action in done for action in actions) else None
+def _alarm_result_with(run: Run, *actions: str) -> OutcomeData | None:
+    """Returns the result of etcd_alarm if it has taken one of these actions, and otherwise None."""
+    result = run.alarms
+    if result and any(action in result.get("done", ()) for action in actions):
+        return result
+    return None
 
 
 def applied(run: Run) -> list[list[str]]:
-    """The recorded changes, as pairs of an action and a member."""
-    return list(run.history["applied"]) if run.history else []
+    """Returns the changes that the run has applied so far, as pairs of an action and a member name."""
+    if run.history:
+        return list(run.history["applied"])
+    return []
 
 
 def history(run: Run) -> HistoryData:
-    """The earlier history, and the moves and files that were just applied."""
-    moves = () if run.certificates_only else run.plan["plan"]
-    found = [[move["action"], label(move["member"])] for move in moves]
+    """Returns the run's log of changes, extended by the plan, certificates and files that were just applied."""
+    entries = []
+    if not run.certificates_only:
+        entries = [[move["action"], label(move["member"])] for move in run.plan["plan"]]
     if stages_certificates(run):
         for host in run.certificate_plan["hosts"]:
-            due = {"renew": host["renews"], "trust": host["installs_ca"]}
-            found += [[action, host["name"]] for action in due if due[action]]
-    for one in run.everywhere:
-        if one.change and one.change["changed_paths"] and is_new(run, one.change):
-            found.append(["files", one.member_name])
-        if any(item["kind"] == HISTORY for item in one.checked["differences"]):
-            found.append(["history", one.member_name])
-        if due_script(one):
-            found.append(["install_script" if lacks_script(one) else "script", one.member_name])
-    return {"applied": applied(run) + found, "reported": run.history["reported"] if run.history else {}}
+            if host["renews"]:
+                entries.append(["renew", host["name"]])
+            if host["installs_ca"]:
+                entries.append(["trust", host["name"]])
+    for host_run in run.everywhere:
+        if host_run.change and host_run.change["changed_paths"] and is_new(run, host_run.change):
+            entries.append(["files", host_run.member_name])
+        if any(difference["kind"] == HISTORY for difference in host_run.checked["differences"]):
+            entries.append(["history", host_run.member_name])
+        if due_script(host_run):
+            action = "install_script" if lacks_script(host_run) else "script"
+            entries.append([action, host_run.member_name])
+    return {"applied": applied(run) + entries, "reported": run.history["reported"] if run.history else {}}
 
 
 def reported(run: Run) -> HistoryData:
-    """The history after a summary. The results that it has covered remain defined if the play uses the role again."""
-    results = [read(one) for one in run.everywhere for read in _RESULTS.values()]
-    results += [
-        run.maybe_backup_run,
-        *(own for one in run.everywhere for own in (one.change, one.scheduled, one.unscheduled, one.corrected)),
-    ]
-    return {"applied": [], "reported": {_digest(one): True for one in results if one}}
+    """Returns the run's log of changes after a summary: emptied, with a digest of each task result that was reported.
+
+    The results remain defined if the play uses the role again, and the digests keep them out of the next summary.
+    """
+    results = []
+    for host in run.everywhere:
+        results += [result_of(host) for result_of in _RESULTS.values()]
+    results.append(run.maybe_backup_run)
+    for host in run.everywhere:
+        results += [host.change, host.scheduled, host.unscheduled, host.corrected]
+    return {"applied": [], "reported": {_digest(result): True for result in results if result}}
 
 
 def _digest(result: OutcomeData) -> str:
@@ -107,43 +119,58 @@ def _digest(result: OutcomeData) -> str:
 
 
 def is_new(run: Run, result: OutcomeData | None) -> bool:
-    """Whether it is the result of a change that no summary has covered."""
-    return bool(result and result.get("changed") and not (run.history and _digest(result) in run.history["reported"]))
+    """Returns whether a task's result shows a change that no earlier summary has reported."""
+    if not result or not result.get("changed"):
+        return False
+    return not run.history or _digest(result) not in run.history["reported"]
 
 
 def changes(run: Run) -> t.Iterator[str]:
-    names: dict[str, list[str]] = {}
-    for action, name in _notable(run):
-        names.setdefault(_WORDS[action], []).append(name)
-    for words in dict.fromkeys(_WORDS.values()):
-        version = f" to etcd {run.desired['version']}" if words in ("Upgraded", "Downgraded") else ""
-        if words in names:
-            yield f"{words} {', '.join(sorted(set(names[words])))}{version}."
-    yield from (text for text, read in _RESULTS.items() if any(is_new(run, read(one)) for one in run.everywhere))
+    """Yields a sentence for each kind of change that the run has made to the members, the cluster or the timer jobs."""
+    names_by_wording: dict[str, set[str]] = {}
+    for action, name in _notable_changes(run):
+        names_by_wording.setdefault(_WORDS[action], set()).add(name)
+    for wording in dict.fromkeys(_WORDS.values()):
+        if wording not in names_by_wording:
+            continue
+        sentence = f"{wording} {', '.join(sorted(names_by_wording[wording]))}"
+        if wording in ("Upgraded", "Downgraded"):
+            sentence += f" to etcd {run.desired['version']}"
+        yield f"{sentence}."
+    for sentence, result_of in _RESULTS.items():
+        if any(is_new(run, result_of(host)) for host in run.everywhere):
+            yield sentence
     yield from _job_lines(run)
 
 
 def _job_lines(run: Run) -> t.Iterator[str]:
-    """Names the hosts of a change, unless the whole group has had it."""
+    """Yields a sentence for each change to a timer job. It names the hosts, unless they are the whole group."""
     hosts_by_text: dict[str, list[str]] = {}
-    for own in run.everywhere:
-        for text in _job_changes(run, own):
-            hosts_by_text.setdefault(text, []).append(own.host)
+    for host_run in run.everywhere:
+        for text in _job_changes(run, host_run):
+            hosts_by_text.setdefault(text, []).append(host_run.host)
     for text, hosts in hosts_by_text.items():
-        yield f"{text}." if hosts == run.group else f"{text} on {', '.join(hosts)}."
+        if hosts == run.group:
+            yield f"{text}."
+        else:
+            yield f"{text} on {', '.join(hosts)}."
 
 
-def _job_changes(run: Run, own: Run) -> t.Iterator[str]:
-    if own.scheduled and is_new(run, own.scheduled):
-        for name, change in own.scheduled["changes"].items():
+def _job_changes(run: Run, host_run: Run) -> t.Iterator[str]:
+    """Yields a phrase for each timer job that the run has installed, changed or removed on one host."""
+    if host_run.scheduled and is_new(run, host_run.scheduled):
+        for name, change in host_run.scheduled["changes"].items():
             yield f"{_JOB_WORDS[change]} the {KINDS[name].title}"
-    for words, result in (("Corrected the timer of", own.corrected), ("Removed", own.unscheduled)):
+    for words, result in (("Corrected the timer of", host_run.corrected), ("Removed", host_run.unscheduled)):
         if result and is_new(run, result):
             yield from (f"{words} the {KINDS[name].title}" for name in result["jobs"])
 
 
-def _notable(run: Run) -> t.Iterator[tuple[str, str]]:
-    """Omits what another change implies, such as the start and the files of a new member."""
+def _notable_changes(run: Run) -> t.Iterator[tuple[str, str]]:
+    """Yields the applied changes for the summary, as pairs of an action and a member name.
+
+    Omits what another change implies, such as the start and the files of a new member.
+    """
     recorded = applied(run)
     joined = {name for action, name in recorded if action in _JOINED}
     explained = {name for action, name in recorded if action in ("upgrade", "downgrade", "renew", "trust")}
@@ -152,4 +179,5 @@ def _notable(run: Run) -> t.Iterator[tuple[str, str]]:
         implied.update({action: set(run.host_of) for action in _MINOR})
     for action, name in recorded:
         if action in _WORDS and name not in implied.get(action, ()):
-            yield run.operation.restart_action if action == "restart" else action, name
+            shown_action = run.operation.restart_action if action == "restart" else action
+            yield shown_action, name

@@ -1,7 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a deployment changes apart from its moves. `deploy` acts on it, `plan` lists it, and `check` reports it."""
+"""The differences from the inventory other than the members' moves, such as files, timers and etcd users.
+
+`deploy` corrects them, `plan` lists them, and `check` reports them.
+"""
 
 from __future__ import annotations
 
@@ -22,14 +25,20 @@ from ..run.pending import has_unfinished_change, installation, needs_enabling, o
 from ..run.state import Run
 from ..tls.certificates import planned_certificates
 
-# The kinds in which a protection or an access is missing.
-SCHEDULE, AUTHENTICATION, ACCESS = "schedule", "authentication", "access"
-# `check` has other findings for these, or does not read what they depend on.
-JOB_STATE, DEPENDENTS, CA, HISTORY = "job_state", "dependents", "ca", "history"
+# The kinds of difference in which a protection or an access is missing.
+SCHEDULE = "schedule"
+AUTHENTICATION = "authentication"
+ACCESS = "access"
+# The kinds that `check` omits: it has other findings for them, or does not read what they depend on.
+JOB_STATE = "job_state"
+DEPENDENTS = "dependents"
+CA = "ca"
+HISTORY = "history"
 # etcd rejects the root password.
 LOGIN = "login"
 # A job logs in with etcd_cluster_previous_root_password, or with neither password of the inventory.
-PREVIOUS_JOB_LOGIN, JOB_LOGIN = "previous_job_login", "job_login"
+PREVIOUS_JOB_LOGIN = "previous_job_login"
+JOB_LOGIN = "job_login"
 OTHER = "other"
 ROOT_PASSWORD = "root_password"
 NOTHING_TO_DO = "There is nothing to do."
@@ -45,35 +54,43 @@ _ACCOUNT_STEPS = {
 
 
 def difference(change: str, kind: str = OTHER, subject: str = "") -> DifferenceData:
+    """Returns a difference from the inventory. `change` is its line in the plan; `subject` is its job, user or flag."""
     return {"kind": kind, "subject": subject, "change": change}
 
 
 def host_differences(run: Run, read: Reader) -> list[DifferenceData]:
-    """How this host differs from the inventory, apart from its member."""
-    observed, script = run.observed, due_script(run)
-    record = due_record(run, observed["host"]["data_dir"]["cluster_id"], read)
-    verb = "reload" if observed["service"]["enabled"] else "enable"
-    others = (
-        (planned_certificates(run)["due"], "~ install the certificates", OTHER),
-        (needs_enabling(run), f"~ {verb} {run.options['service']}.service", OTHER),
-        (script, f"~ write {script and script['path']}", OTHER),
-        (record, "~ record the cluster's history", HISTORY),
-        (run.checked.get("encryption"), "~ record whether backups are encrypted", HISTORY),
-        (has_unfinished_change(run), "~ finish or roll back an interrupted change", OTHER),
-        (observed["service"]["dependents_recorded"], "~ start the units that were stopped with etcd", DEPENDENTS),
-    )
-    return [
-        *_installation(run),
-        *map(difference, file_changes(run)),
-        *(difference(change, kind) for is_due, change, kind in others if is_due),
-        *job_differences(run),
-    ]
+    """Returns how this host's installation, files and timers differ from the inventory. `read` parses a CA bundle."""
+    service = run.observed["service"]
+    script = due_script(run)
+    record = due_record(run, run.observed["host"]["data_dir"]["cluster_id"], read)
+    differences = []
+    if planned_certificates(run)["due"]:
+        differences.append(difference("~ install the certificates"))
+    if needs_enabling(run):
+        verb = "reload" if service["enabled"] else "enable"
+        differences.append(difference(f"~ {verb} {run.options['service']}.service"))
+    if script:
+        differences.append(difference(f"~ write {script['path']}"))
+    if record:
+        differences.append(difference("~ record the cluster's history", HISTORY))
+    if run.checked.get("encryption"):
+        differences.append(difference("~ record whether backups are encrypted", HISTORY))
+    if has_unfinished_change(run):
+        differences.append(difference("~ finish or roll back an interrupted change"))
+    if service["dependents_recorded"]:
+        differences.append(difference("~ start the units that were stopped with etcd", DEPENDENTS))
+    return [*_installation_differences(run), *map(difference, file_changes(run)), *differences, *job_differences(run)]
 
 
-def _installation(run: Run) -> list[DifferenceData]:
-    work, options, desired = installation(run), run.options, run.desired
-    unheld = run.observed["system"]["not_held"] if options["hold_packages"] else []
-    found = (
+def _installation_differences(run: Run) -> list[DifferenceData]:
+    """Returns the pending changes to the CAs, and to the host's system account, directories, binaries and packages."""
+    work = installation(run)
+    options = run.options
+    desired = run.desired
+    unheld = []
+    if options["hold_packages"]:
+        unheld = run.observed["system"]["not_held"]
+    possible_changes = (
         (work.protect_ca, "~ restrict or encrypt the CA keys", CA),
         (work.create_ca, "+ create the private CAs", CA),
         (work.create_account, f"+ create the account {options['system_user']}:{options['system_group']}", OTHER),
@@ -82,15 +99,17 @@ def _installation(run: Run) -> list[DifferenceData]:
         (unheld, f"~ hold the packages {', '.join(unheld)}", OTHER),
         (run.observed["access"][desired["staging_dir"]], f"- delete {desired['staging_dir']}", OTHER),
     )
-    return [difference(change, kind) for is_due, change, kind in found if is_due]
+    return [difference(change, kind) for is_due, change, kind in possible_changes if is_due]
 
 
 def job_differences(run: Run) -> list[DifferenceData]:
+    """Returns a difference for each timer job that must be installed, updated, started or removed."""
     removed = (difference(f"- remove the {jobs.timer_label(job)}", OTHER, job["name"]) for job in jobs.to_remove(run))
     return [*(due_job(run, job) for job in jobs.to_install(run)), *removed]
 
 
 def due_job(run: Run, job: JobData) -> DifferenceData:
+    """Returns the difference for a timer job that must be installed, started or updated."""
     change = jobs.due_change(run, job)
     if change == jobs.INSTALL:
         return difference(f"+ install the {jobs.timer_label(job)}: {job['calendar']}", SCHEDULE, job["name"])
@@ -99,13 +118,14 @@ def due_job(run: Run, job: JobData) -> DifferenceData:
     return difference(f"~ update the {jobs.timer_label(job)}: {job['calendar']}", OTHER, job["name"])
 
 
-def outdated_jobs(run: Run, found: t.Iterable[DifferenceData]) -> list[JobData]:
-    """The installed jobs that differ from the inventory, and so may have another root password."""
-    names = {one["subject"] for one in found if one["kind"] == OTHER}
+def outdated_jobs(run: Run, differences: t.Iterable[DifferenceData]) -> list[JobData]:
+    """Returns the installed jobs that differ from the inventory, and so may have another root password."""
+    names = {entry["subject"] for entry in differences if entry["kind"] == OTHER}
     return [job for job in jobs.installed(run) if job["name"] in names and job["calendar"] and run.root_password]
 
 
 def login_differences(run: Run, job: JobData, config_text: str) -> list[DifferenceData]:
+    """Returns a difference if a job's configuration file lacks the current root password, or else an empty list."""
     password = jobs.password_in(config_text)
     if password in (None, run.root_password):
         return []
@@ -118,55 +138,73 @@ def firewall_differences(ports: t.Iterable[str]) -> list[DifferenceData]:
 
 
 def authentication_differences(actions: t.Sequence[str]) -> list[DifferenceData]:
-    """From the plan of etcd_authentication."""
+    """Returns the difference, if any, that describes the actions that etcd_authentication has planned."""
     if ENABLE in actions:
         return [difference("+ enable authentication", AUTHENTICATION)]
     if SET_ROOT_PASSWORD in actions:
         return [difference("~ change the root password", OTHER, ROOT_PASSWORD)]
-    return [difference("~ finish enabling authentication")] if actions else []
+    if actions:
+        return [difference("~ finish enabling authentication")]
+    return []
 
 
 def account_differences(name: str, actions: t.Container[str]) -> list[DifferenceData]:
-    """From the plan of etcd_role or etcd_user."""
+    """Returns a difference for each action that etcd_role or etcd_user has planned for the role or user `name`."""
     steps = (step for action, step in _ACCOUNT_STEPS.items() if action in actions)
     return [difference(f"{change} {name}", kind, name) for kind, change in steps]
 
 
 def initial_access(run: Run) -> list[DifferenceData]:
-    """A new cluster has no users, and cannot be asked."""
-    accounts = (account_differences(one["name"], (ADD_ROLE, ADD_USER)) for one in client_accounts(run))
-    enabling = authentication_differences([ENABLE] if run.root_password else [])
-    return [*(one for some in accounts for one in some), *enabling]
+    """Returns the differences in users, roles and authentication for a new cluster, which cannot be queried yet."""
+    differences = []
+    for account in client_accounts(run):
+        differences += account_differences(account["name"], (ADD_ROLE, ADD_USER))
+    if run.root_password:
+        differences += authentication_differences([ENABLE])
+    return differences
 
 
 def client_differences(run: Run) -> t.Iterator[tuple[str, DifferenceData]]:
-    """Each with its host."""
+    """Yields (host, difference) for each file, certificate or reload that a managed client needs."""
     states = {target["label"]: state for target, state in inspected(run)}
     for update in client_updates(run):
         changes = [f"~ write {path} for" for path in states[update["label"]]["changed_paths"]]
-        changes += [] if update["issued"] is None else ["+ issue a certificate for"]
+        if update["issued"] is not None:
+            changes.append("+ issue a certificate for")
         for change in changes or ["~ reload"]:
             yield update["host"], difference(f"{change} the client {update['name']}", OTHER, update["name"])
 
 
 def on_hosts(run: Run) -> t.Iterator[tuple[str, DifferenceData]]:
-    """The results of the tasks that have preceded the plan, each with its host."""
-    for one in run.everywhere:
-        ports = one.firewall["ports"] if opens_firewall(one) and one.firewall else []
-        yield from ((one.host, found) for found in (*one.checked["differences"], *firewall_differences(ports)))
+    """Yields (host, difference) for everything that the host checks and the firewall check before the plan found."""
+    for host_run in run.everywhere:
+        differences = list(host_run.checked["differences"])
+        if opens_firewall(host_run) and host_run.firewall:
+            differences += firewall_differences(host_run.firewall["ports"])
+        for entry in differences:
+            yield host_run.host, entry
 
 
 def closing_text(run: Run, changes: t.Sequence[str], unknown: t.Sequence[str]) -> str:
-    """The end of `plan`. A plan with moves or renewals has been shown as a diff."""
+    """Returns the last output of the `plan` playbook: the `changes` besides the members', and what was not compared."""
     sections = {"Other changes:": changes, "Not compared:": unknown}
     parts = ["\n    ".join([title, *lines]) + "\n" for title, lines in sections.items() if lines]
-    is_shown = not run.maybe_plan or run.plan["plan"] or run.certificate_plan["due"]
-    return "\n".join(parts if is_shown else [run.plan["text"], *(parts or [NOTHING_TO_DO])])
+    # A plan with moves or renewals has already been shown as a diff.
+    if not run.maybe_plan or run.plan["plan"] or run.certificate_plan["due"]:
+        return "\n".join(parts)
+    if not parts:
+        parts = [NOTHING_TO_DO]
+    return "\n".join([run.plan["text"], *parts])
 
 
-def listed(found: t.Iterable[tuple[str, DifferenceData]]) -> list[str]:
-    """One line for each change, with its hosts. A change to the cluster has an empty host."""
-    hosts: dict[str, list[str]] = {}
-    for host, one in found:
-        hosts.setdefault(one["change"], []).extend([host] if host and one["kind"] != CA else [])
-    return [f"{change}  ({', '.join(names)})" if names else change for change, names in hosts.items()]
+def listed(differences: t.Iterable[tuple[str, DifferenceData]]) -> list[str]:
+    """Returns one line for each distinct change, with the hosts that need it.
+
+    `differences` has (host, difference) pairs. The host is empty for a change to the whole cluster.
+    """
+    hosts_by_change: dict[str, list[str]] = {}
+    for host, entry in differences:
+        hosts = hosts_by_change.setdefault(entry["change"], [])
+        if host and entry["kind"] != CA:
+            hosts.append(host)
+    return [f"{change}  ({', '.join(hosts)})" if hosts else change for change, hosts in hosts_by_change.items()]

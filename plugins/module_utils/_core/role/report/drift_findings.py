@@ -31,8 +31,8 @@ from .differences import (
     listed,
 )
 
-# Each with its host, which is empty for the cluster.
-Found = t.List[t.Tuple[str, DifferenceData]]
+# Differences from the inventory, each with its host, which is empty for the cluster.
+HostDifferences = t.List[t.Tuple[str, DifferenceData]]
 
 _MEMBERS_FIRST = "Repair the members and their hosts first, and run quorum.etcd.check again."
 _NO_TLS = "etcd_cluster_tls is true, but etcd on {} accepts connections without a certificate."
@@ -48,80 +48,115 @@ _CONSENTS = {
 
 
 def drift_findings(run: Run) -> list[Finding]:
-    """A missing protection or access is a failure. Any other difference is a warning."""
-    kinds = (_tls, _authentication, _access, _schedules, _plain_uploads, _job_logins, _others, _unknown)
-    return [] if lacks_variables(run) else [finding for findings in kinds for finding in findings(run)]
+    """Returns the findings on how the cluster differs from the inventory. Empty if the run lacks deployed variables.
+
+    A missing protection or access is a failure. Any other difference is a warning.
+    """
+    if lacks_variables(run):
+        return []
+    return [
+        *_tls_findings(run),
+        *_authentication_findings(run),
+        *_access_findings(run),
+        *_schedule_findings(run),
+        *_plain_upload_findings(run),
+        *_job_login_findings(run),
+        *_general_drift_findings(run),
+        *_not_compared_findings(run),
+    ]
 
 
 def plaintext_findings(run: Run) -> list[Finding]:
-    """Why `status`, which compares nothing, cannot query a cluster."""
-    hosts = [one.host for one in run.everywhere if lacks_tls(one) and one.observed["host"]["running"]]
+    """Returns a finding if members run without the TLS that the inventory asks for.
+
+    It explains why `status`, which does not compare hosts with the inventory, cannot query the cluster.
+    """
+    hosts = [host.host for host in run.everywhere if lacks_tls(host) and host.observed["host"]["running"]]
+    if not hosts or lacks_variables(run):
+        return []
     step = "Set etcd_cluster_tls to false. To enable TLS once all members are healthy, run quorum.etcd.migrate_tls."
-    return (
-        [Finding("tls_disabled", _NO_TLS.format(", ".join(hosts)), step)] if hosts and not lacks_variables(run) else []
-    )
+    return [Finding("tls_disabled", _NO_TLS.format(", ".join(hosts)), step)]
 
 
 def _comparisons(run: Run) -> dict[str, Comparison]:
-    found = {**{one.host: one.compared for one in run.everywhere}, "": run.compared_access}
-    return {host: one for host, one in found.items() if one}
+    """Returns each host's comparison with the inventory. The key "" has that of authentication and etcd users."""
+    comparisons = {host_run.host: host_run.compared for host_run in run.everywhere}
+    comparisons[""] = run.compared_access
+    return {host: comparison for host, comparison in comparisons.items() if comparison}
 
 
-def _of_kind(run: Run, kind: str) -> Found:
-    found = ((host, one) for host, compared in _comparisons(run).items() for one in compared["differences"])
-    return [(host, one) for host, one in found if one["kind"] == kind]
+def _differences_of_kind(run: Run, kind: str) -> HostDifferences:
+    matches = []
+    for host, comparison in _comparisons(run).items():
+        matches += [(host, difference) for difference in comparison["differences"] if difference["kind"] == kind]
+    return matches
 
 
-def _by_subject(found: Found) -> dict[str, Found]:
-    groups: dict[str, Found] = {}
-    for host, one in found:
-        groups.setdefault(one["subject"], []).append((host, one))
+def _by_subject(differences: HostDifferences) -> dict[str, HostDifferences]:
+    groups: dict[str, HostDifferences] = {}
+    for host, difference in differences:
+        groups.setdefault(difference["subject"], []).append((host, difference))
     return groups
 
 
-def _hosts(found: Found) -> str:
-    return ", ".join(unique(host for host, _one in found))
+def _hosts_text(differences: HostDifferences) -> str:
+    return ", ".join(unique(host for host, _difference in differences))
 
 
-def _finding(run: Run, code: str, message: str, step: Text, found: Found) -> Finding:
-    hosts = unique(host for host, _one in found)
-    member = run.of(hosts[0]).member_name if len(hosts) == 1 and hosts[0] else ""
-    return Finding(code, message, step, member, tuple(listed(found)))
+def _finding(run: Run, code: str, message: str, step: Text, differences: HostDifferences) -> Finding:
+    """Returns a finding with these differences as its evidence. It names a member if they are all on one host."""
+    hosts = unique(host for host, _difference in differences)
+    member = ""
+    if len(hosts) == 1 and hosts[0]:
+        member = run.of(hosts[0]).member_name
+    return Finding(code, message, step, member, tuple(listed(differences)))
 
 
 def _is_foreign(run: Run) -> bool:
-    return any(one.desired["is_foreign"] for one in run.everywhere)
+    """Returns whether another tool manages any member."""
+    return any(host.desired["is_foreign"] for host in run.everywhere)
 
 
 def _needs_migration(run: Run) -> bool:
-    return any(one["subject"] in ADVERTISED for _host, one in _of_kind(run, TLS))
+    """Returns whether a member advertises http URLs although the inventory has TLS, and so needs `migrate_tls`."""
+    return any(difference["subject"] in ADVERTISED for _host, difference in _differences_of_kind(run, TLS))
 
 
-def _obstacle(run: Run) -> str:
-    """What to do first, if the playbook would refuse."""
+def _prerequisite_step(run: Run) -> str:
+    """Returns what the user must fix before a playbook can apply the inventory, or an empty string for nothing."""
     members = run.status.get("members", ())
     # Plaintext members cannot be queried with the inventory's URLs.
-    is_healthy = _needs_migration(run) or (members and all(one["healthy"] for one in members))
-    working = [one for one in run.reachable.values() if one["host"]["running"] and not one["service"].get("masked")]
+    is_healthy = _needs_migration(run) or (members and all(member["healthy"] for member in members))
+    working = [
+        observed
+        for observed in run.reachable.values()
+        if observed["host"]["running"] and not observed["service"].get("masked")
+    ]
     if not is_healthy or len(working) < len(run.group):
         return _MEMBERS_FIRST
-    if any(one.options.get("problems") for one in run.everywhere):
+    if any(host.options.get("problems") for host in run.everywhere):
         return "Correct the variables first, and run quorum.etcd.check again."
     if any(map(_has_lost_recipients, run.everywhere)):
         return _RECIPIENTS_FIRST
-    return next((one["obstacle"] for one in _comparisons(run).values() if one["obstacle"]), "")
+    for comparison in _comparisons(run).values():
+        if comparison["obstacle"]:
+            return comparison["obstacle"]
+    return ""
 
 
 def _has_lost_recipients(run: Run) -> bool:
-    """Whether a playbook would refuse to write this host's backup timer."""
+    """Returns whether the host's scheduled backups should be encrypted, but the inventory has no recipients.
+
+    A playbook then refuses to write the backup timer.
+    """
     is_scheduled = run.desired["jobs"][BACKUP]["calendar"]
     return bool(is_scheduled and encryption.lacks_recipients(run) and encryption.host_evidence(run))
 
 
 def repair_step(run: Run, job: str = "") -> Text:
-    """How to apply the inventory. On another tool's cluster, that depends on the `job`."""
-    if _obstacle(run):
-        return _obstacle(run)
+    """Returns advice on how to apply the inventory. On another tool's cluster, it depends on the timer `job` to fix."""
+    if _prerequisite_step(run):
+        return _prerequisite_step(run)
     if _is_foreign(run):
         return advise("Run {}.", terms.playbook(KINDS[job].entry_points[0]))
     if _needs_migration(run):
@@ -130,13 +165,16 @@ def repair_step(run: Run, job: str = "") -> Text:
 
 
 def enabling_step(run: Run) -> Text:
-    """How to enable authentication on a healthy cluster. Empty unless it was found disabled."""
-    if not _of_kind(run, AUTHENTICATION):
+    """Returns advice on how to enable authentication on a healthy cluster. Empty unless it was found disabled."""
+    if not _differences_of_kind(run, AUTHENTICATION):
         return ""
-    return _ENABLE_ELSEWHERE if _is_foreign(run) else _deploy_step(run)
+    if _is_foreign(run):
+        return _ENABLE_ELSEWHERE
+    return _deploy_step(run)
 
 
 def _deploy_step(run: Run) -> Text:
+    """Returns the advice to run `deploy`, with any risks that the user must accept for it and what they mean."""
     consents = run.compared_access["consents"] if run.compared_access else []
     if not consents:
         return advise("Run {}.", terms.playbook("deploy"))
@@ -144,37 +182,44 @@ def _deploy_step(run: Run) -> Text:
     return advise("Run {}. {}", command, " ".join(_CONSENTS[code] for code in consents))
 
 
-def _tls(run: Run) -> t.Iterator[Finding]:
-    found = _of_kind(run, TLS)
-    if found:
-        message = _NO_TLS.format(_hosts(found))
-        foreign = "Enable TLS with the tool that manages the cluster, or unset etcd_cluster_tls."
-        yield _finding(run, "tls_disabled", message, foreign if _is_foreign(run) else repair_step(run), found)
+def _tls_findings(run: Run) -> t.Iterator[Finding]:
+    """Yields a finding if members lack the TLS that the inventory asks for."""
+    differences = _differences_of_kind(run, TLS)
+    if not differences:
+        return
+    if _is_foreign(run):
+        step: Text = "Enable TLS with the tool that manages the cluster, or unset etcd_cluster_tls."
+    else:
+        step = repair_step(run)
+    yield _finding(run, "tls_disabled", _NO_TLS.format(_hosts_text(differences)), step, differences)
 
 
-def _authentication(run: Run) -> t.Iterator[Finding]:
+def _authentication_findings(run: Run) -> t.Iterator[Finding]:
+    """Yields a finding if etcd rejects the inventory's root password, or has authentication disabled."""
     # Older versions respond to the other queries without a login.
-    if _of_kind(run, LOGIN):
+    if _differences_of_kind(run, LOGIN):
         yield Finding("auth_failed", "etcd rejects etcd_cluster_root_password.", login_step(run))
-    if _of_kind(run, AUTHENTICATION):
+    if _differences_of_kind(run, AUTHENTICATION):
         message = "etcd_cluster_root_password is set, but authentication is disabled, so every client has full access."
-        yield Finding("authentication_disabled", message, _ENABLE_ELSEWHERE if _is_foreign(run) else repair_step(run))
+        step = _ENABLE_ELSEWHERE if _is_foreign(run) else repair_step(run)
+        yield Finding("authentication_disabled", message, step)
 
 
-def _access(run: Run) -> t.Iterator[Finding]:
-    for name, found in _by_subject(_of_kind(run, ACCESS)).items():
+def _access_findings(run: Run) -> t.Iterator[Finding]:
+    for name, differences in _by_subject(_differences_of_kind(run, ACCESS)).items():
         message = f"The client {name} lacks the user, password or permissions that the inventory gives it."
-        yield _finding(run, "client_access_missing", message, repair_step(run), found)
+        yield _finding(run, "client_access_missing", message, repair_step(run), differences)
 
 
-def _schedules(run: Run) -> t.Iterator[Finding]:
-    for name, found in _by_subject(_of_kind(run, SCHEDULE)).items():
+def _schedule_findings(run: Run) -> t.Iterator[Finding]:
+    for name, missing in _by_subject(_differences_of_kind(run, SCHEDULE)).items():
         kind = KINDS[name]
-        message = f"etcd_cluster_{kind.variable} is set, but the {kind.title} is not installed on {_hosts(found)}."
-        yield _finding(run, "schedule_missing", message, repair_step(run, name), found)
+        hosts = _hosts_text(missing)
+        message = f"etcd_cluster_{kind.variable} is set, but the {kind.title} is not installed on {hosts}."
+        yield _finding(run, "schedule_missing", message, repair_step(run, name), missing)
 
 
-def _plain_uploads(run: Run) -> t.Iterator[Finding]:
+def _plain_upload_findings(run: Run) -> t.Iterator[Finding]:
     members = [member for member in run.everywhere if encryption.uploads_plaintext(member)]
     if not members:
         return
@@ -186,38 +231,54 @@ def _plain_uploads(run: Run) -> t.Iterator[Finding]:
     yield Finding("offsite_unencrypted", message, step, members[0].member_name if len(members) == 1 else "")
 
 
-def _job_logins(run: Run) -> t.Iterator[Finding]:
-    """Only if etcd has accepted the inventory's login. Otherwise the job's password may be the right one."""
+def _job_login_findings(run: Run) -> t.Iterator[Finding]:
+    """Yields a finding for each timer job that has an outdated root password."""
     access = run.compared_access
-    if not access or access["unknown"] or _of_kind(run, AUTHENTICATION):
+    if not access or access["unknown"] or _differences_of_kind(run, AUTHENTICATION):
+        # Unless etcd has accepted the inventory's login, the job's password may be the right one.
         return
-    is_pending = any(one["subject"] == ROOT_PASSWORD for one in access["differences"])
-    rejected = _of_kind(run, JOB_LOGIN) + ([] if is_pending else _of_kind(run, PREVIOUS_JOB_LOGIN))
-    for name, found in _by_subject(rejected).items():
-        message = f"The {KINDS[name].title} on {_hosts(found)} lacks the current root password, so its next run fails."
-        yield _finding(run, "job_login_outdated", message, repair_step(run, name), found)
+    rejected = _differences_of_kind(run, JOB_LOGIN)
+    is_password_change_pending = any(difference["subject"] == ROOT_PASSWORD for difference in access["differences"])
+    if not is_password_change_pending:
+        rejected += _differences_of_kind(run, PREVIOUS_JOB_LOGIN)
+    for name, differences in _by_subject(rejected).items():
+        hosts = _hosts_text(differences)
+        message = f"The {KINDS[name].title} on {hosts} lacks the current root password, so its next run fails."
+        yield _finding(run, "job_login_outdated", message, repair_step(run, name), differences)
 
 
-def _others(run: Run) -> t.Iterator[Finding]:
-    both = _of_kind(run, BOTH_SCHEMES)
-    found = both + _of_kind(run, OTHER)
-    first = "http is still open, so move all clients to https." if both else "Make sure that the inventory is right."
-    if _is_foreign(run):
-        groups = {name: some for name, some in _by_subject(found).items() if name in KINDS}
+def _general_drift_findings(run: Run) -> t.Iterator[Finding]:
+    """Yields `drift` findings for the differences from the inventory that have no more specific finding."""
+    http_still_open = _differences_of_kind(run, BOTH_SCHEMES)
+    differences = http_still_open + _differences_of_kind(run, OTHER)
+    if http_still_open:
+        first_step = "http is still open, so move all clients to https."
     else:
-        # The migration changes nearly every file.
-        groups = {"": found} if found and not _needs_migration(run) else {}
-        yield from (Finding("drift", text) for text in version_difference(run))
-    for job, some in groups.items():
-        message = f"The {KINDS[job].title if job else 'cluster'} differs from the inventory."
-        step = _obstacle(run) or in_order(first, repair_step(run, job))
-        yield _finding(run, "drift", message, step, some)
+        first_step = "Make sure that the inventory is right."
+
+    def drift_finding(title: str, evidence: HostDifferences, job: str = "") -> Finding:
+        step = _prerequisite_step(run) or in_order(first_step, repair_step(run, job))
+        return _finding(run, "drift", f"The {title} differs from the inventory.", step, evidence)
+
+    if _is_foreign(run):
+        for subject, of_subject in _by_subject(differences).items():
+            if subject in KINDS:
+                yield drift_finding(KINDS[subject].title, of_subject, job=subject)
+        return
+    for text in version_difference(run):
+        yield Finding("drift", text)
+    # A migration to TLS changes nearly every file.
+    if differences and not _needs_migration(run):
+        yield drift_finding("cluster", differences)
 
 
-def _unknown(run: Run) -> t.Iterator[Finding]:
-    hosts: dict[str, list[str]] = {}
-    for host, one in _comparisons(run).items():
-        hosts.setdefault(one["unknown"], []).append(host)
-    for reason, names in (item for item in hosts.items() if item[0]):
-        subject = f"The files of {', '.join(names)}" if all(names) else "Authentication and users"
+def _not_compared_findings(run: Run) -> t.Iterator[Finding]:
+    """Yields a finding for each reason why hosts or etcd users could not be compared with the inventory."""
+    hosts_by_reason: dict[str, list[str]] = {}
+    for host, comparison in _comparisons(run).items():
+        if comparison["unknown"]:
+            hosts_by_reason.setdefault(comparison["unknown"], []).append(host)
+    for reason, hosts in hosts_by_reason.items():
+        # An empty host stands for the cluster.
+        subject = f"The files of {', '.join(hosts)}" if all(hosts) else "Authentication and users"
         yield Finding("drift_unknown", f"{subject} were not compared with the inventory.", evidence=(reason,))

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a run asks the hosts for a diagnosis, and the observation that it builds from their results."""
+"""The input of a diagnosis: the evidence that a run requests from the hosts, and the Observation built from it."""
 
 from __future__ import annotations
 
@@ -32,59 +32,93 @@ _NOT_ONE_CLUSTER = (codes.SPLIT_BRAIN, codes.CLUSTER_ID_MISMATCH, codes.RESTORE_
 
 
 def _distribution(run: Run) -> Distribution | None:
+    """Returns the Kubernetes distribution that runs the host's etcd, or None."""
     return DISTRIBUTIONS.get(run.options["instance"].get("distribution", ""))
 
 
 def _unit(run: Run) -> str:
+    """Returns the systemd unit that runs the member, which may be that of a Kubernetes distribution."""
     distribution = _distribution(run)
-    return distribution.unit if distribution else run.desired["unit"]
+    if distribution:
+        return distribution.unit
+    return run.desired["unit"]
 
 
 def configuration_files(run: Run) -> Data:
-    """The options of etcd_host_info for what the role's member is configured with, and what the planner needs."""
-    names = ("member_files",) if run.desired["is_foreign"] else ("member_files", "settings_file", "first_start_file")
-    return {name: dict(run.desired)[name] for name in names}
+    """Returns the options of etcd_host_info that name the member's configuration files, which the planner needs."""
+    desired = run.desired
+    files: Data = {"member_files": desired["member_files"]}
+    if not desired["is_foreign"]:
+        files["settings_file"] = desired["settings_file"]
+        files["first_start_file"] = desired["first_start_file"]
+    return files
 
 
 def evidence_request(run: Run) -> Data:
-    """The option `evidence` of etcd_host_info."""
-    options, desired = run.options, run.desired
-    settings = options["instance"]["settings"] if options["instance"] else desired["settings"]
-    outputs = settings.get("log-outputs", "")
-    listen_urls = settings.get("listen-peer-urls") if options["instance"] else None
-    keys = {path: settings.get(name.replace("cert-file", "key-file")) for name, path in _certificate_settings(settings)}
+    """Returns the option `evidence` of etcd_host_info: the logs, URLs and certificates to examine for a diagnosis."""
+    desired = run.desired
+    instance = run.options["instance"]
+    settings = instance["settings"] if instance else desired["settings"]
+    listen_urls = run.options.get("listen_peer_urls", [])
+    if instance and settings.get("listen-peer-urls"):
+        listen_urls = _as_list(settings["listen-peer-urls"])
+    other_peer_urls = []
+    for host, options in run.options_of.items():
+        if host != run.host:
+            other_peer_urls += options["peer_urls"]
+    certificates = _keys_by_certificate(settings)
+    probe_files: t.Mapping[str, object] = {}
     # Until an adoption has finished, the role's files need not exist.
-    is_adopting = options["instance"] and not desired["is_foreign"]
+    is_adopting = instance and not desired["is_foreign"]
+    if not is_adopting:
+        probe_files = desired["tls_files"].get("peer", {})
+        certificates = {path: certificates.get(path) for path in desired["certificate_files"]}
     return {
         "unit": _unit(run),
         "manifest": desired["manifest"],
-        "log_files": [one for one in _items(outputs) if one.startswith("/")],
-        "listen_urls": _items(listen_urls) if listen_urls else options.get("listen_peer_urls", []),
-        "probe_urls": [url for host, one in run.options_of.items() if host != run.host for url in one["peer_urls"]],
-        "probe_files": {} if is_adopting else desired["tls_files"].get("peer", {}),
+        "log_files": [output for output in _as_list(settings.get("log-outputs", "")) if output.startswith("/")],
+        "listen_urls": listen_urls,
+        "probe_urls": other_peer_urls,
+        "probe_files": probe_files,
         "timeout": _PROBE_SECONDS,
         # `check` runs too often to read the WAL of a running member.
         "wal_span": run.operation.diagnoses and not run.operation.compares,
-        "certificates": keys if is_adopting else {path: keys.get(path) for path in desired["certificate_files"]},
+        "certificates": certificates,
         "clients_beside": settings.get("cert-file", "") if desired["lacks_client_certificate"] else "",
     }
 
 
-def _certificate_settings(settings: Data) -> t.Iterator[tuple[str, str]]:
-    return ((name, path) for name, path in settings.items() if str(name).endswith("cert-file"))
+def _keys_by_certificate(settings: Data) -> dict[str, str | None]:
+    """Returns the path of the private key, or None, for each certificate path in etcd's settings."""
+    keys = {}
+    for name, path in settings.items():
+        if str(name).endswith("cert-file"):
+            keys[path] = settings.get(name.replace("cert-file", "key-file"))
+    return keys
 
 
-def _items(value: object) -> list[str]:
-    return list(map(str, value)) if isinstance(value, list) else str(value).split(",")
+def _as_list(value: object) -> list[str]:
+    """Returns the entries of a setting that is either a list or a comma-separated string."""
+    if isinstance(value, list):
+        return list(map(str, value))
+    return str(value).split(",")
 
 
 def observation(
     run: Run, cluster: Result, inspected: t.Mapping[str, Observed], identity: t.Sequence[Finding] = ()
 ) -> Observation:
-    """`inspected` has the results of the reachable hosts."""
-    # The identification reports these, and knows what to do with them.
-    strangers = () if run.maybe_move else identification(run).other_hosts
-    members = {host: _member_host(run.of(host), found) for host, found in inspected.items() if host not in strangers}
+    """Returns the input of a diagnosis, in which each host is a member's, blank, unreachable, failed or skipped.
+
+    `cluster` is the result of the cluster query. `inspected` has the results of the reachable hosts. `identity` has the
+    findings on whether the hosts belong to the expected cluster.
+    """
+    # The identity check reports the hosts of other clusters, and has the advice for them.
+    in_other_clusters = () if run.maybe_move else identification(run).other_hosts
+    members = {
+        host: _member_host(run.of(host), observed)
+        for host, observed in inspected.items()
+        if host not in in_other_clusters
+    }
     unconfigured = [host for host, member in members.items() if member is None]
     names = {host: options["member_name"] for host, options in run.options_of.items()}
     absent = [host for host in run.group if host not in inspected]
@@ -96,7 +130,7 @@ def observation(
     return Observation(
         cluster,
         results=list(inspected.values()),
-        hosts=[one for one in members.values() if one and _is_of(one, cluster)],
+        hosts=[member_host for member_host in members.values() if member_host and _may_belong_to(member_host, cluster)],
         blank_hosts={host: inspected[host]["host"] for host in unconfigured if _is_blank(inspected[host])},
         unreachable={host: names.get(host, host) for host in absent if host not in (*failed, *skipped)},
         failed=failed,
@@ -109,46 +143,55 @@ def observation(
 
 
 def _inspection_error(run: Run) -> str:
-    """Empty if the host may be down."""
+    """Returns why the inspection failed on a host that is up, or an empty string if the host may be down."""
     result = run.read("observed", shared=False) or {}
     error = " ".join(str(result.get("msg", "")).split())
     is_up = _HOST_RESPONDS.search(error) if result.get("unreachable") else result.get("failed")
-    return error if is_up else ""
+    if is_up:
+        return error
+    return ""
 
 
 def query_options(run: Run, host: str) -> Data:
-    """For etcd_cluster_info, with the client URLs in use that the inventory lacks. Plaintext would expose the login."""
-    given = connection(run, host)
-    in_use = [
-        url
-        for found in run.reachable.values()
-        for url in (found["evidence"]["client_urls"] if found["evidence"] else ())
-        if url.partition(":")[0] in [one.partition(":")[0] for one in found["host"]["client_urls"]]
-    ]
-    return {**given, "endpoints": unique([*given["endpoints"], *in_use]), "expires_within_days": 0}
+    """Returns the options of etcd_cluster_info, including client URLs that the members use but the inventory lacks."""
+    options = connection(run, host)
+    urls_in_use = []
+    for observed in run.reachable.values():
+        if not observed["evidence"]:
+            continue
+        # Only the inventory's schemes are used, because plaintext would expose the login.
+        schemes = {url.partition(":")[0] for url in observed["host"]["client_urls"]}
+        urls_in_use += [url for url in observed["evidence"]["client_urls"] if url.partition(":")[0] in schemes]
+    return {**options, "endpoints": unique([*options["endpoints"], *urls_in_use]), "expires_within_days": 0}
 
 
-def _is_blank(found: Observed) -> bool:
-    return found["host"]["data_dir"]["state"] in (ABSENT, EMPTY) and not found["host"]["running"]
+def _is_blank(observed: Observed) -> bool:
+    """Returns whether a host has neither etcd data nor a running etcd."""
+    return observed["host"]["data_dir"]["state"] in (ABSENT, EMPTY) and not observed["host"]["running"]
 
 
-def _is_of(host: MemberHost, cluster: Result) -> bool:
-    return len({host.data["cluster_id"], cluster.get("cluster_id")} - {None}) < 2
+def _may_belong_to(host: MemberHost, cluster: Result) -> bool:
+    """Returns whether the host's data has the ID of the queried cluster, or either ID is unknown."""
+    known_ids = {host.data["cluster_id"], cluster.get("cluster_id")} - {None}
+    return len(known_ids) <= 1
 
 
-def _member_host(run: Run, found: Observed) -> MemberHost | None:
-    options, desired, evidence = run.options, run.desired, found["evidence"]
-    is_new = found["service"]["known"] and found["host"]["past"]["unfinished"]
-    is_configured = options["is_deployed"] or desired["is_foreign"] or found["service"]["masked"] or is_new
+def _member_host(run: Run, observed: Observed) -> MemberHost | None:
+    """Returns what the diagnosis needs to know about a host's member, or None if there is no member to diagnose."""
+    options = run.options
+    desired = run.desired
+    evidence = observed["evidence"]
+    is_new = observed["service"]["known"] and observed["host"]["past"]["unfinished"]
+    is_configured = options["is_deployed"] or desired["is_foreign"] or observed["service"]["masked"] or is_new
     # Only `restore` can use the data of an interrupted restore, and the other playbooks say so.
-    if not (evidence and is_configured) or found["host"]["data_dir"]["state"] == STAGED:
+    if not (evidence and is_configured) or observed["host"]["data_dir"]["state"] == STAGED:
         return None
     return MemberHost(
-        name=found["host"]["name"],
+        name=observed["host"]["name"],
         host=run.host,
-        observed=found,
+        observed=observed,
         evidence=evidence,
-        data=usable_data(run, found["host"]),
+        data=usable_data(run, observed["host"]),
         unit=_unit(run),
         manifest=desired["manifest"],
         distribution=_distribution(run),

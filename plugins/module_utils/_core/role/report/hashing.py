@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""When `check` may ask the members for their key-value hashes."""
+"""The rule for when `check` may ask the members for their key-value hashes."""
 
 from __future__ import annotations
 
@@ -18,7 +18,10 @@ MAX_HASHED_BYTES = 16 * _MIB
 
 
 def reason_not_to_hash(status: StatusData, size: int, is_required: bool) -> Finding | None:
-    """`size` is the largest number of bytes that a member's database has in use."""
+    """Returns a finding that says why the members should not hash their keys now, or None if they may.
+
+    `size` is the largest number of bytes that a member's database has in use. `is_required` lifts the size limit.
+    """
     quorum = status["quorum"]
     if not (quorum and status["has_quorum"]) or not quorum["fault_tolerance"]:
         return not_compared(

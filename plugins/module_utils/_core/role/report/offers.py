@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether a playbook would accept the observed state: its preflight, and the question to its planner."""
+"""Verifies that each playbook that a diagnosis suggests (an offer) would accept the cluster's present state."""
 
 from __future__ import annotations
 
@@ -27,52 +27,57 @@ from ..run.operations import OPERATIONS
 from ..run.requests import recovery_host
 from ..run.state import Run, label
 
-# Its other refusals ask for the operator's confirmation, and print the variables for it.
+# The refusals that rule out `recover`. Its others ask for the operator's confirmation, and print the variables for it.
 _AGAINST_RECOVERY = (codes.QUORUM_ALIVE, codes.QUORUM_CAN_RETURN, codes.NO_SURVIVOR)
 
 
 class Planners(t.NamedTuple):
-    """`ask` runs a module with these options in check mode. `read_data` runs etcd_data_dir_info on a host."""
+    """The callbacks with which a suggested playbook is tested.
+
+    `ask` runs the named module with the given options in check mode. `read_data` runs etcd_data_dir_info on a host.
+    """
 
     ask: t.Callable[[str, Data], Result]
     read_data: t.Callable[[str], Result]
 
 
-def verified_diagnosis(run: Run, seen: Observation, planners: Planners) -> Diagnosis:
-    """Diagnoses again until every offered playbook was checked, because a refusal can lead to other offers."""
+def verified_diagnosis(run: Run, observation: Observation, planners: Planners) -> Diagnosis:
+    """Returns a diagnosis whose advice takes into account which of the suggested playbooks would refuse to run."""
     answers: dict[Offer, Objection | None] = {}
-    diagnosis = diagnose(seen)
+    diagnosis = diagnose(observation)
+    # A refusal can lead to other suggestions, so this repeats until all of them are checked.
     while True:
-        offered = [
-            offer
-            for finding in diagnosis.findings
-            for offer in offers_in(finding.next_step, seen.context, finding.code)
-        ]
-        new = {
-            offer: objection_to(run, seen, offer, planners) for offer in dict.fromkeys(offered) if offer not in answers
-        }
-        if not any(new.values()):
+        offers: list[Offer] = []
+        for finding in diagnosis.findings:
+            offers += offers_in(finding.next_step, observation.context, finding.code)
+        unchecked = [offer for offer in dict.fromkeys(offers) if offer not in answers]
+        new_answers = {offer: objection_to(run, observation, offer, planners) for offer in unchecked}
+        if not any(new_answers.values()):
             return diagnosis
-        answers.update(new)
-        diagnosis = diagnose(replace(seen, objections={offer: found for offer, found in answers.items() if found}))
+        answers.update(new_answers)
+        objections = {offer: objection for offer, objection in answers.items() if objection}
+        diagnosis = diagnose(replace(observation, objections=objections))
 
 
-def objection_to(run: Run, seen: Observation, offer: Offer, planners: Planners) -> Objection | None:
-    """Returns why the playbook would refuse. None if it accepts the state, or that cannot be verified."""
-    refusals = _preflight(run, seen, offer)
+def objection_to(run: Run, observation: Observation, offer: Offer, planners: Planners) -> Objection | None:
+    """Returns why a suggested playbook would refuse to run. None if it would not, or if that cannot be verified."""
+    refusals = _preflight_refusals(run, observation, offer)
     if refusals:
-        return objection_in(refusal_result(combined(refusals)), seen.context)
+        return objection_in(refusal_result(combined(refusals)), observation.context)
     # The plan of a restore needs the snapshot, which the operator selects.
     if offer.is_prepared or offer.playbook == "restore":
         return None
     if offer.playbook == "recover":
-        return _objection_to_recovery(run, seen, offer, planners)
-    question = _question(run, seen, offer)
-    return _objection(seen, offer, planners.ask(*question)) if question else None
+        return _objection_to_recovery(run, observation, offer, planners)
+    call = _planner_call(run, observation, offer)
+    if call is None:
+        return None
+    module, options = call
+    return _objection_in_plan(observation, offer, planners.ask(module, options))
 
 
-def _preflight(run: Run, seen: Observation, offer: Offer) -> list[Refusal]:
-    """Returns the refusals that no repair of a member ends."""
+def _preflight_refusals(run: Run, observation: Observation, offer: Offer) -> list[Refusal]:
+    """Returns the refusals that a suggested playbook would raise before it plans, and that no member's repair ends."""
     operation = next(operation for operation in OPERATIONS.values() if operation.playbook == offer.playbook)
     accepted = run.options.get("accept", ())
     refusals = [
@@ -83,72 +88,93 @@ def _preflight(run: Run, seen: Observation, offer: Offer) -> list[Refusal]:
     if operation.deploys or operation.starts_members:
         refusals += mixed_group(run)
         # The planner finds these too, but only if the inventory lets it query the cluster.
-        moved = (finding for host in seen.hosts for finding in other_directory(host))
-        refusals += (Refusal(finding.code, finding.message.rstrip("."), finding.next_step) for finding in moved)
-        if seen.unreachable and not (operation.uses_survivor or offer.is_prepared):
-            step = Advice(bring_back(seen.unreachable))
+        refusals += _moved_directory_refusals(observation)
+        if observation.unreachable and not (operation.uses_survivor or offer.is_prepared):
+            step = Advice(bring_back(observation.unreachable))
             refusals.append(Refusal(codes.HOST_UNREACHABLE, "it needs every host of the group", step))
-    if offer.playbook in ("deploy", "replace") and seen.context != FOREIGN:
-        refusals += (refusal for host in run.everywhere for refusal in overridden_settings(host))
+    if offer.playbook in ("deploy", "replace") and observation.context != FOREIGN:
+        for host in run.everywhere:
+            refusals += overridden_settings(host)
         if not offer.is_prepared:
-            refusals += (refusal for host in run.everywhere for refusal in check_own_address(host))
+            for host in run.everywhere:
+                refusals += check_own_address(host)
     return refusals
 
 
+def _moved_directory_refusals(observation: Observation) -> t.Iterator[Refusal]:
+    """Yields a refusal for each member whose data is in another directory than the inventory says."""
+    for host in observation.hosts:
+        for finding in other_directory(host):
+            yield Refusal(finding.code, finding.message.rstrip("."), finding.next_step)
+
+
 def _accepted_codes(offer: Offer) -> list[str]:
+    """Returns the refusal codes that a suggested command passes in etcd_cluster_accept."""
     return [code for code in dict(offer.variables).get("accept", "").split(",") if code]
 
 
-def _objection_to_recovery(run: Run, seen: Observation, offer: Offer, planners: Planners) -> Objection | None:
-    """Data that cannot be read is not known to be unusable."""
-    if seen.failed or seen.skipped:
+def _objection_to_recovery(run: Run, observation: Observation, offer: Offer, planners: Planners) -> Objection | None:
+    """Returns why `recover` would refuse even with confirmation. None if it would not, or if that is unknown."""
+    # Data that cannot be read is not known to be unusable.
+    if observation.failed or observation.skipped:
         return None
     hosts = []
-    for result in seen.results:
+    for result in observation.results:
         data = planners.read_data(run.host_of[result["host"]["name"]])
         if "directory" not in data:
             return None
         hosts.append(recovery_host(result["host"], data["directory"]))
     answer = planners.ask("etcd_recovery_plan", {"hosts": hosts, "accept": _accepted_codes(offer)})
-    found = objection_in(answer, seen.context)
-    return found if found and found.code in _AGAINST_RECOVERY else None
+    objection = objection_in(answer, observation.context)
+    if objection and objection.code in _AGAINST_RECOVERY:
+        return objection
+    return None
 
 
-def _question(run: Run, seen: Observation, offer: Offer) -> tuple[str, Data] | None:
-    """The module and its options. None if the offer cannot be verified."""
+def _planner_call(run: Run, observation: Observation, offer: Offer) -> tuple[str, Data] | None:
+    """Returns the module and the options that plan a suggested playbook's change, or None if it cannot be verified."""
     variables = dict(offer.variables)
-    asked = {"accept": _accepted_codes(offer), "wait_timeout": 0}
-    name = variables.get("member", "")
+    common = {"accept": _accepted_codes(offer), "wait_timeout": 0}
+    member = variables.get("member", "")
     if offer.playbook == "remove":
-        return "etcd_member", {**asked, "state": "absent", "member_id" if name.startswith("0x") else "name": name}
-    # Under a CORRUPT alarm, the refusal is the purpose of the run.
+        selector = "member_id" if member.startswith("0x") else "name"
+        return "etcd_member", {**common, "state": "absent", selector: member}
     if offer.playbook == "maintain":
-        return None if seen.is_corrupt else ("etcd_alarm", {**asked, "state": "absent", "compact": True})
-    if seen.unseen:
+        if observation.is_corrupt:
+            # Under a CORRUPT alarm, the refusal is the purpose of the run.
+            return None
+        return "etcd_alarm", {**common, "state": "absent", "compact": True}
+    if observation.unseen:
         return None
     restarted = [variables["members"]] if "members" in variables else list(run.host_of)
-    hosts = [
-        {
-            **found["host"],
-            "data_dir": usable_data(run, found["host"]),
-            "outdated": ["requested"] if offer.playbook == "restart" and found["host"]["name"] in restarted else [],
-        }
-        for found in seen.results
-    ]
+    hosts = []
+    for result in observation.results:
+        host = result["host"]
+        outdated = []
+        if offer.playbook == "restart" and host["name"] in restarted:
+            outdated = ["requested"]
+        hosts.append({**host, "data_dir": usable_data(run, host), "outdated": outdated})
     wipes = variables.get("wipe_stale_data") == "true"
-    return "etcd_cluster_plan", {**asked, "hosts": hosts, "rebuild": name or None, "wipe_stale_data": wipes}
+    return "etcd_cluster_plan", {**common, "hosts": hosts, "rebuild": member or None, "wipe_stale_data": wipes}
 
 
-def _objection(seen: Observation, offer: Offer, answer: t.Mapping[str, t.Any]) -> Objection | None:
-    found = objection_in(answer, seen.context)
-    if found and found.code == codes.NO_QUORUM and seen.has_quorum:
-        urls = ",".join(url for member in seen.cluster["members"] for url in member["client_urls"])
+def _objection_in_plan(observation: Observation, offer: Offer, answer: t.Mapping[str, t.Any]) -> Objection | None:
+    """Returns why a suggested playbook would refuse, given the `answer` of its planning module, or None."""
+    objection = objection_in(answer, observation.context)
+    if objection and objection.code == codes.NO_QUORUM and observation.has_quorum:
+        client_urls = []
+        for member in observation.cluster["members"]:
+            client_urls += member["client_urls"]
+        urls = ",".join(client_urls)
         step = f"Revert the client URLs in the inventory, or set etcd_cluster_endpoints to those in use: {urls}"
-        return found._replace(next_step=step)
+        return objection._replace(next_step=step)
+    if offer.playbook != "restart":
+        return objection
     # `restart` refuses a plan with other moves. On another tool's cluster, it also starts stopped members.
-    moves = answer.get("sequence" if seen.context == FOREIGN else "plan", ()) if offer.playbook == "restart" else ()
+    key = "sequence" if observation.context == FOREIGN else "plan"
+    moves = answer.get(key, ())
     names = ", ".join(sorted({label(move["member"]) for move in moves if move["action"] != "restart"}))
     if names:
         step = "Make the member list and the inventory group match first."
         return Objection(codes.INVENTORY_DIFFERS, f"the plan would change the membership of {names}", step)
-    return found
+    return objection

@@ -21,22 +21,24 @@ _OF_QUORUM = ("too_few_healthy", "no_fault_tolerance")
 
 
 def concerns_in(status: Result) -> list[Finding]:
-    """Returns the findings that are concerns. `status` is a result of etcd_cluster_info, or its failure."""
+    """Returns the findings that a result of etcd_cluster_info, even a failed one, lists under `concerns`."""
     codes = {concern["code"] for concern in status.get("concerns", ())}
     return [finding_of(finding) for finding in status.get("findings", ()) if finding["code"] in codes]
 
 
 def unresolved(run: Run, status: Result, findings: t.Sequence[Finding]) -> list[Finding]:
-    """Returns the findings that outlast the run's change. A symptom ends with the last of its causes."""
+    """Returns the health findings that will still apply after this run has made its change."""
     lasting = [finding for finding in findings if not _resolves(run, status, finding)]
+    # A symptom ends with the last of its causes.
     return [finding for finding in lasting if _has_cause(finding, lasting) or not _has_cause(finding, findings)]
 
 
 def _has_cause(finding: Finding, findings: t.Iterable[Finding]) -> bool:
-    return any(other.is_cause_of(finding) for other in findings)
+    return any(candidate.is_cause_of(finding) for candidate in findings)
 
 
 def _resolves(run: Run, status: Result, finding: Finding) -> bool:
+    """Returns whether the run's operation ends the problem that a finding reports."""
     operation = run.operation
     if operation.removes_cluster:
         return finding.code not in _OUTSIDE_CLUSTER
@@ -50,40 +52,45 @@ def _resolves(run: Run, status: Result, finding: Finding) -> bool:
     return operation.downgrades and run.options["downgrade_cancel"] and finding.code == "downgrade"
 
 
-def _removal_resolves(given: str, status: Result, finding: Finding) -> bool:
+def _removal_resolves(selector: str, status: Result, finding: Finding) -> bool:
+    """Returns whether removing a member ends the problem that a finding reports. `selector` is its name or ID."""
     members = status["members"]
-    matches = [member for member in members if given == member["name"] or given.lower() == f"0x{member['id']}"]
+    matches = [member for member in members if selector == member["name"] or selector.lower() == f"0x{member['id']}"]
     if len(matches) != 1:
         return False
     leaving = matches[0]
     staying = [member for member in members if member is not leaving]
-    names = [member["name"] for member in staying if member["name"]]
+    staying_names = [member["name"] for member in staying if member["name"]]
     if finding.code == "even_size":
         return not leaving["is_learner"]
     if finding.code == "no_fault_tolerance":
         return _ends_lack_of_tolerance(leaving, staying, status)
     if finding.code == "duplicate_name":
-        return len(set(names)) == len(names)
+        return len(set(staying_names)) == len(staying_names)
     if finding.code == "version_skew":
         return len({member["version"] for member in staying if member["version"]}) == 1
     # etcd keeps the alarms of a removed member.
-    if finding.code == "alarm" or not finding.member or finding.member in names:
+    if finding.code == "alarm" or not finding.member or finding.member in staying_names:
         return False
     return finding.member in (leaving["name"], leaving["id"])
 
 
 def _ends_lack_of_tolerance(leaving: Result, staying: t.Sequence[Result], status: Result) -> bool:
-    """If only two voting members stay, the removal itself warns that they tolerate no failure."""
+    """Returns whether removing the `leaving` member makes the finding `no_fault_tolerance` obsolete."""
     broken_links = [finding for finding in status["findings"] if finding["code"] == "peer_url_unreachable"]
     if leaving["healthy"] or any(finding["member"] != leaving["name"] for finding in broken_links):
         return False
     voters = [member for member in staying if not member["is_learner"]]
     after = Quorum(len(voters), sum(voter["healthy"] for voter in voters))
+    # If only two voting members stay, the removal itself warns that they tolerate no failure.
     return after.fault_tolerance > 0 or after.healthy == after.voters
 
 
 def _maintenance_resolves(run: Run, members: t.Sequence[Result], finding: Finding) -> bool:
-    """The space that a compaction frees is unknown, so `maintain` reports at its end what has remained."""
+    """Returns whether `maintain` is expected to end the problem that a finding reports.
+
+    The space that a compaction frees is unknown, so `maintain` reports at its end what has remained.
+    """
     if finding.code == "alarm":
         return True
     if finding.code in _OF_QUORUM:
@@ -101,6 +108,7 @@ def _maintenance_resolves(run: Run, members: t.Sequence[Result], finding: Findin
 
 
 def _defragmentation_resolves(threshold: Threshold, member: Result, code: str) -> bool:
+    """Returns whether the member will be defragmented, and that ends its `fragmented` or `quota` finding."""
     in_use = member["db_size_in_use"] or 0
     if not threshold.is_exceeded(member["db_size"] or 0, in_use):
         return False

@@ -26,19 +26,26 @@ Exists = t.Callable[[str], bool]
 
 
 def known_state(run: Run) -> Membership | None:
-    """The last result that describes the cluster, if no change has followed it."""
+    """Returns the last task result that describes the cluster, or None if there is none since the last change."""
     operation = run.operation
     if operation.deploys and not operation.uses_survivor and run.maybe_plan:
         history = run.of(query_host(run)).history
-        return (history.get("status") if history else None) if run.plan["plan"] else run.plan
+        if not run.plan["plan"]:
+            return run.plan
+        if history:
+            return history.get("status")
+        return None
     if operation.selects_members and not operation.reboots and run.plan["restart"]:
         return run.of_member(run.plan["restart"][-1]).restart
     if operation.removes_member:
         return run.removal
-    return run.verified if operation.upgrades else None
+    if operation.upgrades:
+        return run.verified
+    return None
 
 
 def _has_ca_keys(run: Run, exists: Exists) -> bool:
+    """Returns whether the CA directory is known to hold the keys of the cluster's private CAs."""
     if not (run.desired["private_ca"] and run.options.get("ca_dir")):
         return False
     if run.maybe_checked and keyless(run):
@@ -49,10 +56,13 @@ def _has_ca_keys(run: Run, exists: Exists) -> bool:
     return any(exists(f"{run.options['ca_dir']}/{name}.key") for name in CA_PATHS)
 
 
-def _to_back_up(run: Run, exists: Exists) -> t.Iterator[str]:
+def _backup_reminders(run: Run, exists: Exists) -> t.Iterator[str]:
+    """Yields what the user should back up: the CA keys, the variables that an adoption has saved, and the data."""
     options = run.options
     if _has_ca_keys(run, exists):
-        host = f" on {run.desired['ca_host']}" if run.desired["ca_is_remote"] else ""
+        host = ""
+        if run.desired["ca_is_remote"]:
+            host = f" on {run.desired['ca_host']}"
         yield f"The CA keys: {options['ca_dir']}{host}"
     if run.operation.takes_over and run.saved and run.saved["files"]:
         yield f"The variables: {', '.join(run.saved['files'])}"
@@ -66,51 +76,67 @@ def _to_back_up(run: Run, exists: Exists) -> t.Iterator[str]:
         yield "The data: run quorum.etcd.backup, or schedule backups."
 
 
-def _etcdctl(run: Run) -> list[str]:
-    """The command, once a script was installed. sudo may not search the script's directory."""
-    installed = [run.of_member(name) for action, name in applied(run) if action == "install_script"]
-    hosts = {path: [one.host for one in installed if script_path(one) == path] for path in map(script_path, installed)}
-    return [f"sudo {path} member list (on {', '.join(unique(names))})" for path, names in hosts.items()]
+def _etcdctl_examples(run: Run) -> list[str]:
+    """Returns an example command for each etcdctl wrapper script that the run has installed, with its hosts."""
+    hosts_by_path: dict[str, list[str]] = {}
+    for action, name in applied(run):
+        if action == "install_script":
+            host_run = run.of_member(name)
+            hosts_by_path.setdefault(script_path(host_run), []).append(host_run.host)
+    # The command has the full path, because sudo may not search the script's directory.
+    return [f"sudo {path} member list (on {', '.join(unique(hosts))})" for path, hosts in hosts_by_path.items()]
 
 
 def summary(run: Run, state: Membership | None, exists: Exists) -> SummaryData:
-    """`state` describes the cluster at the end. Check mode and other previews have only next steps."""
-    left: SummaryData = {"remains": remains(run), "affected": affected(run)} if run.operation.removes_cluster else {}
+    """Returns the data of a playbook's summary. Check mode and other previews have no changes or health in it.
+
+    `state` describes the cluster at the end, if it is known. `exists` tests a path on the controller.
+    """
+    uninstall_sections: SummaryData = {}
+    if run.operation.removes_cluster:
+        uninstall_sections = {"remains": remains(run), "affected": affected(run)}
     if run.desired["read_only"]:
-        return {**left, "next_steps": preview_notes(run)}
-    own, members = list(notes(run)), state.get("members", []) if state else []
+        return {**uninstall_sections, "next_steps": preview_notes(run)}
+    playbook_notes = list(notes(run))
+    members = state.get("members", []) if state else []
     return {
         "name": run.options.get("name", ""),
         "playbook": run.operation.playbook,
-        "changes": [*changes(run), *(text for kind, text in own if kind == CHANGE)],
+        "changes": [*changes(run), *(text for kind, text in playbook_notes if kind == CHANGE)],
         "quorum": state.get("quorum") if state else None,
         "unhealthy": [label(member) for member in members if not member["healthy"]],
         "endpoints": voter_endpoints(run, members),
-        "etcdctl": _etcdctl(run),
-        "back_up": [] if left or run.operation.copies_keys else list(_to_back_up(run, exists)),
-        **left,
-        "next_steps": [text for kind, text in own if kind == NEXT_STEP],
+        "etcdctl": _etcdctl_examples(run),
+        "back_up": [] if uninstall_sections or run.operation.copies_keys else list(_backup_reminders(run, exists)),
+        **uninstall_sections,
+        "next_steps": [text for kind, text in playbook_notes if kind == NEXT_STEP],
     }
 
 
 def summary_text(data: SummaryData) -> str:
-    last = {"Remains": data.get("remains", []), "Affected": data.get("affected", []), "Next": data["next_steps"]}
+    """Returns a playbook's summary as labeled sections of text."""
+    closing_sections = {
+        "Remains": data.get("remains", []),
+        "Affected": data.get("affected", []),
+        "Next": data["next_steps"],
+    }
     if "changes" not in data:
-        return "\n".join(labeled(last))
+        return "\n".join(labeled(closing_sections))
     if "remains" in data:
-        return "\n".join(labeled({"Changes": data["changes"] or ["The cluster is not installed."], **last}))
+        return "\n".join(labeled({"Changes": data["changes"] or ["The cluster is not installed."], **closing_sections}))
     quorum = data["quorum"]
-    health = (
-        str(Quorum(quorum["voters"], quorum["healthy"], quorum["fault_tolerance"]))
-        if quorum
-        else "Unknown. Run quorum.etcd.status."
-    )
+    if quorum:
+        health = [str(Quorum(quorum["voters"], quorum["healthy"], quorum["fault_tolerance"]))]
+    else:
+        health = ["Unknown. Run quorum.etcd.status."]
+    if data["unhealthy"]:
+        health.append(f"Unhealthy: {', '.join(data['unhealthy'])}")
     sections = {
         "Changes": data["changes"] or ["No member was changed."],
-        "Health": [health, *([f"Unhealthy: {', '.join(data['unhealthy'])}"] if data["unhealthy"] else ())],
+        "Health": health,
         "Endpoints": [",".join(data["endpoints"])] if data["endpoints"] else [],
         "etcdctl": data["etcdctl"],
         "Back up": data["back_up"] if data["changes"] else [],
-        **last,
+        **closing_sections,
     }
     return "\n".join(labeled(sections))
