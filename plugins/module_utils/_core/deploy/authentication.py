@@ -43,7 +43,7 @@ class Authentication:
     roles: tuple[str, ...] = ()
     root_roles: tuple[str, ...] = ()
     revision: int = FIRST_REVISION
-    # Whether etcd rejects the desired password. It tells only while authentication is enabled.
+    # Whether etcd rejects the desired password. This is known only while authentication is enabled.
     has_other_password: bool = False
 
     @property
@@ -66,16 +66,21 @@ class AuthenticationPlan:
 def plan_authentication(state: Authentication, accept: t.Container[str]) -> AuthenticationPlan | Refusal:
     """Plans enabling authentication with a known root password."""
     if state.is_enabled:
-        wanted = ((SET_ROOT_PASSWORD, state.has_other_password), (UNMARK, state.is_unfinished))
-        return AuthenticationPlan(tuple(step for step, is_wanted in wanted if is_wanted))
+        steps = []
+        if state.has_other_password:
+            steps.append(SET_ROOT_PASSWORD)
+        if state.is_unfinished:
+            steps.append(UNMARK)
+        return AuthenticationPlan(tuple(steps))
     verdict = run_checks((lambda: _check_client_lockout(state), lambda: _check_existing_root(state)), accept)
     if isinstance(verdict, Refusal):
         return verdict
-    return AuthenticationPlan(_steps(state), verdict)
+    return AuthenticationPlan(_steps_to_enable(state), warnings=verdict)
 
 
 def plan_reset(state: Authentication, cluster_id: str, expected_id: str) -> AuthenticationPlan | Refusal:
-    """The CA may serve several clusters, so an accepted certificate does not identify one."""
+    """Plans setting the root password if it differs. Refuses if `cluster_id` is not that of the expected cluster."""
+    # The CA may serve several clusters, so an accepted certificate does not identify the cluster.
     if cluster_id != expected_id:
         return Refusal(
             codes.CLUSTER_ID_MISMATCH,
@@ -85,31 +90,36 @@ def plan_reset(state: Authentication, cluster_id: str, expected_id: str) -> Auth
                 Advice("endpoints", "etcd_cluster_client_urls and etcd_cluster_endpoints"),
             ),
         )
-    return AuthenticationPlan((SET_ROOT_PASSWORD,) if state.has_other_password else ())
+    if state.has_other_password:
+        return AuthenticationPlan((SET_ROOT_PASSWORD,))
+    return AuthenticationPlan()
 
 
-def _steps(state: Authentication) -> tuple[str, ...]:
-    wanted = (
-        (MARK_UNFINISHED, not state.is_unfinished),
-        (ADD_ROOT, not state.has_root),
-        (SET_ROOT_PASSWORD, state.has_root),
-        (GRANT_ROLE_ROOT, ROOT not in state.root_roles),
-        (ENABLE, True),
-        (UNMARK, True),
-    )
-    return tuple(step for step, is_wanted in wanted if is_wanted)
+def _steps_to_enable(state: Authentication) -> tuple[str, ...]:
+    """Returns the steps that set up the root user and enable authentication."""
+    steps = []
+    if not state.is_unfinished:
+        steps.append(MARK_UNFINISHED)
+    if state.has_root:
+        steps.append(SET_ROOT_PASSWORD)
+    else:
+        steps.append(ADD_ROOT)
+    if ROOT not in state.root_roles:
+        steps.append(GRANT_ROLE_ROOT)
+    return (*steps, ENABLE, UNMARK)
 
 
 def _check_client_lockout(state: Authentication) -> Refusal | None:
-    """Detects clients by their writes. Clients that only read or watch an empty store are undetectable."""
+    """Refuses to enable authentication on a cluster that clients have written to."""
+    # Clients that only read or watch an empty store are undetectable.
     if state.revision <= FIRST_REVISION:
         return None
-    others = [user for user in state.users if user != ROOT]
-    users = f"its users are {', '.join(others)}" if others else "it has no users for them"
+    client_users = [user for user in state.users if user != ROOT]
+    users_text = f"its users are {', '.join(client_users)}" if client_users else "it has no users for them"
     return Refusal(
         codes.WOULD_LOCK_OUT_CLIENTS,
         f"cannot enable authentication: the cluster is in use (revision {state.revision}), and clients that do not "
-        f"authenticate would be locked out; {users}",
+        f"authenticate would be locked out; {users_text}",
         advise(
             "Create a user with the required roles for every client, and configure the client with a password or with "
             "a certificate whose common name is that user. Then use {}.",
@@ -119,6 +129,7 @@ def _check_client_lockout(state: Authentication) -> Refusal | None:
 
 
 def _check_existing_root(state: Authentication) -> Refusal | None:
+    """Refuses to overwrite the password of an existing root user, unless the user belongs to an unfinished run."""
     if not state.has_root or state.is_unfinished:
         return None
     return Refusal(
@@ -132,12 +143,18 @@ def _check_existing_root(state: Authentication) -> Refusal | None:
 
 
 def diff_text(state: Authentication) -> str:
-    mode, users = "enabled" if state.is_enabled else "disabled", ", ".join(state.users) or "none"
-    password = "root password: previous\n" if state.has_other_password else ""
-    return f"authentication: {mode}\nusers: {users}\n{password}"
+    """Returns the authentication state as one side of an Ansible diff."""
+    mode = "enabled" if state.is_enabled else "disabled"
+    users = ", ".join(state.users) or "none"
+    text = f"authentication: {mode}\nusers: {users}\n"
+    if state.has_other_password:
+        text += "root password: previous\n"
+    return text
 
 
 def enabled(state: Authentication) -> Authentication:
-    """The expected state after all steps."""
-    users = state.users if state.has_root else tuple(sorted((*state.users, ROOT)))
-    return Authentication(True, users, root_roles=(ROOT,), revision=state.revision)
+    """Returns the state that is expected once authentication has been enabled."""
+    users = state.users
+    if not state.has_root:
+        users = tuple(sorted((*users, ROOT)))
+    return Authentication(is_enabled=True, users=users, root_roles=(ROOT,), revision=state.revision)

@@ -32,10 +32,12 @@ from ..state.quorum import is_healthy, quorum_of
 from ..state.steps import ADD_LEARNER, PROMOTE, REMOVE, UPDATE_PEER_URLS, Step
 from .move import START, Move
 
+_FIRST_PLACEHOLDER_ID = 1 << 64
+
 
 @dataclass(frozen=True)
 class DesiredMember:
-    """A desired voting member, with normalised peer URLs.
+    """A desired voting member, with normalized peer URLs.
 
     `has_data` is whether its host holds member data, or None if unknown. A member that is down and has no data is
     removed and rejoins as a new member. So is `misplaced_id`, a learner of this host at another address. `release`,
@@ -52,7 +54,7 @@ class DesiredMember:
 
 
 def moves(cluster: Cluster, desired: t.Sequence[DesiredMember], remove_unlisted: bool = True) -> tuple[Move, ...]:
-    """The moves that make every desired member a started voting member.
+    """Returns the moves that make every desired member a started voting member.
 
     Other members are removed only with `remove_unlisted`. If the plan is blocked, its last move carries the refusal.
     """
@@ -60,7 +62,7 @@ def moves(cluster: Cluster, desired: t.Sequence[DesiredMember], remove_unlisted:
     if conflict:
         return (Move(ADD_LEARNER, refusal=conflict),)
     planner = _Planner(cluster, remove_unlisted)
-    while planner.advance(_attempts(planner.cluster, desired, remove_unlisted)):
+    while planner.advance(_next_attempts(planner.cluster, desired, remove_unlisted)):
         pass
     return tuple(planner.moves)
 
@@ -75,11 +77,17 @@ class _Attempt:
 
     @property
     def step(self) -> Step:
-        name = self.desired.name if self.desired else ""
+        """The candidate move as a `Step`. A new member has the ID 0."""
+        name = ""
+        peer_urls: tuple[str, ...] = ()
+        if self.desired:
+            name = self.desired.name
+            peer_urls = self.desired.peer_urls
         if self.member is None:
-            return Step(self.action, 0, name, self.desired.peer_urls if self.desired else ())
-        urls = self.desired.peer_urls if self.desired and self.action == UPDATE_PEER_URLS else self.member.peer_urls
-        return Step(self.action, self.member.member_id, self.member.name or name, urls)
+            return Step(self.action, 0, name, peer_urls)
+        if not self.desired or self.action != UPDATE_PEER_URLS:
+            peer_urls = self.member.peer_urls
+        return Step(self.action, self.member.member_id, self.member.name or name, peer_urls)
 
 
 class _Planner:
@@ -88,12 +96,12 @@ class _Planner:
     def __init__(self, cluster: Cluster, remove_unlisted: bool) -> None:
         self.cluster = cluster
         self.moves: list[Move] = []
-        self._observed = frozenset(member.member_id for member in cluster.members)
+        self._observed_ids = frozenset(member.member_id for member in cluster.members)
         self._remove_unlisted = remove_unlisted
 
     def advance(self, attempts: t.Sequence[_Attempt]) -> bool:
         """Applies the first permitted move. Returns whether planning should continue."""
-        refused: Move | None = None
+        first_refused: Move | None = None
         for attempt in attempts:
             verdict = self._decide(attempt)
             if not isinstance(verdict, Refusal):
@@ -101,68 +109,92 @@ class _Planner:
                 for step in verdict:
                     self._apply(step)
                 return True
-            refused = refused or self._move(attempt.step, verdict)
-        if refused:
-            self.moves.append(refused)
+            first_refused = first_refused or self._move_for(attempt.step, verdict)
+        if first_refused:
+            self.moves.append(first_refused)
         return False
 
     def _decide(self, attempt: _Attempt) -> tuple[Step, ...] | Refusal:
+        """Returns the steps that carry out a candidate move, or the refusal that blocks it."""
         if attempt.action == START:
             refusal = check_changeable(self.cluster)
             # Starting members is how quorum is restored.
-            blocking = refusal if refusal and refusal.code != codes.NO_QUORUM else None
-            return blocking or _check_first_start(self.cluster, attempt) or (attempt.step,)
+            if refusal and refusal.code != codes.NO_QUORUM:
+                return refusal
+            return _check_first_start(self.cluster, attempt) or (attempt.step,)
         if attempt.action == UPDATE_PEER_URLS and attempt.desired and attempt.desired.has_data is False:
-            return _name_in_use(self.cluster, attempt.member, attempt.desired)
-        verdict = plan(_assume_ready(self.cluster, attempt), _goal(attempt))
+            return _refuse_name_in_use(self.cluster, attempt.member, attempt.desired)
+        verdict = plan(_assume_ready(self.cluster, attempt), _goal_of(attempt))
         if isinstance(verdict, Refusal):
             return verdict
-        # A learner that has never started has no name of its own.
-        return (attempt.step,) if attempt.action == REMOVE and attempt.desired else verdict.steps
+        if attempt.action == REMOVE and attempt.desired:
+            # A learner that has never started has no name of its own. The attempt's step has the desired name.
+            return (attempt.step,)
+        return verdict.steps
 
     def _apply(self, step: Step) -> None:
-        self.moves.append(self._move(step))
+        """Appends a step to the plan, and updates the projected cluster with its effect."""
+        self.moves.append(self._move_for(step))
         if step.action == START:
             self.cluster = assume_started(self.cluster, step.member_id, step.name)
         else:
             self.cluster = project(self.cluster, step._replace(member_id=step.member_id or self._next_id()))
 
-    def _move(self, step: Step, refusal: Refusal | None = None) -> Move:
-        return Move(
-            step.action, step.member_id if step.member_id in self._observed else 0, step.name, step.peer_urls, refusal
-        )
+    def _move_for(self, step: Step, refusal: Refusal | None = None) -> Move:
+        """Converts a step to a move. The placeholder ID of a member that does not exist yet becomes 0."""
+        member_id = step.member_id if step.member_id in self._observed_ids else 0
+        return Move(step.action, member_id, step.name, step.peer_urls, refusal)
 
     def _next_id(self) -> int:
-        """A placeholder ID for a new member, outside etcd's 64-bit range."""
-        return max(1 << 64, 1 + max((member.member_id for member in self.cluster.members), default=0))
+        """Returns an unused placeholder ID for a new member, outside etcd's 64-bit range."""
+        highest_id = max((member.member_id for member in self.cluster.members), default=0)
+        return max(_FIRST_PLACEHOLDER_ID, highest_id + 1)
 
 
 # Candidate moves
 
 
-def _attempts(cluster: Cluster, desired: t.Sequence[DesiredMember], remove_unlisted: bool) -> tuple[_Attempt, ...]:
-    """The candidates for the next move. There are several only if a later one may unblock the first."""
-    records = [(one, _find_member(cluster, one)) for one in desired]
-    defunct = {
-        member.member_id for one, member in records if member and _is_defunct(cluster, member, one, remove_unlisted)
-    }
-    kept = {member.member_id: one for one, member in records if member and member.member_id not in defunct}
-    missing = [one for one, member in records if member is None or member.member_id in defunct]
-    leaving = [
-        member
-        for member in cluster.members
-        if member.member_id not in kept and (remove_unlisted or member.member_id in defunct)
-    ]
-    starts = _starts(cluster, kept)
+def _next_attempts(cluster: Cluster, desired: t.Sequence[DesiredMember], remove_unlisted: bool) -> tuple[_Attempt, ...]:
+    """Returns the candidates for the next move; empty if the membership is as desired.
+
+    There are several only if a later candidate may unblock the first.
+    """
+    kept, missing, leaving = _compare_membership(cluster, desired, remove_unlisted)
+    start = _next_start(cluster, kept)
+    # Joins need quorum, and starting a stopped member may restore it.
+    if not cluster.has_quorum and start:
+        return start
+    misplaced = {wanted.misplaced_id: wanted for wanted in desired}
     return (
-        # Joins need quorum, and starting a stopped member may restore it.
-        (() if cluster.has_quorum else starts)
-        or _pending_joins(cluster, kept, leaving, {one.misplaced_id: one for one in desired})
-        or starts
-        or _removals(cluster, [member for member in leaving if not is_healthy(cluster, member)])
+        _pending_joins(cluster, kept, leaving, misplaced)
+        or start
+        or _next_removal(cluster, [member for member in leaving if not is_healthy(cluster, member)])
         or _peer_url_updates(cluster, kept)
         or _add_or_remove(cluster, missing, leaving, len(desired))
     )
+
+
+def _compare_membership(
+    cluster: Cluster, desired: t.Sequence[DesiredMember], remove_unlisted: bool
+) -> tuple[dict[int, DesiredMember], list[DesiredMember], list[Member]]:
+    """Returns the desired members that exist (by member ID), those that must join, and the members to remove."""
+    matches = [(wanted, _find_member(cluster, wanted)) for wanted in desired]
+    defunct_ids = set()
+    for wanted, member in matches:
+        if member and _is_defunct(cluster, member, wanted, remove_unlisted):
+            defunct_ids.add(member.member_id)
+
+    kept = {}
+    missing = []
+    for wanted, member in matches:
+        if member is None or member.member_id in defunct_ids:
+            missing.append(wanted)
+        else:
+            kept[member.member_id] = wanted
+
+    not_kept = [member for member in cluster.members if member.member_id not in kept]
+    leaving = [member for member in not_kept if remove_unlisted or member.member_id in defunct_ids]
+    return kept, missing, leaving
 
 
 def _pending_joins(
@@ -171,60 +203,74 @@ def _pending_joins(
     leaving: t.Sequence[Member],
     misplaced: t.Mapping[int, DesiredMember],
 ) -> tuple[_Attempt, ...]:
-    """Completes or reverts a pending join."""
+    """Returns the move that continues or reverts the first unfinished join; empty if there is none.
+
+    `kept` and `misplaced` map member IDs to desired members: those that stay, and learners at a wrong address.
+    """
     for member in cluster.members:
         if member.is_started and member.is_voter:
             continue
         if member in leaving:
             return (_Attempt(REMOVE, member, misplaced.get(member.member_id)),)
-        one = kept.get(member.member_id)
-        if one:
+        desired = kept.get(member.member_id)
+        if desired:
             is_running = cluster.status_of(member.member_id) is not None
             is_catching_up = member.is_started and cluster.is_receiving_snapshot(member.member_id)
-            return (_Attempt(PROMOTE if is_running or is_catching_up else START, member, one),)
+            if is_running or is_catching_up:
+                return (_Attempt(PROMOTE, member, desired),)
+            return (_Attempt(START, member, desired),)
     return ()
 
 
-def _starts(cluster: Cluster, kept: t.Mapping[int, DesiredMember]) -> tuple[_Attempt, ...]:
-    down = [
-        member for member in cluster.voters if member.member_id in kept and cluster.status_of(member.member_id) is None
-    ]
-    startable = [
-        member for member in down if _has_same_urls(member, kept[member.member_id]) or kept[member.member_id].has_data
-    ]
-    return tuple(_Attempt(START, member, kept[member.member_id]) for member in startable[:1])
+def _next_start(cluster: Cluster, kept: t.Mapping[int, DesiredMember]) -> tuple[_Attempt, ...]:
+    """Returns the move that starts the first voting member in `kept` that is down; empty if none can start."""
+    for member in cluster.voters:
+        desired = kept.get(member.member_id)
+        is_down = cluster.status_of(member.member_id) is None
+        if desired and is_down and (_has_same_urls(member, desired) or desired.has_data):
+            return (_Attempt(START, member, desired),)
+    return ()
 
 
 def _peer_url_updates(cluster: Cluster, kept: t.Mapping[int, DesiredMember]) -> tuple[_Attempt, ...]:
-    """All peer URL updates, because one may need an address that another frees."""
+    """Returns an update for each voting member whose peer URLs are not the desired ones, the leader last."""
     moved = [
         member
         for member in cluster.voters
         if member.member_id in kept and not _has_same_urls(member, kept[member.member_id])
     ]
+    # All are candidates, because one member may need an address that another frees.
     return tuple(_Attempt(UPDATE_PEER_URLS, member, kept[member.member_id]) for member in _leader_last(cluster, moved))
 
 
 def _add_or_remove(
-    cluster: Cluster, missing: t.Sequence[DesiredMember], leaving: t.Sequence[Member], size: int
+    cluster: Cluster, missing: t.Sequence[DesiredMember], leaving: t.Sequence[Member], desired_size: int
 ) -> tuple[_Attempt, ...]:
-    """Alternates additions and removals to keep the voting members at the desired number or one above it."""
-    free = [one for one in missing if not any(_conflicts_with(member, one) for member in cluster.members)]
-    blocking = [member for member in leaving if any(_conflicts_with(member, one) for one in missing)]
-    if leaving and (not missing or len(cluster.voters) > size):
-        return _removals(cluster, blocking or leaving)
-    if missing and (free or not blocking):
-        return (_Attempt(ADD_LEARNER, desired=(free or missing)[0]),)
-    return _removals(cluster, blocking)
+    """Returns the next addition of a `missing` member or removal of a `leaving` one; empty if there are neither.
+
+    The two alternate, to keep the number of voting members at `desired_size` or one above it.
+    """
+    addable = [
+        desired for desired in missing if not any(_conflicts_with(member, desired) for member in cluster.members)
+    ]
+    blocking = [member for member in leaving if any(_conflicts_with(member, desired) for desired in missing)]
+    if leaving and (not missing or len(cluster.voters) > desired_size):
+        return _next_removal(cluster, blocking or leaving)
+    if missing and (addable or not blocking):
+        return (_Attempt(ADD_LEARNER, desired=(addable or missing)[0]),)
+    return _next_removal(cluster, blocking)
 
 
-def _conflicts_with(member: Member, one: DesiredMember) -> bool:
-    """Whether the member has the name or an address of the desired member, and must be removed first."""
-    return member.name == one.name or bool(addresses(member.peer_urls) & addresses(one.peer_urls))
+def _conflicts_with(member: Member, desired: DesiredMember) -> bool:
+    """Returns whether the member has the name or an address of the desired member, and must be removed first."""
+    return member.name == desired.name or bool(addresses(member.peer_urls) & addresses(desired.peer_urls))
 
 
-def _removals(cluster: Cluster, leaving: t.Sequence[Member]) -> tuple[_Attempt, ...]:
-    return tuple(_Attempt(REMOVE, member) for member in _leader_last(cluster, leaving)[:1])
+def _next_removal(cluster: Cluster, leaving: t.Sequence[Member]) -> tuple[_Attempt, ...]:
+    """Returns the removal of one of the `leaving` members, preferably not the leader; empty if there are none."""
+    if not leaving:
+        return ()
+    return (_Attempt(REMOVE, _leader_last(cluster, leaving)[0]),)
 
 
 def _leader_last(cluster: Cluster, members: t.Sequence[Member]) -> list[Member]:
@@ -235,12 +281,14 @@ def _leader_last(cluster: Cluster, members: t.Sequence[Member]) -> list[Member]:
 
 
 def _check_unique_identities(desired: t.Sequence[DesiredMember]) -> Refusal | None:
-    for position, one in enumerate(desired):
-        for other in desired[:position]:
-            if one.name == other.name or addresses(one.peer_urls) & addresses(other.peer_urls):
+    """Refuses two desired members with the same name or peer address."""
+    for position, later in enumerate(desired):
+        for earlier in desired[:position]:
+            if later.name == earlier.name or addresses(later.peer_urls) & addresses(earlier.peer_urls):
                 return Refusal(
                     codes.AMBIGUOUS_IDENTITY,
-                    f"two of the desired members share a name or an address: {_describe(other)} and {_describe(one)}",
+                    f"two of the desired members share a name or an address: "
+                    f"{_name_and_urls(earlier)} and {_name_and_urls(later)}",
                     advise(
                         "Give every desired member a unique {} and unique {}.",
                         terms.option("name"),
@@ -250,47 +298,61 @@ def _check_unique_identities(desired: t.Sequence[DesiredMember]) -> Refusal | No
     return None
 
 
-def _describe(one: DesiredMember) -> str:
-    return "{} ({})".format(one.name, ", ".join(one.peer_urls))
+def _name_and_urls(desired: DesiredMember) -> str:
+    return "{} ({})".format(desired.name, ", ".join(desired.peer_urls))
 
 
-def _find_member(cluster: Cluster, one: DesiredMember) -> Member | None:
-    """Matches by peer URLs, unless they belong to a member with another name, and then by unique name."""
-    misplaced = [member for member in cluster.members if member.member_id == one.misplaced_id]
-    by_urls = misplaced or [
-        member for member in cluster.members if _has_same_urls(member, one) and member.name in ("", one.name)
-    ]
-    named = [member for member in cluster.members if member.name == one.name]
-    return next(iter(by_urls or (named if len(named) == 1 else [])), None)
+def _find_member(cluster: Cluster, desired: DesiredMember) -> Member | None:
+    """Returns the existing member that corresponds to a desired member, or None.
+
+    A learner of the same host at a wrong address comes first. Then members match by peer URLs, unless they have another
+    name, and finally by unique name.
+    """
+    for member in cluster.members:
+        if member.member_id == desired.misplaced_id:
+            return member
+    for member in cluster.members:
+        if _has_same_urls(member, desired) and member.name in ("", desired.name):
+            return member
+    same_name = [member for member in cluster.members if member.name == desired.name]
+    if len(same_name) == 1:
+        return same_name[0]
+    return None
 
 
-def _is_defunct(cluster: Cluster, member: Member, one: DesiredMember, remove_unlisted: bool) -> bool:
-    """Whether a member that is down cannot return: its data is gone, or its name was assigned to another address."""
-    if member.member_id == one.misplaced_id:
+def _is_defunct(cluster: Cluster, member: Member, desired: DesiredMember, remove_unlisted: bool) -> bool:
+    """Returns whether a member must be removed, so that the desired member can join in its place.
+
+    This applies to a learner at a wrong address, and to a member that is down and cannot return: its data is gone, or
+    its name was assigned to another address.
+    """
+    if member.member_id == desired.misplaced_id:
         return True
     if not member.is_started or cluster.status_of(member.member_id):
         return False
-    if one.has_data is None:
-        return remove_unlisted and not _has_same_urls(member, one) and not _is_reachable(cluster, one)
-    return not one.has_data
+    if desired.has_data is None:
+        return remove_unlisted and not _has_same_urls(member, desired) and not _is_reachable(cluster, desired)
+    return not desired.has_data
 
 
-def _has_same_urls(member: Member, one: DesiredMember) -> bool:
-    return comparable(member.peer_urls) == comparable(one.peer_urls)
+def _has_same_urls(member: Member, desired: DesiredMember) -> bool:
+    return comparable(member.peer_urls) == comparable(desired.peer_urls)
 
 
-def _is_reachable(cluster: Cluster, one: DesiredMember) -> bool:
-    return all(any(probe.reachable and probe.url == url for probe in cluster.probes) for url in one.peer_urls)
+def _is_reachable(cluster: Cluster, desired: DesiredMember) -> bool:
+    """Returns whether a probe has reached every peer URL of the desired member."""
+    reachable_urls = {probe.url for probe in cluster.probes if probe.reachable}
+    return reachable_urls.issuperset(desired.peer_urls)
 
 
-def _name_in_use(cluster: Cluster, member: Member | None, one: DesiredMember) -> Refusal:
+def _refuse_name_in_use(cluster: Cluster, member: Member | None, desired: DesiredMember) -> Refusal:
     """Refuses a host without data that has the name of a member running at another address."""
-    where = ", ".join(member.peer_urls) if member else ""
+    member_urls = ", ".join(member.peer_urls) if member else ""
     return Refusal(
         codes.AMBIGUOUS_IDENTITY,
-        f"the host of {_describe(one)} holds no data, and {one.name} runs at {where}",
+        f"the host of {_name_and_urls(desired)} holds no data, and {desired.name} runs at {member_urls}",
         in_order(
-            advise("Replace the member with this host ({}).", terms.managed(terms.rebuild(one.name))),
+            advise("Replace the member with this host ({}).", terms.managed(terms.rebuild(desired.name))),
             advise("To add the host as another member, give it a different {}.", terms.option("name")),
         ),
         before=quorum_of(cluster),
@@ -298,18 +360,23 @@ def _name_in_use(cluster: Cluster, member: Member | None, one: DesiredMember) ->
 
 
 def _check_first_start(cluster: Cluster, attempt: _Attempt) -> Refusal | None:
-    """A registered member joins on its first start, so it must pass the join checks."""
-    member, desired = attempt.member, attempt.desired
+    """Refuses the first start of a registered member that fails the checks for joining the cluster."""
+    member = attempt.member
+    desired = attempt.desired
     if member is None or desired is None or member.is_started:
         return None
-    found = run_checks(joiner_checks(cluster, attempt.step, _join_goal(desired, attempt.step)), desired.accept)
-    return found if isinstance(found, Refusal) else None
+    checks = joiner_checks(cluster, attempt.step, _join_goal(desired, attempt.step))
+    verdict = run_checks(checks, desired.accept)
+    if isinstance(verdict, Refusal):
+        return verdict
+    return None
 
 
 # Goals and projections
 
 
 def _join_goal(desired: DesiredMember, step: Step) -> Goal:
+    """Returns the request to etcd_member's planner that adds the desired member."""
     return Goal(
         PRESENT,
         Identity(name=step.name, peer_urls=step.peer_urls),
@@ -319,24 +386,24 @@ def _join_goal(desired: DesiredMember, step: Step) -> Goal:
     )
 
 
-def _goal(attempt: _Attempt) -> Goal:
+def _goal_of(attempt: _Attempt) -> Goal:
+    """Returns the request to etcd_member's planner that is equivalent to a candidate move."""
     step = attempt.step
     if step.action == ADD_LEARNER and attempt.desired:
         return _join_goal(attempt.desired, step)
     urls = step.peer_urls if step.action == UPDATE_PEER_URLS else ()
-    return Goal(_STATES[step.action], Identity(peer_urls=urls, member_ids=(step.member_id,)))
+    return Goal(_GOAL_STATES[step.action], Identity(peer_urls=urls, member_ids=(step.member_id,)))
 
 
-_STATES: t.Mapping[str, str] = {UPDATE_PEER_URLS: PRESENT, PROMOTE: PROMOTED, REMOVE: ABSENT}
+_GOAL_STATES: t.Mapping[str, str] = {UPDATE_PEER_URLS: PRESENT, PROMOTE: PROMOTED, REMOVE: ABSENT}
 
 
 def _assume_ready(cluster: Cluster, attempt: _Attempt) -> Cluster:
-    """Assumes that the learner has caught up, or that the member listens on its new address."""
+    """Returns the cluster as if a learner to promote had caught up, or a moving member listened on its new address."""
     if attempt.action == PROMOTE and attempt.member:
         return assume_caught_up(cluster, attempt.member)
     if attempt.action == UPDATE_PEER_URLS and attempt.member and cluster.status_of(attempt.member.member_id):
-        tried = {probe.url for probe in cluster.probes}
-        return replace(
-            cluster, probes=(*cluster.probes, *(Probe(url, True) for url in attempt.step.peer_urls if url not in tried))
-        )
+        probed_urls = {probe.url for probe in cluster.probes}
+        assumed_probes = [Probe(url, reachable=True) for url in attempt.step.peer_urls if url not in probed_urls]
+        return replace(cluster, probes=(*cluster.probes, *assumed_probes))
     return cluster

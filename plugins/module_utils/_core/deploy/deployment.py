@@ -113,22 +113,27 @@ def deploy(cluster: Cluster | None, hosts: t.Sequence[Host], overrides: Override
 
 
 def deploy_dual_scheme(cluster: Cluster | None, hosts: t.Sequence[Host], overrides: Overrides) -> Verdict:
-    """Like `deploy`, for members that temporarily serve HTTP and HTTPS on the same addresses."""
+    """Plans a deployment for members that temporarily serve HTTP and HTTPS on the same addresses."""
     warnings = run_checks((lambda: _check_dual_scheme_support(cluster),), overrides.accept)
     if isinstance(warnings, Refusal):
         return warnings
-    found = deploy(cluster, hosts, overrides)
-    return found if isinstance(found, Refusal) else replace(found, warnings=(*warnings, *found.warnings))
+    verdict = deploy(cluster, hosts, overrides)
+    if isinstance(verdict, Refusal):
+        return verdict
+    return replace(verdict, warnings=(*warnings, *verdict.warnings))
 
 
 def _check_dual_scheme_support(cluster: Cluster | None) -> Refusal | None:
+    """Refuses etcd versions that may reject HTTP on an address where they also serve HTTPS."""
+    if cluster is None:
+        return None
     rule = versions.MAY_REJECT_PLAINTEXT
-    old = versions.affected(rule, cluster.versions) if cluster else ()
-    if cluster is None or not old:
+    affected_versions = versions.affected(rule, cluster.versions)
+    if not affected_versions:
         return None
     return Refusal(
         codes.VERSION_BUG,
-        f"cannot serve both HTTP and HTTPS: on etcd {', '.join(old)} {rule.summary}",
+        f"cannot serve both HTTP and HTTPS: on etcd {', '.join(affected_versions)} {rule.summary}",
         advise("Upgrade to {} or newer first ({}).", rule.fixed_versions, terms.upgrade()),
         before=quorum_of(cluster),
     )
@@ -138,12 +143,14 @@ def _check_dual_scheme_support(cluster: Cluster | None) -> Refusal | None:
 
 
 def _plan_offline(hosts: t.Sequence[Host]) -> Verdict:
+    """Plans a deployment while no member responds: a bootstrap if no host has data, and otherwise a start."""
     if all(host.data_dir.is_vacant for host in hosts):
         return _plan_bootstrap(hosts)
     return _plan_resume(hosts)
 
 
 def _plan_bootstrap(hosts: t.Sequence[Host]) -> Verdict:
+    """Plans a new cluster on hosts without data. Refuses if etcd already runs on a host with other data."""
     for host in hosts:
         if host.is_running and host.first_start is None:
             return stale_data(
@@ -153,11 +160,14 @@ def _plan_bootstrap(hosts: t.Sequence[Host]) -> Verdict:
 
 
 def _plan_resume(hosts: t.Sequence[Host]) -> Verdict:
-    startable = _startable(hosts)
+    """Plans starting the stopped members of a cluster that does not respond. Refuses if there are none to start."""
+    startable = _startable_hosts(hosts)
     stopped = [host for host in startable if not host.is_running]
     if stopped:
-        found = _plan_start(stopped)
-        return found if isinstance(found, Refusal) else replace(found, warnings=offline_upgrade_warnings(hosts))
+        verdict = _plan_start(stopped)
+        if isinstance(verdict, Refusal):
+            return verdict
+        return replace(verdict, warnings=offline_upgrade_warnings(hosts))
     return check_data_readable(hosts) or Refusal(
         codes.NO_QUORUM,
         f"no member responds, although etcd is running on every host that has data ({host_names(startable)})",
@@ -174,49 +184,100 @@ def _plan_resume(hosts: t.Sequence[Host]) -> Verdict:
 
 
 def _plan_start(stopped: t.Sequence[Host]) -> Verdict:
-    """A partial plan that only starts these hosts."""
-    refused = next(
-        filter(
-            None, (with_finding(host, check_binary_against_data(host) or check_skipped_minor(host)) for host in stopped)
-        ),
-        None,
+    """Returns a partial plan that only starts these hosts. Refuses a binary that is incompatible with its data."""
+    for host in stopped:
+        refusal = with_finding(host, check_binary_against_data(host) or check_skipped_minor(host))
+        if refusal:
+            return refusal
+    return Deployment(
+        moves=tuple(Move(START, host.data_dir.member_id, host.name, host.peer_urls) for host in stopped),
+        starts=tuple(host.name for host in stopped),
+        is_complete=False,
     )
-    starts = tuple(Move(START, host.data_dir.member_id, host.name, host.peer_urls) for host in stopped)
-    return refused or Deployment(starts, tuple(host.name for host in stopped), is_complete=False)
 
 
-def _startable(hosts: t.Sequence[Host]) -> list[Host]:
-    """The hosts with data and, if none of them ever became ready, the other hosts of the same bootstrap.
-
-    This resumes an interrupted bootstrap. Each host still has its initial settings, and etcd derives the IDs only from
-    the peer URLs and the token, so the result is the same cluster.
-    """
+def _startable_hosts(hosts: t.Sequence[Host]) -> list[Host]:
+    """Returns the hosts with data and, if none of them ever became ready, the other hosts of the same bootstrap."""
     with_data = [host for host in hosts if host.data_dir.state == DATA]
     first_starts = {host.first_start for host in with_data}
-    initial = next(iter(first_starts), None)
-    if len(first_starts) != 1 or initial is None or initial.state != NEW:
+    if len(first_starts) != 1:
         return with_data
-    return [host for host in hosts if host in with_data or host.first_start == initial]
+    first_start = first_starts.pop()
+    if first_start is None or first_start.state != NEW:
+        return with_data
+    # This resumes an interrupted bootstrap. Each host still has its initial settings, and etcd derives the IDs only
+    # from the peer URLs and the token, so the result is the same cluster.
+    return [host for host in hosts if host in with_data or host.first_start == first_start]
 
 
 # A cluster responds
 
 
 def _plan_online(cluster: Cluster, hosts: t.Sequence[Host], overrides: Overrides) -> Verdict:
-    first = None if cluster.has_quorum else _plan_regain_quorum(cluster, hosts)
-    if first:
-        return first
-    wipes: list[Host] = []
-    misplaced = {host.name: _misplaced_learner(cluster, host, hosts) for host in hosts}
+    """Plans the membership changes, wipes and restarts for a cluster that responds."""
+    if not cluster.has_quorum:
+        verdict = _plan_regain_quorum(cluster, hosts)
+        if verdict:
+            return verdict
+    misplaced_ids = {host.name: _misplaced_learner_id(cluster, host, hosts) for host in hosts}
+    wipes = _hosts_to_wipe(cluster, hosts, overrides, misplaced_ids)
+    if isinstance(wipes, Refusal):
+        return wipes
+
+    desired = _desired_members(cluster, hosts, overrides, wipes, misplaced_ids)
+    planned = moves(cluster, desired, overrides.remove_unlisted)
+    findings = _join_check_results(planned, hosts)
+    for move in planned:
+        if move.refusal is not None:
+            refusal = _explain_address_change(cluster, hosts, move.refusal)
+            return _explain_unlisted(cluster, hosts, refusal)._replace(findings=findings)
+
+    restarts = _check_binaries(cluster, hosts, planned) or plan_restarts(cluster, hosts, planned, overrides)
+    if isinstance(restarts, Refusal):
+        return restarts._replace(findings=(*findings, *restarts.findings))
+    first_moves, rolling_restart = _order_restarts(cluster, planned, restarts)
+    kept_unlisted = []
+    if not overrides.remove_unlisted:
+        kept_unlisted = [
+            member for member in unlisted(cluster, hosts) if member.member_id not in misplaced_ids.values()
+        ]
+    return Deployment(
+        moves=(*_with_wipes(first_moves, wipes), *rolling_restart),
+        starts=tuple(move.name for move in planned if move.action == START and _has_started(cluster, move)),
+        unlisted=tuple(kept_unlisted),
+        warnings=untested_warnings((*cluster.versions, *(host.release for host in hosts))),
+        findings=findings,
+    )
+
+
+def _hosts_to_wipe(
+    cluster: Cluster, hosts: t.Sequence[Host], overrides: Overrides, misplaced_ids: t.Mapping[str, int]
+) -> list[Host] | Refusal:
+    """Returns the hosts whose data is deleted before they join. Refuses data that may be neither used nor deleted.
+
+    `misplaced_ids` maps each host's name to the ID of its learner at a wrong address, or to 0.
+    """
+    wipes = []
     for host in hosts:
         refusal = check_data_ownership(cluster, host, overrides)
         if refusal:
             return refusal
-        is_replaced = _needs_rebuild(cluster, host, overrides) or misplaced[host.name]
+        is_replaced = _needs_rebuild(cluster, host, overrides) or misplaced_ids[host.name]
         if is_stale(cluster, host) or is_replaced or _may_have_started(cluster, host):
             wipes.append(host)
+    return wipes
+
+
+def _desired_members(
+    cluster: Cluster,
+    hosts: t.Sequence[Host],
+    overrides: Overrides,
+    wipes: t.Sequence[Host],
+    misplaced_ids: t.Mapping[str, int],
+) -> tuple[DesiredMember, ...]:
+    """Returns the member that each host should run. The hosts in `wipes` count as having no data."""
     is_log_clean = _is_log_clean(cluster, hosts)
-    desired = tuple(
+    return tuple(
         DesiredMember(
             host.name,
             host.peer_urls,
@@ -224,44 +285,33 @@ def _plan_online(cluster: Cluster, hosts: t.Sequence[Host], overrides: Overrides
             release=host.release,
             is_log_clean=is_log_clean,
             accept=overrides.accept & _ACCEPTABLE_JOIN_CODES,
-            misplaced_id=misplaced[host.name],
+            misplaced_id=misplaced_ids[host.name],
         )
         for host in hosts
-    )
-    planned = moves(cluster, desired, overrides.remove_unlisted)
-    found = _findings(planned, hosts)
-    blocked = next((move.refusal for move in planned if move.refusal is not None), None)
-    if blocked is not None:
-        blocked = _explain_address_change(cluster, hosts, blocked)
-        return _explain_unlisted(cluster, hosts, blocked)._replace(findings=found)
-    restarts = _check_binaries(cluster, hosts, planned) or plan_restarts(cluster, hosts, planned, overrides)
-    if isinstance(restarts, Refusal):
-        return restarts._replace(findings=(*found, *restarts.findings))
-    rest, rolling = _order_restarts(cluster, planned, restarts)
-    others = tuple(member for member in unlisted(cluster, hosts) if member.member_id not in misplaced.values())
-    return Deployment(
-        moves=(*_with_wipes(rest, wipes), *rolling),
-        starts=tuple(move.name for move in planned if move.action == START and _has_started(cluster, move)),
-        unlisted=() if overrides.remove_unlisted else others,
-        warnings=untested_warnings((*cluster.versions, *(host.release for host in hosts))),
-        findings=found,
     )
 
 
 def _plan_regain_quorum(cluster: Cluster, hosts: t.Sequence[Host]) -> Verdict | None:
-    """Starts listed members, then unlisted ones, before any data is classified as stale.
+    """Plans starting stopped hosts of a cluster without quorum, before any data is classified as stale.
 
-    Without quorum the member list may be outdated: an unlisted member may have joined since and hold the newest data.
+    Hosts in etcd's member list start first, and then the others with this cluster's data. Returns None if normal
+    planning can continue.
     """
-    ours = [host for host in hosts if host.data_dir.state == DATA and host.data_dir.cluster_id == cluster.cluster_id]
-    listed = [host for host in ours if cluster.member(host.data_dir.member_id)]
-    if len(listed) == len(ours) and not check_data_readable(hosts):
+    with_data = [
+        host for host in hosts if host.data_dir.state == DATA and host.data_dir.cluster_id == cluster.cluster_id
+    ]
+    listed = [host for host in with_data if cluster.member(host.data_dir.member_id)]
+    if len(listed) == len(with_data) and not check_data_readable(hosts):
         return None
+    stopped = [host for host in listed if not host.is_running]
     # If enough listed members respond, they only need to elect a leader.
     responding = sum(1 for voter in cluster.voters if cluster.status_of(voter.member_id))
-    others = () if Quorum(len(cluster.voters), responding).holds else ours
-    stopped = [host for host in listed if not host.is_running] or [host for host in others if not host.is_running]
-    return _plan_start(stopped) if stopped else check_changeable(cluster)
+    if not stopped and not Quorum(len(cluster.voters), responding).holds:
+        # The member list may be outdated: an unlisted member may have joined since, and hold the newest data.
+        stopped = [host for host in with_data if not host.is_running]
+    if stopped:
+        return _plan_start(stopped)
+    return check_changeable(cluster)
 
 
 # The acceptable codes for a joining member's version. Other codes are accepted when the change is applied.
@@ -269,94 +319,110 @@ _ACCEPTABLE_JOIN_CODES = frozenset((codes.VERSION_BUG, codes.RAFT_FILES_UNREAD))
 
 
 def _is_log_clean(cluster: Cluster, hosts: t.Sequence[Host]) -> bool | None:
-    """Whether the next minor version can read every member's raft files; None if unknown."""
-    present = versions.oldest_minor(cluster.versions)
-    crossing = (
-        versions.upgrade_requirements((present[0], present[1] + 1)) if present else versions.UpgradeRequirements()
-    )
-    by_member = {host.data_dir.member_id: host.raft_files for host in hosts}
-    found = [by_member.get(member.member_id) for member in cluster.members]
-    if any(files is not None and blocks_upgrade(crossing, files) for files in found):
+    """Returns whether the next minor version can read every member's raft files; None if unknown."""
+    requirements = versions.UpgradeRequirements()
+    oldest = versions.oldest_minor(cluster.versions)
+    if oldest:
+        major, minor = oldest
+        requirements = versions.upgrade_requirements((major, minor + 1))
+    files_by_id = {host.data_dir.member_id: host.raft_files for host in hosts}
+    member_files = [files_by_id.get(member.member_id) for member in cluster.members]
+    if any(files is not None and blocks_upgrade(requirements, files) for files in member_files):
         return False
-    return None if any(files is None or files.reason for files in found) else True
+    if any(files is None or files.reason for files in member_files):
+        return None
+    return True
 
 
-def _findings(planned: t.Sequence[Move], hosts: t.Sequence[Host]) -> tuple[CheckResult, ...]:
-    """The version check result of each joining host."""
+def _join_check_results(planned: t.Sequence[Move], hosts: t.Sequence[Host]) -> tuple[CheckResult, ...]:
+    """Returns the result of the version check for each joining host that has etcd installed."""
     releases = {host.name: host.release for host in hosts}
-    return tuple(
-        CheckResult(move.name, f"joins with etcd {releases[move.name]}", *_outcome_of(move))
-        for move in planned
-        if move.action == ADD_LEARNER and releases.get(move.name)
-    )
-
-
-def _outcome_of(move: Move) -> tuple[str, str]:
-    return (BLOCKING, move.refusal.code) if move.refusal else (PASSES, "")
+    results = []
+    for move in planned:
+        if move.action != ADD_LEARNER or not releases.get(move.name):
+            continue
+        check = f"joins with etcd {releases[move.name]}"
+        if move.refusal:
+            results.append(CheckResult(move.name, check, BLOCKING, move.refusal.code))
+        else:
+            results.append(CheckResult(move.name, check, PASSES, ""))
+    return tuple(results)
 
 
 def _assume_down(cluster: Cluster, name: str) -> Cluster:
-    """Treats the named voting member as down and not the leader, so that it is replaced like a failed one."""
-    lost = {voter.member_id for voter in cluster.voters if name and voter.name == name}
-    if cluster.leader_id in lost:
-        successor = most_caught_up(cluster, tuple(voter for voter in cluster.voters if voter.member_id not in lost))
-        cluster = project(cluster, Step(MOVE_LEADER, successor.member_id)) if successor else cluster
+    """Returns the cluster with the named voting member down and not leading, so that a plan replaces the member."""
+    down_ids = {voter.member_id for voter in cluster.voters if name and voter.name == name}
+    if cluster.leader_id in down_ids:
+        successor = most_caught_up(cluster, tuple(voter for voter in cluster.voters if voter.member_id not in down_ids))
+        if successor:
+            cluster = project(cluster, Step(MOVE_LEADER, successor.member_id))
     return replace(
         cluster,
-        statuses=tuple(status for status in cluster.statuses if status.member_id not in lost),
+        statuses=tuple(status for status in cluster.statuses if status.member_id not in down_ids),
         status_errors=(
             *cluster.status_errors,
-            *(StatusError(member_id, "", "is to be replaced") for member_id in sorted(lost)),
+            *(StatusError(member_id, "", "is to be replaced") for member_id in sorted(down_ids)),
         ),
     )
 
 
 def _needs_rebuild(cluster: Cluster, host: Host, overrides: Overrides) -> bool:
+    """Returns whether the user asked to rebuild this host, and its data still belongs to a voting member."""
     member = cluster.member(host.data_dir.member_id)
     return host.name == overrides.rebuild and member is not None and member.is_voter
 
 
 def _may_have_started(cluster: Cluster, host: Host) -> bool:
-    """Returns whether an empty host may have got the data of a learner that the plan replaces because it is down.
+    """Returns whether a host that was empty when inspected may have data by now, of a learner that is down.
 
-    systemd retries a failed first start, which can succeed after the inspection.
+    The plan replaces such a learner.
     """
     if host.first_start is None or not host.data_dir.is_vacant:
         return False
+    # systemd retries a failed first start, which can succeed after the inspection.
     return any(learner.name == host.name and not cluster.status_of(learner.member_id) for learner in cluster.learners)
 
 
-def _misplaced_learner(cluster: Cluster, host: Host, hosts: t.Sequence[Host]) -> int:
-    """The ID of the learner that this host began to join as, if the host now has another address; otherwise 0.
+def _misplaced_learner_id(cluster: Cluster, host: Host, hosts: t.Sequence[Host]) -> int:
+    """Returns the ID of the learner that this host began to join as, if the host now has another address; otherwise 0.
 
     The learner may be unreachable, so it is removed and joins again. It has only a copy of the voting members' data.
-    One that has never started has no name, and is known by the peer URLs in the host's join settings.
     """
-    entries = (
-        [entry.partition("=") for entry in host.first_start.initial_cluster.split(",")] if host.first_start else []
-    )
-    joined_at = addresses([url for name, _equals, url in entries if name == host.name])
-    is_unclaimed = all(joined_at != addresses(other.peer_urls) for other in hosts)
+    joined_at = addresses(_first_start_peer_urls(host))
+    is_unclaimed = all(joined_at != addresses(group_host.peer_urls) for group_host in hosts)
     for member in cluster.members:
         if host.data_dir.state == DATA:
             is_own = (host.data_dir.cluster_id, host.data_dir.member_id) == (cluster.cluster_id, member.member_id)
         else:
+            # A learner that has never started has no name, and is known by the peer URLs in the host's join settings.
             is_own = is_unclaimed and not member.is_started and addresses(member.peer_urls) == joined_at
         if is_own and not member.is_voter and not _has_same_addresses(member, host):
             return member.member_id
     return 0
 
 
+def _first_start_peer_urls(host: Host) -> list[str]:
+    """Returns the host's own peer URLs in its initial-cluster setting; empty if it has no such setting."""
+    if not host.first_start:
+        return []
+    entries = [entry.partition("=") for entry in host.first_start.initial_cluster.split(",")]
+    return [url for name, _equals, url in entries if name == host.name]
+
+
 def _explain_address_change(cluster: Cluster, hosts: t.Sequence[Host], refusal: Refusal) -> Refusal:
     """Replaces the next step of a no_quorum refusal if changed host addresses are the cause."""
-    known = [(cluster.member(host.data_dir.member_id), host) for host in hosts]
-    here = [(member, host) for member, host in known if member and member.is_voter]
-    readdressed = [(member, host) for member, host in here if not _has_same_addresses(member, host)]
+    data_owners = [(cluster.member(host.data_dir.member_id), host) for host in hosts]
+    voters_with_data = [(member, host) for member, host in data_owners if member and member.is_voter]
+    readdressed = [(member, host) for member, host in voters_with_data if not _has_same_addresses(member, host)]
     # If too few members have data for a quorum, the addresses are not the cause.
-    if refusal.code != codes.NO_QUORUM or not readdressed or not Quorum(len(cluster.voters), len(here)).holds:
+    if (
+        refusal.code != codes.NO_QUORUM
+        or not readdressed
+        or not Quorum(len(cluster.voters), len(voters_with_data)).holds
+    ):
         return refusal
     member, host = readdressed[0]
-    move = advise(
+    move_advice = advise(
         "The members expect {} at {}, but it is at {}. Temporarily add the old addresses back to the hosts, list "
         "the old client URLs in {}, and run this again to move the members.",
         host.name,
@@ -364,13 +430,15 @@ def _explain_address_change(cluster: Cluster, hosts: t.Sequence[Host], refusal: 
         ", ".join(host.peer_urls),
         terms.option("endpoints"),
     )
-    return refusal._replace(next_step=in_order(move, advise("If that is not possible, run {}.", terms.RECOVER)))
+    return refusal._replace(next_step=in_order(move_advice, advise("If that is not possible, run {}.", terms.RECOVER)))
 
 
 def _explain_unlisted(cluster: Cluster, hosts: t.Sequence[Host], refusal: Refusal) -> Refusal:
     """Replaces the next step of a would_lose_quorum refusal if dead members outside the group are the cause."""
-    others = unlisted(cluster, hosts)
-    down = [voter for voter, found in unhealthy_voters(cluster) if found.kind == UNRESPONSIVE and voter in others]
+    outside_group = unlisted(cluster, hosts)
+    down = [
+        voter for voter, problem in unhealthy_voters(cluster) if problem.kind == UNRESPONSIVE and voter in outside_group
+    ]
     may_be_running = has_unreachable_live_voters(cluster) or endpoints_remedy(cluster, down)
     if refusal.code != codes.WOULD_LOSE_QUORUM or not down or may_be_running:
         return refusal
@@ -382,6 +450,7 @@ def _has_same_addresses(member: Member, host: Host) -> bool:
 
 
 def _has_started(cluster: Cluster, move: Move) -> bool:
+    """Returns whether the member that a move applies to exists, and has started at least once."""
     member = cluster.member(move.member_id)
     return member is not None and member.is_started
 
@@ -389,19 +458,12 @@ def _has_started(cluster: Cluster, move: Move) -> bool:
 def _check_binaries(cluster: Cluster, hosts: t.Sequence[Host], planned: t.Sequence[Move]) -> Refusal | None:
     """Refuses to start a host whose binary is incompatible with its data."""
     starting = {move.name for move in planned if move.action == START}
-    due = (host for host in hosts if host.name in starting and not host.is_running and host.data_dir.state == DATA)
-    return next(
-        filter(
-            None,
-            (
-                with_finding(
-                    host, check_binary_against_cluster(cluster, host) or check_skipped_minor(host, cluster.statuses)
-                )
-                for host in due
-            ),
-        ),
-        None,
-    )
+    for host in hosts:
+        if host.name in starting and not host.is_running and host.data_dir.state == DATA:
+            refusal = check_binary_against_cluster(cluster, host) or check_skipped_minor(host, cluster.statuses)
+            if refusal:
+                return with_finding(host, refusal)
+    return None
 
 
 def _order_restarts(
@@ -411,43 +473,50 @@ def _order_restarts(
 
     A member listens on a new address only after a restart. Until its peer URLs are updated, it communicates over the
     streams that it opens itself (server/etcdserver/api/rafthttp/peer.go). Two such members cannot reach each other, so
-    they move one at a time. The restart and the update come earlier if another move needs the old address, or if a
-    joining member could not reach it.
+    they move one at a time.
     """
-    by_member = {move.member_id: move for move in restarts}
-    updates = {
-        move.member_id: move for move in planned if move.action == UPDATE_PEER_URLS and move.member_id in by_member
+    restart_by_id = {move.member_id: move for move in restarts}
+    update_by_id = {
+        move.member_id: move for move in planned if move.action == UPDATE_PEER_URLS and move.member_id in restart_by_id
     }
-    early = {
-        member_id
-        for member_id, move in updates.items()
-        if _is_address_reused(cluster.member(member_id), planned) or _becomes_reachable(cluster.member(member_id), move)
-    }
-    rest = [
-        one
-        for move in planned
-        if updates.get(move.member_id) is not move or move.member_id in early
-        for one in ((by_member[move.member_id], move) if updates.get(move.member_id) is move else (move,))
-    ]
-    late = [move for move in restarts if move.member_id not in early]
-    return rest, [one for move in late for one in (move, updates.get(move.member_id)) if one is not None]
+    first_moves = []
+    restarted_ids = set()
+    for move in planned:
+        if update_by_id.get(move.member_id) is not move:
+            first_moves.append(move)
+            continue
+        member = cluster.member(move.member_id)
+        # The member moves early if another move needs its old address, or if a joining member could not reach it.
+        if member and (_is_address_reused(member, planned) or _leaves_loopback(member, move)):
+            first_moves += [restart_by_id[move.member_id], move]
+            restarted_ids.add(move.member_id)
+
+    rolling_restart = []
+    for restart in restarts:
+        if restart.member_id in restarted_ids:
+            continue
+        rolling_restart.append(restart)
+        if restart.member_id in update_by_id:
+            rolling_restart.append(update_by_id[restart.member_id])
+    return first_moves, rolling_restart
 
 
-def _is_address_reused(member: Member | None, planned: t.Sequence[Move]) -> bool:
-    """Whether another member will take over one of this member's addresses."""
-    held = addresses(member.peer_urls) if member else frozenset()
-    return any(held & addresses(move.peer_urls) for move in planned if member and move.member_id != member.member_id)
+def _is_address_reused(member: Member, planned: t.Sequence[Move]) -> bool:
+    """Returns whether another member will take over one of this member's addresses."""
+    own_addresses = addresses(member.peer_urls)
+    return any(own_addresses & addresses(move.peer_urls) for move in planned if move.member_id != member.member_id)
 
 
-def _becomes_reachable(member: Member | None, update: Move) -> bool:
-    return member is not None and are_loopback(member.peer_urls) and not are_loopback(update.peer_urls)
+def _leaves_loopback(member: Member, update: Move) -> bool:
+    """Returns whether a peer URL update moves the member from loopback to an address that other hosts can reach."""
+    return are_loopback(member.peer_urls) and not are_loopback(update.peer_urls)
 
 
 def _with_wipes(planned: t.Sequence[Move], wipes: t.Sequence[Host]) -> t.Iterator[Move]:
-    """Inserts each wipe directly before the first move that needs the empty directory."""
-    due = {host.name: host for host in wipes}
+    """Yields the planned moves, with each host's wipe directly before the first move that needs it to be empty."""
+    not_yet_wiped = {host.name: host for host in wipes}
     for move in planned:
-        if move.action in (ADD_LEARNER, START) and move.name in due:
-            host = due.pop(move.name)
+        if move.action in (ADD_LEARNER, START) and move.name in not_yet_wiped:
+            host = not_yet_wiped.pop(move.name)
             yield Move(WIPE, 0, host.name, host.peer_urls)
         yield move

@@ -33,11 +33,11 @@ def check_unique_identities(hosts: t.Sequence[Host]) -> Refusal | None:
             )
         by_name[host.name] = host
         for address in sorted(addresses(host.peer_urls)):
-            other = by_address.setdefault(address, host)
-            if other is not host:
+            first_host = by_address.setdefault(address, host)
+            if first_host is not host:
                 return Refusal(
                     codes.PEER_URL_IN_USE,
-                    f"{other.name} and {host.name} both have the peer address {address}",
+                    f"{first_host.name} and {host.name} both have the peer address {address}",
                     Advice(
                         "Give each host unique peer_urls.",
                         "Give each host a unique etcd_cluster_address, or unique etcd_cluster_peer_urls if it has any.",
@@ -53,24 +53,27 @@ def check_cloned_data_dirs(hosts: t.Sequence[Host]) -> Refusal | None:
     for host in hosts:
         if host.data_dir.state != DATA:
             continue
-        other = owners.setdefault(host.data_dir.member_id, host)
-        if other is not host:
+        first_host = owners.setdefault(host.data_dir.member_id, host)
+        if first_host is not host:
             return Refusal(
                 codes.AMBIGUOUS_IDENTITY,
-                f"{other.name} and {host.name} both have the data of member {hex_id(host.data_dir.member_id)}",
+                f"{first_host.name} and {host.name} both have the data of member {hex_id(host.data_dir.member_id)}",
                 "One is a copy. Keep the data directory that was used last, and delete the other.",
             )
     return None
 
 
 def check_single_cluster(cluster: Cluster | None, hosts: t.Sequence[Host]) -> Refusal | None:
-    """Refuses several clusters. If one responds, the data of stopped hosts is compared with it later."""
-    found = identify(
+    """Refuses hosts that have the data of different clusters. `cluster` is None if no member responds."""
+    # If a cluster responds, the data of stopped hosts is compared with that cluster later.
+    identity = identify(
         Evidence(host.name, hex_id(host.data_dir.cluster_id), host.is_running)
         for host in hosts
         if host.data_dir.state == DATA and (cluster is None or host.is_running)
     )
-    return found.refusal("Remove the hosts of all but one from the group.") if found.others else None
+    if identity.others:
+        return identity.refusal("Remove the hosts of all but one from the group.")
+    return None
 
 
 def check_dirs_unchanged(hosts: t.Sequence[Host], overrides: Overrides) -> Refusal | None:
@@ -79,47 +82,49 @@ def check_dirs_unchanged(hosts: t.Sequence[Host], overrides: Overrides) -> Refus
     The change is allowed in a rebuild, which removes the member first, or if the data was already moved and the old
     directory is empty.
     """
-    others = [host for host in hosts if host.name != overrides.rebuild]
-    return _data_dir_changed(others) or _wal_dir_changed(others)
+    not_rebuilt = [host for host in hosts if host.name != overrides.rebuild]
+    return _check_data_dir_unchanged(not_rebuilt) or _check_wal_dir_unchanged(not_rebuilt)
 
 
-def _data_dir_changed(hosts: t.Sequence[Host]) -> Refusal | None:
+def _check_data_dir_unchanged(hosts: t.Sequence[Host]) -> Refusal | None:
     for host in hosts:
         past = host.past
-        other = _previous_dir(host, host.data_dir.path, past.process_data_dir, past.data_dir, past.holds_data)
-        if not other:
+        previous_dir = _previous_dir(host, host.data_dir.path, past.process_data_dir, past.data_dir, past.holds_data)
+        if not previous_dir:
             continue
-        usage = "runs with" if other == host.past.process_data_dir else "is configured with"
+        usage = "runs with" if previous_dir == host.past.process_data_dir else "is configured with"
         return Refusal(
             codes.DATA_DIR_CHANGED,
-            f"{host.name} {usage} the data directory {other}, but the desired one is {host.data_dir.path}",
+            f"{host.name} {usage} the data directory {previous_dir}, but the desired one is {host.data_dir.path}",
             in_order(
-                advise("Set {} to {}.", terms.option("data_dir"), other),
-                _relocation_advice(host, other + "/member", host.data_dir.path + "/member"),
+                advise("Set {} to {}.", terms.option("data_dir"), previous_dir),
+                _relocation_advice(host, previous_dir + "/member", host.data_dir.path + "/member"),
             ),
         )
     return None
 
 
-def _wal_dir_changed(hosts: t.Sequence[Host]) -> Refusal | None:
+def _check_wal_dir_unchanged(hosts: t.Sequence[Host]) -> Refusal | None:
     for host in hosts:
-        past, desired = host.past, host.data_dir.wal_dir
-        other = _previous_dir(host, desired, past.process_wal_dir, past.wal_dir, past.holds_log)
-        if not other:
+        past = host.past
+        desired = host.data_dir.wal_dir
+        previous_dir = _previous_dir(host, desired, past.process_wal_dir, past.wal_dir, past.holds_log)
+        if not previous_dir:
             continue
-        usage = "runs with" if other == past.process_wal_dir else "is configured with"
+        usage = "runs with" if previous_dir == past.process_wal_dir else "is configured with"
         return Refusal(
             codes.WAL_DIR_CHANGED,
-            f"{host.name} {usage} the WAL directory {other}, but the desired one is {desired}",
+            f"{host.name} {usage} the WAL directory {previous_dir}, but the desired one is {desired}",
             in_order(
                 advise("Revert {}; no data is missing.", terms.option("wal_dir")),
-                _relocation_advice(host, other, desired),
+                _relocation_advice(host, previous_dir, desired),
             ),
         )
     return None
 
 
 def _relocation_advice(host: Host, source: str, target: str) -> Advice:
+    """Returns how to move a member's files from `source` to `target`. The text is empty for another tool's cluster."""
     return Advice(
         advise(
             "To move it, change one host at a time, and rebuild that member ({}). Alternatively, stop etcd on "
@@ -132,12 +137,19 @@ def _relocation_advice(host: Host, source: str, target: str) -> Advice:
     )
 
 
-def _previous_dir(host: Host, desired: str, process: str, settings: str, has_files: bool) -> str:
-    """The directory in use if it differs from the desired one; empty if it is the same or unknown."""
-    if desired and process not in ("", desired):
-        return process
+def _previous_dir(host: Host, desired_dir: str, process_dir: str, configured_dir: str, has_files: bool) -> str:
+    """Returns the data or WAL directory in use if it differs from the desired one; empty if it is the same or unknown.
+
+    `has_files` is whether `configured_dir` still holds the member's files.
+    """
+    if not desired_dir:
+        return ""
+    if process_dir not in ("", desired_dir):
+        return process_dir
     has_moved = host.past.is_unfinished or host.data_dir.state == DATA
-    return settings if desired and settings != desired and (has_files or not has_moved) else ""
+    if configured_dir != desired_dir and (has_files or not has_moved):
+        return configured_dir
+    return ""
 
 
 def check_interrupted_restore(cluster: Cluster | None, hosts: t.Sequence[Host]) -> Refusal | None:
@@ -161,8 +173,10 @@ def check_data_present(cluster: Cluster | None, hosts: t.Sequence[Host], overrid
     is_bootstrap = cluster is None and all(host.data_dir.is_vacant for host in hosts)
     if is_bootstrap and overrides.confirms_loss:
         return None
+    if is_bootstrap and not lost:
+        return _check_existing_cas(hosts, overrides)
     if not lost:
-        return _check_existing_cas(hosts, overrides) if is_bootstrap else None
+        return None
     if not is_bootstrap and codes.DATA_LOST in overrides.accept:
         return None
     return Refusal(
@@ -186,12 +200,13 @@ def _check_existing_cas(hosts: t.Sequence[Host], overrides: Overrides) -> Refusa
         in_order(
             "Mount any unmounted data disks, then run this again.",
             advise("If the CAs belong to another cluster, give this one a unique {}.", terms.option("cluster_name")),
-            _data_loss_advice((), True, overrides),
+            _data_loss_advice((), is_bootstrap=True, overrides=overrides),
         ),
     )
 
 
 def _describe_losses(lost: t.Sequence[Host]) -> t.Iterator[str]:
+    """Yields one clause for all former members that are now empty, and one for each host with incomplete data."""
     empty = [host for host in lost if host.data_dir.is_vacant]
     if empty:
         verb, noun = ("was a member", "directory is") if len(empty) == 1 else ("were members", "directories are")
@@ -205,10 +220,13 @@ def _describe_losses(lost: t.Sequence[Host]) -> t.Iterator[str]:
 def _describe_dirs(host: Host) -> str:
     data = host.data_dir
     has_separate_wal = data.wal_dir and not data.wal_dir.startswith(data.path + "/")
-    return f"{data.path}, with the WAL in {data.wal_dir}" if has_separate_wal else data.path
+    if has_separate_wal:
+        return f"{data.path}, with the WAL in {data.wal_dir}"
+    return data.path
 
 
 def _data_loss_advice(lost: t.Sequence[Host], is_bootstrap: bool, overrides: Overrides) -> Advice:
+    """Returns what to do if the data of the `lost` hosts is really gone. `is_bootstrap` means that no host has data."""
     if not is_bootstrap and overrides.rebuild:
         return advise("If the data is lost, add {} to rebuild {} too.", terms.accept(codes.DATA_LOST), host_names(lost))
     if not is_bootstrap:
@@ -219,23 +237,28 @@ def _data_loss_advice(lost: t.Sequence[Host], is_bootstrap: bool, overrides: Ove
             advise("If the host is no longer a member, {}.", leave),
         )
     mismatch = f", not {overrides.forget}" if overrides.forget else ""
-    empty = advise(" For a new, empty cluster, use {}{}.", terms.setting("forget", overrides.cluster_name), mismatch)
+    start_empty = advise(
+        " For a new, empty cluster, use {}{}.", terms.setting("forget", overrides.cluster_name), mismatch
+    )
     restore = terms.playbook("restore", restore_from="FILE")
-    return advise("If the cluster is permanently lost, restore a backup ({}).", restore) + Advice(empty, foreign="")
+    return advise("If the cluster is permanently lost, restore a backup ({}).", restore) + Advice(
+        start_empty, foreign=""
+    )
 
 
 def stale_data(message: str, wipe: Advice | None = None) -> Refusal:
-    """`wipe` is how to wipe the data, if that is possible."""
+    """Returns a refusal for leftover data on a host. `wipe` is how to have the data wiped, if that is possible."""
     if wipe is None:
         return Refusal(codes.STALE_DATA, message, "Inspect the data, and delete it if it is not needed.")
     step = advise("If the data is not needed, wipe it and add the host as a new member ({}).", wipe)
     return Refusal(codes.STALE_DATA, message, step)
 
 
-def _wipe(host: Host, overrides: Overrides) -> Advice:
-    """During another member's rebuild, a rebuild of this one would be refused in turn."""
+def _wipe_advice(host: Host, overrides: Overrides) -> Advice:
+    """Returns the setting or the command with which the user allows wiping the host's data."""
     consent = terms.setting("wipe_stale_data", "true")
     if overrides.rebuild not in ("", host.name):
+        # During another member's rebuild, a rebuild of this member would be refused in turn.
         return consent
     return Advice(consent, terms.playbook("deploy", wipe_stale_data="true"), terms.rebuild(host.name))
 
@@ -257,20 +280,23 @@ def check_data_readable(hosts: t.Sequence[Host]) -> Refusal | None:
 
 
 def is_stale(cluster: Cluster, host: Host) -> bool:
-    """Whether the host has data that belongs to no current member of the cluster."""
+    """Returns whether the host has data that belongs to no current member of the cluster."""
     data = host.data_dir
-    return not data.is_vacant and (
-        data.state in (UNREADABLE, INCOMPLETE, STAGED)
-        or data.cluster_id != cluster.cluster_id
-        or cluster.member(data.member_id) is None
-    )
+    if data.is_vacant:
+        return False
+    if data.state in (UNREADABLE, INCOMPLETE, STAGED):
+        return True
+    return data.cluster_id != cluster.cluster_id or cluster.member(data.member_id) is None
 
 
 def check_data_ownership(cluster: Cluster, host: Host, overrides: Overrides) -> Refusal | None:
+    """Refuses a host that has the data of a member with another name, or stale data that may not be wiped."""
     data = host.data_dir
     if is_stale(cluster, host):
-        return _refuse_stale(cluster, host, overrides)
-    member = cluster.member(data.member_id) if data.state == DATA else None
+        return _check_may_wipe(cluster, host, overrides)
+    if data.state != DATA:
+        return None
+    member = cluster.member(data.member_id)
     if member is not None and member.is_started and member.name != host.name:
         return Refusal(
             codes.AMBIGUOUS_IDENTITY,
@@ -284,14 +310,15 @@ def check_data_ownership(cluster: Cluster, host: Host, overrides: Overrides) -> 
     return None
 
 
-def _refuse_stale(cluster: Cluster, host: Host, overrides: Overrides) -> Refusal | None:
-    data, may_wipe, wipe = host.data_dir, overrides.may_wipe(host), _wipe(host, overrides)
+def _check_may_wipe(cluster: Cluster, host: Host, overrides: Overrides) -> Refusal | None:
+    """Refuses a host with stale data, unless the user allows a wipe. Another cluster's member must also be stopped."""
+    data = host.data_dir
+    may_wipe = overrides.may_wipe(host)
+    wipe = _wipe_advice(host, overrides)
     if data.state in (UNREADABLE, INCOMPLETE, STAGED):
-        return (
-            None
-            if may_wipe
-            else stale_data(f"the data directory of {host.name} holds no usable member data: {data.reason}", wipe)
-        )
+        if may_wipe:
+            return None
+        return stale_data(f"the data directory of {host.name} holds no usable member data: {data.reason}", wipe)
     if data.cluster_id != cluster.cluster_id:
         if may_wipe and not host.is_running:
             return None
@@ -302,10 +329,8 @@ def _refuse_stale(cluster: Cluster, host: Host, overrides: Overrides) -> Refusal
             f"{hex_id(cluster.cluster_id)}",
             either("Remove the host from the group.", advise("Stop etcd on it and wipe its data ({}).", wipe)),
         )
-    return (
-        None
-        if may_wipe
-        else stale_data(
-            f"{host.name} has the data of member {hex_id(data.member_id)}, which was removed from the cluster", wipe
-        )
+    if may_wipe:
+        return None
+    return stale_data(
+        f"{host.name} has the data of member {hex_id(data.member_id)}, which was removed from the cluster", wipe
     )

@@ -18,9 +18,9 @@ RESTORE = "restore"
 
 
 class Move(t.NamedTuple):
-    """An action from `steps`, or a host action. `member_id` is 0 until etcd assigns one.
+    """One action in a plan: an etcd request from `state.steps`, or an action on a host, such as a restart.
 
-    A move with a `refusal` is blocked and ends the plan.
+    `member_id` is 0 until etcd assigns an ID. A move with a `refusal` is blocked and ends the plan.
     """
 
     action: str

@@ -26,31 +26,46 @@ from .storage_version import check_binary_against_cluster
 def plan_restarts(
     cluster: Cluster, hosts: t.Sequence[Host], planned: t.Sequence[Move], overrides: Overrides
 ) -> tuple[Move, ...] | Refusal:
-    """Restarts members with outdated settings, the leader last. Skips those that the plan starts or removes."""
-    touched = {move.member_id for move in planned if move.action in (START, REMOVE)}
-    due = [
-        (cluster.member(host.data_dir.member_id), host)
-        for host in hosts
-        if host.outdated and host.is_running and host.data_dir.state == DATA and host.data_dir.member_id not in touched
-    ]
-    known = [(member, host) for member, host in due if member is not None]
-    refused = _check_service_running(cluster, hosts) or next(
-        filter(None, (_check_binary(cluster, member, host) for member, host in known)), None
-    )
-    if refused:
-        return refused
-    quorum_refusal = _check_quorum(cluster, hosts, known[0][1].name, overrides) if known else None
-    if quorum_refusal:
-        return quorum_refusal
-    known.sort(key=lambda pair: (pair[0].member_id == cluster.leader_id, pair[1].name))
-    return tuple(Move(RESTART, member.member_id, host.name, host.peer_urls) for member, host in known)
+    """Plans a restart of each member with outdated settings, the leader last, unless `planned` starts or removes it."""
+    outdated = _members_to_restart(cluster, hosts, planned)
+    refusal = _check_service_running(cluster, hosts)
+    if refusal:
+        return refusal
+    if not outdated:
+        return ()
+    for member, host in outdated:
+        refusal = _check_binary(cluster, member, host)
+        if refusal:
+            return refusal
+    restarts = [Move(RESTART, member.member_id, host.name, host.peer_urls) for member, host in outdated]
+    refusal = _check_quorum(cluster, hosts, restarts[0].name, overrides)
+    if refusal:
+        return refusal
+    return tuple(sorted(restarts, key=lambda move: (move.member_id == cluster.leader_id, move.name)))
+
+
+def _members_to_restart(
+    cluster: Cluster, hosts: t.Sequence[Host], planned: t.Sequence[Move]
+) -> list[tuple[Member, Host]]:
+    """Returns each member that runs with outdated settings, with its host, unless `planned` starts or removes it."""
+    skipped_ids = {move.member_id for move in planned if move.action in (START, REMOVE)}
+    outdated = []
+    for host in hosts:
+        member = cluster.member(host.data_dir.member_id)
+        if member is None or member.member_id in skipped_ids:
+            continue
+        if host.outdated and host.is_running and host.data_dir.state == DATA:
+            outdated.append((member, host))
+    return outdated
 
 
 def _check_quorum(cluster: Cluster, hosts: t.Sequence[Host], name: str, overrides: Overrides) -> Refusal | None:
     """Refuses a restart that would lose quorum even with a running member on every host in the group."""
-    kept = () if overrides.remove_unlisted else tuple(one for one in unlisted(cluster, hosts) if one.is_voter)
-    down = tuple(member for member in kept if cluster.status_of(member.member_id) is None)
-    voters = len(hosts) + len(kept)
+    unlisted_voters = []
+    if not overrides.remove_unlisted:
+        unlisted_voters = [member for member in unlisted(cluster, hosts) if member.is_voter]
+    down = tuple(member for member in unlisted_voters if cluster.status_of(member.member_id) is None)
+    voters = len(hosts) + len(unlisted_voters)
     after = Quorum(voters, voters - len(down) - 1)
     if voters == 1 or after.holds or (voters == 2 and codes.WOULD_LOSE_QUORUM in overrides.accept):
         return None
@@ -96,17 +111,18 @@ def _check_service_running(cluster: Cluster, hosts: t.Sequence[Host]) -> Refusal
 
 
 def _check_binary(cluster: Cluster, member: Member, host: Host) -> Refusal | None:
+    """Refuses a restart with a binary that would upgrade the member, or that is too old for its data."""
     return with_finding(
         host, _check_implicit_upgrade(cluster, member, host) or check_binary_against_cluster(cluster, host)
     )
 
 
 def with_finding(host: Host, refusal: Refusal | None) -> Refusal | None:
-    """Adds the check table row to a refusal of the host's binary."""
+    """Returns a refusal of the host's binary with a row for the table of check results; None if `refusal` is None."""
     if refusal is None:
         return None
-    found = CheckResult(host.name, f"starts with the program of etcd {host.release}", BLOCKING, refusal.code)
-    return refusal._replace(findings=(found,))
+    finding = CheckResult(host.name, f"starts with the program of etcd {host.release}", BLOCKING, refusal.code)
+    return refusal._replace(findings=(finding,))
 
 
 def _check_implicit_upgrade(cluster: Cluster, member: Member, host: Host) -> Refusal | None:
@@ -125,15 +141,19 @@ def _check_implicit_upgrade(cluster: Cluster, member: Member, host: Host) -> Ref
 
 
 def unlisted(cluster: Cluster, hosts: t.Sequence[Host]) -> tuple[Member, ...]:
-    """The members without a host in the group."""
+    """Returns the members that match none of the hosts, by name or by peer address."""
     names = {host.name for host in hosts}
-    taken = {address for host in hosts for address in addresses(host.peer_urls)}
+    host_addresses: set[str] = set()
+    for host in hosts:
+        host_addresses.update(addresses(host.peer_urls))
     return tuple(
-        member for member in cluster.members if member.name not in names and not taken & addresses(member.peer_urls)
+        member
+        for member in cluster.members
+        if member.name not in names and not host_addresses & addresses(member.peer_urls)
     )
 
 
 def unlisted_remedy(down: t.Sequence[Member]) -> Advice:
-    """A deployment cannot start a member without a host in the group."""
+    """Returns the advice for members that are down and outside the inventory group, which no deployment can start."""
     removals = Advice(terms.setting("remove_unlisted", "true"), joined("; ", map(terms.removal, down)))
     return in_order(f"Bring back {labels(down)}.", advise("Remove members that are permanently lost ({}).", removals))

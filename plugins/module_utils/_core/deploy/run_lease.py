@@ -44,10 +44,11 @@ class Holder:
             f"process {self.process}"
         )
 
-    def shares_controller_with(self, other: Holder) -> bool:
-        """Whether the two runs can see each other's processes."""
-        mine, theirs = (self.boot_id, self.pid_namespace), (other.boot_id, other.pid_namespace)
-        return all(mine) and mine == theirs
+    def shares_controller_with(self, other_run: Holder) -> bool:
+        """Returns whether the two Ansible runs can see each other's processes."""
+        if not self.boot_id or not self.pid_namespace:
+            return False
+        return self.boot_id == other_run.boot_id and self.pid_namespace == other_run.pid_namespace
 
 
 @dataclass(frozen=True)
@@ -68,22 +69,29 @@ class Lease:
     is_released: bool = False
 
     def seconds_left(self, now: Instant) -> float:
-        """0 if the lease has expired, was released, or dates from an earlier boot."""
+        """Returns the time until the lease expires; 0 if it has expired, was released, or is from an earlier boot."""
         if self.is_released or self.renewed_at.boot_id != now.boot_id:
             return 0.0
         return max(self.renewed_at.uptime + self.ttl - now.uptime, 0.0)
 
 
 def take(current: Lease | None, caller: Holder, ttl: float, now: Instant, dead_run: str = "") -> Lease | Refusal:
-    """Takes the lease for a new run. `dead_run` is the ID of a run whose process is known to have exited."""
+    """Returns the lease to store for the calling run, or refuses if another run holds the current lease.
+
+    `dead_run` is the ID of a run whose process is known to have exited.
+    """
     if current is None or current.is_released:
         return Lease(caller, ttl, now)
     if current.holder.run_id == caller.run_id:
         return Lease(replace(caller, since=current.holder.since), ttl, now)
     if current.holder.shares_controller_with(caller):
-        return Lease(caller, ttl, now) if current.holder.run_id == dead_run else _in_progress_here(current)
-    left = current.seconds_left(now)
-    return _in_progress_elsewhere(current, left) if left > 0 else Lease(caller, ttl, now)
+        if current.holder.run_id == dead_run:
+            return Lease(caller, ttl, now)
+        return _refuse_for_same_controller(current)
+    seconds_left = current.seconds_left(now)
+    if seconds_left > 0:
+        return _refuse_for_other_controller(current, seconds_left)
+    return Lease(caller, ttl, now)
 
 
 def renew(current: Lease | None, caller: Holder, ttl: float, now: Instant) -> Lease | Refusal:
@@ -106,7 +114,7 @@ def check_still_held(current: Lease | None, run_id: str) -> Refusal | None:
 
 
 def is_fresh(age: float, ttl: float) -> bool:
-    """Whether renewal can be skipped for a lease that was taken or renewed `age` seconds ago.
+    """Returns whether renewal can be skipped for a lease that was taken or renewed `age` seconds ago.
 
     No other run can have taken it, because it has not expired and its holder is the caller.
     """
@@ -114,22 +122,24 @@ def is_fresh(age: float, ttl: float) -> bool:
 
 
 def release(current: Lease | None, caller: Holder) -> Lease | None:
-    """The record to store at the end of a run; None if the run does not hold the lease."""
+    """Returns the released lease, to store at the end of a run; None if the run does not hold the lease."""
     if current is None or current.holder.run_id != caller.run_id:
         return None
     return replace(current, is_released=True)
 
 
-def _in_progress_here(current: Lease) -> Refusal:
+def _refuse_for_same_controller(current: Lease) -> Refusal:
+    """Returns the refusal for a lease that another run on this controller holds."""
     holder = current.holder
-    return _in_progress(holder, f"If it hangs, kill process {holder.process} on {holder.host}.")
+    return _refuse_run_in_progress(holder, f"If it hangs, kill process {holder.process} on {holder.host}.")
 
 
-def _in_progress_elsewhere(current: Lease, left: float) -> Refusal:
-    return _in_progress(current.holder, f"If it was killed, its lease expires in {left:.0f} s.")
+def _refuse_for_other_controller(current: Lease, seconds_left: float) -> Refusal:
+    """Returns the refusal for a lease that a run on another controller holds."""
+    return _refuse_run_in_progress(current.holder, f"If it was killed, its lease expires in {seconds_left:.0f} s.")
 
 
-def _in_progress(holder: Holder, advice: str) -> Refusal:
+def _refuse_run_in_progress(holder: Holder, advice: str) -> Refusal:
     return Refusal(
         codes.RUN_IN_PROGRESS,
         f"another run is changing this cluster: {holder}",
@@ -146,7 +156,7 @@ def holder_to_dict(holder: Holder) -> dict[str, t.Any]:
 
 
 def holder_from_dict(data: t.Mapping[str, t.Any]) -> Holder:
-    """Raises KeyError or ValueError for invalid data."""
+    """Parses the stored holder of a lease. Raises KeyError or ValueError for invalid data."""
     strings = {field.name: str(data[field.name]) for field in fields(Holder) if field.name != "process"}
     return Holder(process=int(data["process"]), **strings)
 
@@ -156,7 +166,7 @@ def lease_to_dict(lease: Lease) -> dict[str, t.Any]:
 
 
 def lease_from_dict(data: t.Mapping[str, t.Any]) -> Lease:
-    """Raises KeyError, TypeError or ValueError for invalid data."""
+    """Parses a stored lease. Raises KeyError, TypeError or ValueError for invalid data."""
     renewed_at = data["renewed_at"]
     return Lease(
         holder=holder_from_dict(data["holder"]),

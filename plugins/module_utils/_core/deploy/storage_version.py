@@ -28,11 +28,16 @@ FIRST_DOWNGRADABLE: Minor = (3, 6)
 
 # Sorts before every real version.
 UNKNOWN: Minor = (0, 0)
+# The version that etcd stores until all members have responded once (api/version/version.go MinClusterVersion).
+_INITIAL_CLUSTER_VERSION: Minor = (3, 0)
 
 
 def minor_of(version: str) -> Minor:
-    """UNKNOWN if the version cannot be parsed."""
-    return (versions.parse(version) or (*UNKNOWN, 0))[:2]
+    """Returns the major and minor numbers of a version, or UNKNOWN if it cannot be parsed."""
+    parsed = versions.parse(version)
+    if parsed is None:
+        return UNKNOWN
+    return parsed[:2]
 
 
 def is_downgrading_to(status: Status, minor: Minor) -> bool:
@@ -40,11 +45,12 @@ def is_downgrading_to(status: Status, minor: Minor) -> bool:
 
 
 def newer_than(cluster: Cluster, minor: Minor) -> list[Status]:
+    """Returns the statuses of the members that run a later minor version than `minor`."""
     return [status for status in cluster.statuses if minor_of(status.version) > minor]
 
 
 def is_storage_downgraded(cluster: Cluster, minor: Minor) -> bool:
-    """Whether a binary of this minor version can start on every member's data.
+    """Returns whether a binary of this minor version can start on every member's data.
 
     The storage version must also stay lowered. Either the downgrade is in progress, or a member already runs the older
     version, as after a cancellation halfway, which caps the cluster version (monitor.go, decideClusterVersion).
@@ -55,45 +61,49 @@ def is_storage_downgraded(cluster: Cluster, minor: Minor) -> bool:
 
 
 def check_binary_against_cluster(cluster: Cluster, host: Host) -> Refusal | None:
-    """Refuses a binary that is older than the host's data.
-
-    A stopped member caps the cluster version just as an older member does, so its binary is accepted unless another
-    member's data is newer. Members before 3.6 report no storage version. Their data matches their own version unless an
-    older member is still running; that of a stopped member is unknown.
-    """
+    """Refuses a binary that is older than the host's data, judging by the versions that the members report."""
     binary = versions.minor_of(host.release)
-    newer = newer_than(cluster, binary) if binary else []
-    if not binary or not newer:
+    if not binary:
         return None
-    reports_storage = any(status.storage_version for status in newer)
-    if not reports_storage:
+    newer = newer_than(cluster, binary)
+    if not newer:
+        return None
+    if not any(status.storage_version for status in newer):
+        # Members before 3.6 report no storage version. Their data matches their own version unless an older member is
+        # still running; that of a stopped member is unknown.
         is_compatible = not host.is_running or len(newer) < len(cluster.statuses)
+    elif host.is_running:
+        is_compatible = is_storage_downgraded(cluster, binary)
     else:
-        is_compatible = (
-            is_storage_downgraded(cluster, binary) if host.is_running else _have_storage_version(newer, binary)
-        )
-    return None if is_compatible else _too_old_for_cluster(cluster, host, binary, newer)
+        # A stopped member caps the cluster version just as an older member does, so its binary is accepted unless
+        # another member's data is newer.
+        is_compatible = _have_storage_version(newer, binary)
+    if is_compatible:
+        return None
+    return _refuse_old_binary_in_cluster(cluster, host, binary, newer)
 
 
 def check_binary_against_data(host: Host) -> Refusal | None:
-    """Checks the binary against the version in the host's database, for use when no member responds."""
-    binary = versions.minor_of(host.release)
-    data = _data_version(host)
-    return _too_old(host, data) if binary and binary < data else None
+    """Refuses a binary that is older than the version in the host's database. Needs no responding member."""
+    binary_version = versions.minor_of(host.release)
+    data_version = _data_version(host)
+    if binary_version and binary_version < data_version:
+        return _refuse_old_binary(host, data_version)
+    return None
 
 
 def check_skipped_minor(host: Host, running: t.Iterable[Status] = ()) -> Refusal | None:
     """Refuses a binary that is more than one minor version ahead of the data and the running members."""
-    cluster = max([_data_version(host), *(minor_of(status.version) for status in running)])
-    if cluster == UNKNOWN or minor_of(host.release) <= (cluster[0], cluster[1] + 1):
+    cluster_version = max([_data_version(host), *(minor_of(status.version) for status in running)])
+    if cluster_version == UNKNOWN or minor_of(host.release) <= (cluster_version[0], cluster_version[1] + 1):
         return None
     return Refusal(
         codes.VERSION_UNSUPPORTED,
         f"cannot start {host.name}: its binary is etcd {host.release}, but the cluster version is "
-        f"{format_minor(cluster)}, so it would skip a minor version",
+        f"{format_minor(cluster_version)}, so it would skip a minor version",
         advise(
             "Reinstall etcd {} on {}, and run this again. Then upgrade ({}).",
-            format_minor(cluster),
+            format_minor(cluster_version),
             host.name,
             terms.upgrade(),
         ),
@@ -105,10 +115,10 @@ def offline_upgrade_warnings(hosts: t.Sequence[Host]) -> tuple[str, ...]:
 
     If any binary is not newer than its data, the start only resumes a rolling upgrade.
     """
-    down = [host for host in hosts if host.data_dir.state == DATA]
-    if any(_data_version(host) == UNKNOWN or minor_of(host.release) <= _data_version(host) for host in down):
+    with_data = [host for host in hosts if host.data_dir.state == DATA]
+    if any(_data_version(host) == UNKNOWN or minor_of(host.release) <= _data_version(host) for host in with_data):
         return ()
-    data = format_minor(max(map(_data_version, down), default=UNKNOWN))
+    data = format_minor(max(map(_data_version, with_data), default=UNKNOWN))
     warning = (
         f"The binaries are newer than the cluster's data (etcd {data}), so starting the members is an unchecked "
         "upgrade. If they fail to start, reinstall the old binaries."
@@ -117,28 +127,30 @@ def offline_upgrade_warnings(hosts: t.Sequence[Host]) -> tuple[str, ...]:
 
 
 def _data_version(host: Host) -> Minor:
-    """Treats 3.0 as UNKNOWN: etcd stores it until all members have responded once (api/version/version.go
-    MinClusterVersion).
-    """
-    found = max(minor_of(host.data_dir.storage_version), minor_of(host.data_dir.cluster_version))
-    return found if found > (3, 0) else UNKNOWN
+    """Returns the minor version that the host's database records, or UNKNOWN."""
+    version = max(minor_of(host.data_dir.storage_version), minor_of(host.data_dir.cluster_version))
+    if version <= _INITIAL_CLUSTER_VERSION:
+        return UNKNOWN
+    return version
 
 
 def _have_storage_version(statuses: list[Status], minor: Minor) -> bool:
     return all(minor_of(status.storage_version) == minor for status in statuses)
 
 
-def _too_old_for_cluster(cluster: Cluster, host: Host, binary: Minor, newer: list[Status]) -> Refusal:
+def _refuse_old_binary_in_cluster(cluster: Cluster, host: Host, binary: Minor, newer: list[Status]) -> Refusal:
+    """Returns the refusal for a binary that is too old. `newer` has the members that run a later minor version."""
     highest = max(minor_of(status.storage_version or status.version) for status in newer)
     # If the storage version is lowered but about to rise, report the running version.
     needed = highest if highest > binary else max(minor_of(status.version) for status in newer)
-    return _too_old(host, needed, _downgrade_advice(host, binary, highest), quorum_of(cluster))
+    return _refuse_old_binary(host, needed, _downgrade_advice(host, binary, highest), quorum_of(cluster))
 
 
-def _too_old(host: Host, needed: Minor, advice: Text = "", before: Quorum | None = None) -> Refusal:
+def _refuse_old_binary(host: Host, needed: Minor, advice: Text = "", before: Quorum | None = None) -> Refusal:
+    action = "restart" if host.is_running else "start"
     return Refusal(
         codes.VERSION_UNSUPPORTED,
-        f"cannot {'restart' if host.is_running else 'start'} {host.name}: its binary is etcd {host.release}, but the "
+        f"cannot {action} {host.name}: its binary is etcd {host.release}, but the "
         f"cluster's data requires etcd {format_minor(needed)}",
         f"Reinstall etcd {format_minor(needed)} on {host.name}" + advice + ".",
         before=before,

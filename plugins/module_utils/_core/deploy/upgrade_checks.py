@@ -38,15 +38,17 @@ class UpgradeRequest:
         return self.target[:2]
 
     @property
-    def below(self) -> Minor:
+    def previous_minor(self) -> Minor:
+        """The minor version before the target."""
         return self.target[0], self.target[1] - 1
 
     @property
     def crossing(self) -> UpgradeRequirements:
+        """The requirements for an upgrade to the target minor version from the previous one."""
         return versions.upgrade_requirements(self.minor)
 
     def version_text(self, member: Member) -> str:
-        """The version string that the member reported; empty if it did not respond."""
+        """Returns the version string that the member reported; empty if it did not respond."""
         status = self.cluster.status_of(member.member_id)
         return status.version if status else ""
 
@@ -57,24 +59,36 @@ class UpgradeRequest:
         return versions.same_release(self.version_text(member), self.release)
 
     def changing_minor(self, members: t.Iterable[Member]) -> tuple[Member, ...]:
-        """The members whose minor version changes."""
-        return tuple(member for member in members if (self.version_of(member) or self.target)[:2] != self.minor)
+        """Returns the members that are known to run another minor version than the target."""
+        changing = []
+        for member in members:
+            version = self.version_of(member)
+            if version and version[:2] != self.minor:
+                changing.append(member)
+        return tuple(changing)
 
     def host_of(self, member: Member) -> Host | None:
         return next((host for host in self.hosts if host.data_dir.member_id == member.member_id), None)
 
     def raft_files_of(self, member: Member) -> RaftFiles:
-        """The raft files read from the member's host. `reason` is set if they were not read."""
+        """Returns the summary of the member's raft snapshots and WAL. Its `reason` is set if they were not read."""
         host = self.host_of(member)
-        return host.raft_files if host and host.raft_files else RaftFiles(reason="they were not read")
+        if host and host.raft_files:
+            return host.raft_files
+        return RaftFiles(reason="they were not read")
 
     def listed(self, members: t.Iterable[Member]) -> str:
-        return ", ".join(sorted(self._describe(member) for member in members))
+        """Returns the members and their versions as text, such as `a (3.5.9), b (3.6.0)`."""
+        return ", ".join(sorted(self._label_with_version(member) for member in members))
 
-    def _describe(self, member: Member) -> str:
-        return f"{member.label} ({self.version_text(member)})" if self.version_text(member) else member.label
+    def _label_with_version(self, member: Member) -> str:
+        version = self.version_text(member)
+        if version:
+            return f"{member.label} ({version})"
+        return member.label
 
     def refused(self, code: str, why: str, next_step: Text, passing: bool = False) -> Refusal:
+        """Returns a refusal of this upgrade. `passing` means that the cause is temporary."""
         return Refusal(code, f"cannot upgrade to {self.release}: {why}", next_step, passing=passing)
 
 
@@ -99,41 +113,48 @@ class MemberCheck:
 
 
 def check_version_step(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
-    far = [member for member in members if _is_too_far(request.version_of(member), request.target)]
-    if not far:
+    """Refuses an upgrade with which a member would skip a minor version."""
+    too_far = [member for member in members if _is_too_far(request.version_of(member), request.target)]
+    if not too_far:
         return None
-    oldest = min(filter(None, map(request.version_of, far)))
+    oldest = min(filter(None, map(request.version_of, too_far)))
     return request.refused(
         codes.VERSION_UNSUPPORTED,
-        f"{request.listed(far)} would skip a minor version, which etcd does not support",
+        f"{request.listed(too_far)} would skip a minor version, which etcd does not support",
         f"Upgrade every member to the newest {oldest[0]}.{oldest[1] + 1} first.",
     )
 
 
 def _is_too_far(version: Version | None, target: Version) -> bool:
-    return version is not None and target[:2] not in (version[:2], (version[0], version[1] + 1))
+    """Returns whether `target` is in neither the same minor version nor the next. False if `version` is unknown."""
+    if version is None:
+        return False
+    major, minor, _patch = version
+    return target[:2] not in ((major, minor), (major, minor + 1))
 
 
 def check_authentication_disabled(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
-    before = request.changing_minor(members)
-    if not before or not request.cluster.authenticated:
+    """Refuses an upgrade from 3.4 to 3.5 while authentication is enabled."""
+    upgrading = request.changing_minor(members)
+    if not upgrading or not request.cluster.authenticated:
         return None
     return Refusal(
         codes.VERSION_UNSUPPORTED,
-        f"cannot upgrade {request.listed(before)} to {request.release} while authentication is enabled: etcd 3.5 "
+        f"cannot upgrade {request.listed(upgrading)} to {request.release} while authentication is enabled: etcd 3.5 "
         "writes authentication entries that 3.4 members cannot read",
         "Disable authentication (etcdctl auth disable), upgrade without credentials, and enable it again.",
     )
 
 
 def check_minimum_version(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
-    too_old = [member for member in request.changing_minor(members) if _rules_for(request, member)]
+    """Refuses an upgrade to the next minor version from a patch version with a bug that affects the upgrade."""
+    too_old = [member for member in request.changing_minor(members) if _known_bugs_of(request, member)]
     if not too_old:
         return None
     reasons = "; ".join(
         rule.summary
         for rule in request.crossing.rules
-        if any(rule in _rules_for(request, member) for member in too_old)
+        if any(rule in _known_bugs_of(request, member) for member in too_old)
     )
     return Refusal(
         codes.VERSION_BUG,
@@ -142,7 +163,8 @@ def check_minimum_version(request: UpgradeRequest, members: t.Sequence[Member]) 
     )
 
 
-def _rules_for(request: UpgradeRequest, member: Member) -> tuple[versions.VersionRule, ...]:
+def _known_bugs_of(request: UpgradeRequest, member: Member) -> tuple[versions.VersionRule, ...]:
+    """Returns the bugs in the member's version that affect this upgrade; empty if the version is unknown."""
     version = request.version_of(member)
     return tuple(rule for rule in request.crossing.rules if version is not None and rule.affects(version))
 
@@ -169,17 +191,17 @@ def check_storage_version(request: UpgradeRequest, members: t.Sequence[Member]) 
     UpdateStorageVersionIfNeeded), so this checks both.
     """
     reported = ((member, _storage_version(request, member)) for member in members)
-    late = [
+    lagging = [
         f"{member.label} ({storage or 'not reported'})"
         for member, storage in reported
-        if versions.minor_of(storage) != request.below
+        if versions.minor_of(storage) != request.previous_minor
     ]
-    if not late:
+    if not lagging:
         return None
-    wanted = versions.format_minor(request.below)
+    wanted = versions.format_minor(request.previous_minor)
     return request.refused(
         codes.CLUSTER_UNSETTLED,
-        f"the storage version of {', '.join(sorted(late))} is not {wanted} yet",
+        f"the storage version of {', '.join(sorted(lagging))} is not {wanted} yet",
         f"Wait a few seconds after every member runs {wanted}. If it does not change, check the leader's log.",
         passing=True,
     )
@@ -191,41 +213,49 @@ def _storage_version(request: UpgradeRequest, member: Member) -> str:
 
 
 def check_v2_keys(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
-    changing_minor = request.changing_minor(members)
-    by_member = [(member, request.raft_files_of(member).v2_keys) for member in changing_minor]
-    listed = "; ".join(sorted(f"{member.label} ({', '.join(keys)})" for member, keys in by_member if keys))
-    unread = _check_files_read(request, changing_minor)
+    """Refuses an upgrade if a member has keys in the v2 store, or if its raft files could not be read."""
+    upgrading = request.changing_minor(members)
+    with_keys = []
+    for member in upgrading:
+        keys = request.raft_files_of(member).v2_keys
+        if keys:
+            with_keys.append(f"{member.label} ({', '.join(keys)})")
+    unread_refusal = _check_files_read(request, upgrading)
     # Snapshots fix the listed entries, which must not hide files that were not read.
-    if not listed or (unread and request.takes_snapshots):
-        return unread
+    if not with_keys or (unread_refusal and request.takes_snapshots):
+        return unread_refusal
     return request.refused(
         codes.V2_KEYS,
-        f"it does not start with keys in the v2 store, which exist on {listed}",
+        f"it does not start with keys in the v2 store, which exist on {'; '.join(sorted(with_keys))}",
         "While every member runs 3.5, set enable-v2: true and delete the keys (ETCDCTL_API=2 etcdctl rm "
         "--recursive). Then restart each member without enable-v2 and with snapshot-count: 1, write a few keys, and "
         "revert snapshot-count.",
     )._replace(binding=True)
 
 
-def last_unreadable_index(crossing: UpgradeRequirements, files: RaftFiles) -> int:
-    """The index of the last entry after the newest snapshot that makes the new version panic; 0 if there is none."""
-    if crossing.v2_requests_panic:
+def last_unreadable_index(requirements: UpgradeRequirements, files: RaftFiles) -> int:
+    """Returns the index of the last WAL entry after the newest snapshot that makes the new version panic, or 0."""
+    if requirements.v2_requests_panic:
         return files.last_v2_request_index
-    return files.last_v2_read_index if crossing.v2_keys_panic else 0
+    if requirements.v2_keys_panic:
+        return files.last_v2_read_index
+    return 0
 
 
-def blocks_upgrade(crossing: UpgradeRequirements, files: RaftFiles) -> bool:
-    """Whether these files would prevent the new version from starting."""
-    return bool(last_unreadable_index(crossing, files) or (crossing.v2_keys_panic and files.v2_keys))
+def blocks_upgrade(requirements: UpgradeRequirements, files: RaftFiles) -> bool:
+    """Returns whether a member's raft files would prevent the new etcd version from starting."""
+    return bool(last_unreadable_index(requirements, files) or (requirements.v2_keys_panic and files.v2_keys))
 
 
 def _replayed_change_index(request: UpgradeRequest, files: RaftFiles) -> int:
-    """The index of the last membership change that the database has not recorded as applied.
+    """Returns the index of the last membership change that the database has not recorded as applied.
 
     0 if there is none, or if there is no other member that a replay could mark as removed.
     """
     is_stored = files.stored_index >= files.last_change_index
-    return 0 if is_stored or len(request.cluster.members) == 1 else files.last_change_index
+    if is_stored or len(request.cluster.members) == 1:
+        return 0
+    return files.last_change_index
 
 
 def check_membership_stored(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
@@ -233,16 +263,16 @@ def check_membership_stored(request: UpgradeRequest, members: t.Sequence[Member]
 
     This affects only clusters with almost no writes since the change, so unreadable files do not block the upgrade.
     """
-    late = [
+    affected = [
         member
         for member in request.changing_minor(members)
         if _replayed_change_index(request, request.raft_files_of(member))
     ]
-    if not late:
+    if not affected:
         return None
     return request.refused(
         codes.MEMBERS_NOT_STORED,
-        f"nothing was written on {request.listed(late)} since the last membership change, so the new version would "
+        f"nothing was written on {request.listed(affected)} since the last membership change, so the new version would "
         "replay the changes and mark current members as removed",
         advise("Use {}, or write any key.", terms.setting("take_snapshots", "true")),
     )
@@ -250,12 +280,14 @@ def check_membership_stored(request: UpgradeRequest, members: t.Sequence[Member]
 
 def check_removed_marks(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
     """Refuses if a database marks a current member as removed, because the new version would reject that member."""
-    marks = {number for member in request.changing_minor(members) for number in request.raft_files_of(member).removed}
-    marked = [member for member in request.cluster.members if member.member_id in marks]
+    removed_ids: set[int] = set()
+    for member in request.changing_minor(members):
+        removed_ids.update(request.raft_files_of(member).removed)
+    marked = [member for member in request.cluster.members if member.member_id in removed_ids]
     if not marked:
         return None
     names = ", ".join(sorted(member.label for member in marked))
-    replaced = sorted(_replacements_for(request, marked), key=lambda member: member.label)
+    replaced = sorted(_members_to_replace(request, marked), key=lambda member: member.label)
     return request.refused(
         codes.MEMBER_MARKED_REMOVED,
         f"it would reject {names}, which a database marks as removed",
@@ -267,35 +299,37 @@ def check_removed_marks(request: UpgradeRequest, members: t.Sequence[Member]) ->
     )
 
 
-def _replacements_for(request: UpgradeRequest, marked: t.Sequence[Member]) -> t.Sequence[Member]:
-    """Returns the only member whose database has marks, or else the marked members, which then get new IDs.
+def _members_to_replace(request: UpgradeRequest, marked: t.Sequence[Member]) -> t.Sequence[Member]:
+    """Returns the members to replace so that no database marks a current member as removed.
 
-    Of several members with marks, one that is replaced could copy them from another.
+    `marked` are the current members that have such a mark.
     """
     current_ids = {member.member_id for member in request.cluster.members}
     marking = [
         member for member in request.cluster.members if current_ids.intersection(request.raft_files_of(member).removed)
     ]
-    return marking if len(marking) == 1 else marked
+    if len(marking) == 1:
+        return marking
+    # If several databases have marks, a replaced member could copy them from another. Replacing the marked members
+    # gives them new IDs instead.
+    return marked
 
 
 def check_wal_replay(request: UpgradeRequest, members: t.Sequence[Member]) -> Refusal | None:
     """Requires that the new version can read every WAL entry after each member's newest snapshot."""
-    changing_minor = request.changing_minor(members)
-    by_member = ((member, request.raft_files_of(member)) for member in changing_minor)
-    indexes = ((member, last_unreadable_index(request.crossing, files), files) for member, files in by_member)
-    listed = ", ".join(
-        sorted(
-            f"{member.label} (entry {index}, snapshot {files.snapshot_index or 'none'})"
-            for member, index, files in indexes
-            if index
-        )
-    )
-    if not listed:
-        return _check_files_read(request, changing_minor)
+    upgrading = request.changing_minor(members)
+    affected = []
+    for member in upgrading:
+        files = request.raft_files_of(member)
+        index = last_unreadable_index(request.crossing, files)
+        if index:
+            affected.append(f"{member.label} (entry {index}, snapshot {files.snapshot_index or 'none'})")
+    if not affected:
+        return _check_files_read(request, upgrading)
+    names = ", ".join(sorted(affected))
     return request.refused(
         codes.V2_REQUESTS_IN_LOG,
-        f"it panics on {request.crossing.unreadable}, and would find one after the newest snapshot of {listed}",
+        f"it panics on {request.crossing.unreadable}, and would find one after the newest snapshot of {names}",
         advise(
             "Use {}, or restart each of these members once with snapshot-count: 1 and write any key.",
             terms.setting("take_snapshots", "true"),
@@ -304,13 +338,14 @@ def check_wal_replay(request: UpgradeRequest, members: t.Sequence[Member]) -> Re
 
 
 def _check_files_read(request: UpgradeRequest, members: t.Iterable[Member]) -> Refusal | None:
-    unread = {member.label: request.raft_files_of(member).reason for member in members}
-    listed = "; ".join(f"{label} ({reason})" for label, reason in sorted(unread.items()) if reason)
-    if not listed:
+    """Refuses an upgrade if the raft snapshots and WAL of a member were not read."""
+    read_errors = {member.label: request.raft_files_of(member).reason for member in members}
+    unread_members = "; ".join(f"{label} ({reason})" for label, reason in sorted(read_errors.items()) if reason)
+    if not unread_members:
         return None
     return request.refused(
         codes.RAFT_FILES_UNREAD,
-        f"cannot verify that it can start with the snapshot and WAL files of {listed}",
+        f"cannot verify that it can start with the snapshot and WAL files of {unread_members}",
         Advice(
             "Run quorum.etcd.etcd_host_info as root with raft_files: true on each host.",
             advise(
@@ -324,21 +359,21 @@ def _check_files_read(request: UpgradeRequest, members: t.Iterable[Member]) -> R
 
 STEPWISE = MemberCheck(check_version_step, "goes up by at most one minor release")
 WITHOUT_AUTHENTICATION = MemberCheck(
-    check_authentication_disabled, "authentication is off", lambda crossing: crossing.without_authentication
+    check_authentication_disabled, "authentication is off", lambda requirements: requirements.without_authentication
 )
-NEW_ENOUGH = MemberCheck(check_minimum_version, "new enough for {minor}", lambda crossing: crossing.rules)
+NEW_ENOUGH = MemberCheck(check_minimum_version, "new enough for {minor}", lambda requirements: requirements.rules)
 KNOWN_VERSION = MemberCheck(check_version_known, "tells its release")
 HEALTHY = MemberCheck(check_health, "is a healthy voter")
 STORAGE_VERSION = MemberCheck(
-    check_storage_version, "storage version is {below}", lambda crossing: crossing.needs_storage_version
+    check_storage_version, "storage version is {below}", lambda requirements: requirements.needs_storage_version
 )
-NO_V2_KEYS = MemberCheck(check_v2_keys, "has no keys of version 2", lambda crossing: crossing.v2_keys_panic)
-REPLAYABLE = MemberCheck(check_wal_replay, "{minor} can read its log", lambda crossing: crossing.unreadable)
+NO_V2_KEYS = MemberCheck(check_v2_keys, "has no keys of version 2", lambda requirements: requirements.v2_keys_panic)
+REPLAYABLE = MemberCheck(check_wal_replay, "{minor} can read its log", lambda requirements: requirements.unreadable)
 STORED_MEMBERS = MemberCheck(
-    check_membership_stored, "its database knows its members", lambda crossing: crossing.replays_changes
+    check_membership_stored, "its database knows its members", lambda requirements: requirements.replays_changes
 )
 NONE_MARKED_REMOVED = MemberCheck(
-    check_removed_marks, "marks no living member as removed", lambda crossing: crossing.reads_removed
+    check_removed_marks, "marks no living member as removed", lambda requirements: requirements.reads_removed
 )
 CHECKS = (
     STEPWISE,
@@ -357,36 +392,43 @@ _FIXED_BY_SNAPSHOTS = (codes.V2_REQUESTS_IN_LOG, codes.MEMBERS_NOT_STORED)
 
 def run_check(request: UpgradeRequest, check: MemberCheck, members: t.Sequence[Member]) -> Refusal | None:
     """Runs a check if it applies to these members. Ignores problems that the upgrade fixes itself."""
-    found = check.run(request, members) if check.applies_to(request, members) else None
-    return None if found and _is_fixed_by_snapshots(request, found) else found
+    if not check.applies_to(request, members):
+        return None
+    refusal = check.run(request, members)
+    if refusal and _is_fixed_by_snapshots(request, refusal):
+        return None
+    return refusal
 
 
-def _is_fixed_by_snapshots(request: UpgradeRequest, found: Refusal) -> bool:
-    return request.takes_snapshots and found.code in _FIXED_BY_SNAPSHOTS
+def _is_fixed_by_snapshots(request: UpgradeRequest, refusal: Refusal) -> bool:
+    return request.takes_snapshots and refusal.code in _FIXED_BY_SNAPSHOTS
 
 
 def findings(request: UpgradeRequest, members: t.Sequence[Member], accept: t.Container[str]) -> tuple[CheckResult, ...]:
-    """The result of every applicable check, in member order."""
-    return tuple(
-        _finding(request, check, member, accept)
-        for member in members
-        for check in CHECKS
-        if check.applies_to(request, (member,))
+    """Returns the result of every applicable pre-upgrade check, in member order."""
+    results: list[CheckResult] = []
+    for member in members:
+        checks = [check for check in CHECKS if check.applies_to(request, (member,))]
+        results.extend(_check_result(request, check, member, accept) for check in checks)
+    return tuple(results)
+
+
+def _check_result(request: UpgradeRequest, check: MemberCheck, member: Member, accept: t.Container[str]) -> CheckResult:
+    """Runs one check on one member, and returns its row for the table of check results."""
+    name = check.name.format(
+        minor=versions.format_minor(request.minor), below=versions.format_minor(request.previous_minor)
     )
+    refusal = check.run(request, (member,))
+    if refusal and _is_fixed_by_snapshots(request, refusal):
+        return CheckResult(member.label, name, FIXABLE, refusal.code)
+    return finding_of(member.label, name, refusal, accept)
 
 
-def _finding(request: UpgradeRequest, check: MemberCheck, member: Member, accept: t.Container[str]) -> CheckResult:
-    name = check.name.format(minor=versions.format_minor(request.minor), below=versions.format_minor(request.below))
-    found = check.run(request, (member,))
-    if found and _is_fixed_by_snapshots(request, found):
-        return CheckResult(member.label, name, FIXABLE, found.code)
-    return finding_of(member.label, name, found, accept)
-
-
-def finding_of(host: str, name: str, found: Refusal | None, accept: t.Container[str]) -> CheckResult:
-    if found is None or (found.code in accept and CODES[found.code].acceptable and not found.binding):
+def finding_of(host: str, name: str, refusal: Refusal | None, accept: t.Container[str]) -> CheckResult:
+    """Returns the result of the check `name`, which passes if there is no refusal or if `accept` overrides it."""
+    if refusal is None or (refusal.code in accept and CODES[refusal.code].acceptable and not refusal.binding):
         return CheckResult(host, name)
-    return CheckResult(host, name, BLOCKING, found.code)
+    return CheckResult(host, name, BLOCKING, refusal.code)
 
 
 @dataclass(frozen=True)
@@ -405,14 +447,21 @@ class RequiredSnapshot:
 
 
 def required_snapshots(request: UpgradeRequest, members: t.Sequence[Member]) -> tuple[RequiredSnapshot, ...]:
-    """The snapshots needed before the upgrade. Without `takes_snapshots`, the checks refuse such cases."""
-    by_member = ((member, request.raft_files_of(member)) for member in request.changing_minor(members))
-    indexes = ((member, _last_unsafe_index(request, files), files.last_index) for member, files in by_member)
-    return tuple(RequiredSnapshot(member, index, max(1, last - index)) for member, index, last in indexes if index)
+    """Returns the raft snapshots that members must take so that the new version replays no unsafe WAL entry.
+
+    Without `request.takes_snapshots`, the checks refuse an upgrade that needs any.
+    """
+    snapshots = []
+    for member in request.changing_minor(members):
+        files = request.raft_files_of(member)
+        index = _last_unsafe_index(request, files)
+        if index:
+            snapshots.append(RequiredSnapshot(member, index, snapshot_count=max(1, files.last_index - index)))
+    return tuple(snapshots)
 
 
 def _last_unsafe_index(request: UpgradeRequest, files: RaftFiles) -> int:
-    """The last entry that the new version must not replay; 0 if there is none."""
+    """Returns the index of the last WAL entry that the new version must not replay; 0 if there is none."""
     if request.crossing.replays_changes:
         return _replayed_change_index(request, files)
     return last_unreadable_index(request.crossing, files)
