@@ -23,7 +23,10 @@ class Peer(t.NamedTuple):
 
 
 class NewMember(t.NamedTuple):
-    """`must_be_local` is whether etcd will listen on the address. `previous` is that of a failed join, if any."""
+    """A member that needs an address, and the network of its host.
+
+    `must_be_local` is whether etcd will listen on the address. `previous` is the address of a failed join, if any.
+    """
 
     name: str
     host: HostNetwork
@@ -32,89 +35,115 @@ class NewMember(t.NamedTuple):
 
     @property
     def default(self) -> str:
+        """The address of a failed join, or else the host's default address; empty if there is neither."""
         return self.previous or self.host.default_address(must_be_local=self.must_be_local)
 
 
 def select_address(new: NewMember, network: str, peers: t.Sequence[Peer]) -> str | Refusal:
-    """`network` is a CIDR, an interface name, or empty."""
+    """Returns the IP address for a new member: on `network`, else on the network of its peers, else the default one.
+
+    `network` is a CIDR, an interface name, or empty.
+    """
     if network:
-        found = addresses_on(new.host, network)
-        if found:
-            return _single(new, found, f"on {network} (etcd_cluster_network)")
-        return _refusal(
+        candidates = addresses_on(new.host, network)
+        if candidates:
+            return _best_address(new, candidates, f"on {network} (etcd_cluster_network)")
+        return _refuse_address(
             f"{new.name} has no address on {network} (etcd_cluster_network): {new.host}",
             f"Connect the host to that network, correct etcd_cluster_network, or {_SET_ADDRESS}.",
         )
     if peers:
-        return _follow(new, peers)
+        return _address_near_peers(new, peers)
     login = f"its ansible_host, {new.host.login}, is on no interface, and it has " if new.host.login else "it has "
-    return new.default or _refusal(
+    return new.default or _refuse_address(
         f"{new.name} has no default address: {login}no default route; {new.host}",
         f"Set etcd_cluster_network to the members' subnet or interface, or {_SET_ADDRESS}.",
     )
 
 
 def addresses_on(host: HostNetwork, network: str) -> list[Address]:
+    """Returns the host's addresses on a network, which is a CIDR or an interface name."""
     if "/" in network:
-        return [one for one in host.addresses if contains(network, one.ip)]
-    return [one for one in host.addresses if network in one.names]
+        return [address for address in host.addresses if contains(network, address.ip)]
+    return [address for address in host.addresses if network in address.names]
 
 
-def _follow(new: NewMember, peers: t.Sequence[Peer]) -> str | Refusal:
-    """The address in the members' subnet, else the one that corresponds to theirs, else the one routed to them.
+def _address_near_peers(new: NewMember, peers: t.Sequence[Peer]) -> str | Refusal:
+    """Returns the address at which the existing members can reach a new member, or refuses if that is unclear.
 
-    A shared subnet with a minority, or a route, does not justify the address of the login or the default route.
+    This is the address in their subnet, else the same kind of default address as theirs, else the one routed to them.
     """
-    host, general = new.host, (new.host.login, new.host.default_source)
-    where = f"on the network of the members ({', '.join(ip for peer in peers for ip in peer.ips)})"
-    shared = {one: sum(_shares_subnet(one, peer) for peer in peers) for one in host.addresses}
-    near = [one for one, count in shared.items() if 2 * count > len(peers)]
-    near = near or [one for one, count in shared.items() if count and one.ip not in general]
-    if near:
-        # An address with a shorter subnet than the members', such as a /32, is usually a virtual one.
-        on_link = [one for one in near if any(contains(one.subnet, ip) for peer in peers for ip in peer.ips)]
-        return _single(new, on_link or near, where)
-    sources = {host.source_for(ip) for peer in peers for ip in peer.ips}
-    routed = [one for one in host.addresses if one.ip in sources and one.ip not in general]
-    found = _counterpart(new, peers) or (_single(new, routed, where) if routed else "")
-    return found or _refusal(
+    host = new.host
+    peer_ips: list[str] = []
+    for peer in peers:
+        peer_ips.extend(peer.ips)
+    where = f"on the network of the members ({', '.join(peer_ips)})"
+    # Neither a subnet that is shared with a minority nor a route is enough to select one of these addresses.
+    default_ips = (host.login, host.default_source)
+
+    peer_counts = {address: sum(_shares_subnet(address, peer) for peer in peers) for address in host.addresses}
+    in_subnet = [address for address, count in peer_counts.items() if 2 * count > len(peers)]
+    if not in_subnet:
+        in_subnet = [address for address, count in peer_counts.items() if count and address.ip not in default_ips]
+    if in_subnet:
+        # An address with a smaller subnet than the members', such as a /32, is usually a virtual one.
+        on_link = [address for address in in_subnet if any(contains(address.subnet, ip) for ip in peer_ips)]
+        return _best_address(new, on_link or in_subnet, where)
+
+    source_ips = {host.source_for(ip) for ip in peer_ips}
+    routed = [address for address in host.addresses if address.ip in source_ips and address.ip not in default_ips]
+    like_peers = _address_like_peers(new, peers)
+    if like_peers:
+        return like_peers
+    if routed:
+        return _best_address(new, routed, where)
+    return _refuse_address(
         f"{new.name} has no address {where}: {host}",
         f"Connect the host to that network. If the members reach it at another address, {_SET_ADDRESS}.",
     )
 
 
 def _shares_subnet(own: Address, peer: Peer) -> bool:
-    subnets = [one.subnet for one in peer.host.addresses if one.ip in peer.ips]
+    """Returns whether the peer is in the subnet of this address, or the address is in the subnet of the peer."""
+    subnets = [address.subnet for address in peer.host.addresses if address.ip in peer.ips]
     return any(contains(own.subnet, ip) for ip in peer.ips) or any(contains(subnet, own.ip) for subnet in subnets)
 
 
-def _counterpart(new: NewMember, peers: t.Sequence[Peer]) -> str:
-    """For members in several subnets, which all use their default address or that of their default route."""
+def _address_like_peers(new: NewMember, peers: t.Sequence[Peer]) -> str:
+    """Returns the new member's default address, or that of its default route, if all peers use theirs; else empty.
+
+    This serves clusters whose members are in several subnets.
+    """
     if all(peer.host.default_address(must_be_local=new.must_be_local) in peer.ips for peer in peers):
         return new.default
-    is_shared = all(peer.host.default_source in peer.ips for peer in peers)
-    return new.host.default_source if is_shared and new.host.default_source != new.host.login else ""
+    peers_use_default_route = all(peer.host.default_source in peer.ips for peer in peers)
+    if peers_use_default_route and new.host.default_source != new.host.login:
+        return new.host.default_source
+    return ""
 
 
-def _single(new: NewMember, found: t.Sequence[Address], where: str) -> str | Refusal:
-    """Prefers the member's default address, then primary addresses, then IPv4."""
+def _best_address(new: NewMember, candidates: t.Sequence[Address], where: str) -> str | Refusal:
+    """Returns the preferred IP address among the candidates, or refuses a tie. `where` names their network.
+
+    The address of a failed join comes first, then Ansible's login address, then primary addresses, then IPv4.
+    """
     ranks = {
-        one.ip: (
-            one.ip != new.previous,
-            one.ip != new.host.login,
-            one.is_secondary,
-            ipaddress.ip_address(one.ip).version,
+        address.ip: (
+            address.ip != new.previous,
+            address.ip != new.host.login,
+            address.is_secondary,
+            ipaddress.ip_address(address.ip).version,
         )
-        for one in found
+        for address in candidates
     }
     best = [ip for ip, rank in ranks.items() if rank == min(ranks.values())]
     if len(best) == 1:
         return best[0]
-    return _refusal(
+    return _refuse_address(
         f"{new.name} has several addresses {where}: {', '.join(best)}",
         f"Set etcd_cluster_network to a subnet or interface that has only one of them, or {_SET_ADDRESS}.",
     )
 
 
-def _refusal(message: str, next_step: str) -> Refusal:
+def _refuse_address(message: str, next_step: str) -> Refusal:
     return Refusal(codes.ADDRESS_UNUSABLE, message, next_step)

@@ -1,9 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""etcd exits at startup, even for --version, on an architecture that it does not support, unless a variable names it.
+"""The environment that etcd needs on a CPU architecture that it does not officially support.
 
-See checkSupportArch in server/etcdmain/etcd.go.
+Unless a variable names the architecture, etcd exits at startup, even for --version. See checkSupportArch in
+server/etcdmain/etcd.go.
 """
 
 from __future__ import annotations
@@ -20,8 +21,22 @@ _SUPPORTED_SINCE_3_5 = ("arm64", "s390x")
 
 
 def architecture_environment(machine: str, release: str = "") -> dict[str, str]:
-    """The variable that this etcd version needs on the machine. Without a version, what any version would need."""
-    name = next((name for pattern, name in _GO_NAMES.items() if re.fullmatch(pattern, machine)), machine)
+    """Returns ETCD_UNSUPPORTED_ARCH if this etcd version needs it on `machine` (`uname -m`); otherwise no variable.
+
+    Without a version, the variable is returned if any version would need it.
+    """
+    architecture = _go_architecture(machine)
     version = parse(release)
-    is_supported = name in _ALWAYS_SUPPORTED or (name in _SUPPORTED_SINCE_3_5 and version and version[:2] >= (3, 5))
-    return {} if is_supported else {UNSUPPORTED_ARCH: name}
+    if architecture in _ALWAYS_SUPPORTED:
+        return {}
+    if architecture in _SUPPORTED_SINCE_3_5 and version and version[:2] >= (3, 5):
+        return {}
+    return {UNSUPPORTED_ARCH: architecture}
+
+
+def _go_architecture(machine: str) -> str:
+    """Converts the output of `uname -m` to Go's name for the architecture."""
+    for pattern, name in _GO_NAMES.items():
+        if re.fullmatch(pattern, machine):
+            return name
+    return machine

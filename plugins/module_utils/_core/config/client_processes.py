@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which processes on a host are a client's, and which settings they started with.
+"""Finds the processes of an etcd client on a host, and the settings that they started with.
 
 A reload command that succeeds proves nothing, so a process counts as having the files that existed when it started.
 """
@@ -18,13 +18,13 @@ from .client_config import CA_FILE, ENVIRONMENT_FILE, GENERIC, KUBE_APISERVER, P
 # The values of a file, oldest first, each with the time of its installation in seconds since boot.
 Versions = t.List[t.Tuple[float, str]]
 # The kernel rounds a start time down to a clock tick.
-_TICK = 0.01
-_PROGRAMS = {"kube-apiserver": KUBE_APISERVER, "patroni": PATRONI, "patroni.py": PATRONI}
+_TICK_SECONDS = 0.01
+_TYPE_BY_PROGRAM = {"kube-apiserver": KUBE_APISERVER, "patroni": PATRONI, "patroni.py": PATRONI}
 
 
 @dataclass(frozen=True)
 class Process:
-    """`started` is in seconds since boot, and `variable` is its ETCDCTL_ENDPOINTS.
+    """A process that may be an etcd client. `started` is in seconds since boot; `variable` is its ETCDCTL_ENDPOINTS.
 
     `connected` holds the members' addresses to which it kept a connection. `has_connected` includes short connections.
     """
@@ -40,21 +40,29 @@ class Process:
 
     @property
     def program(self) -> str:
-        words = [word.rpartition("/")[2] for word in self.command if not word.startswith("-")] or [""]
-        name = words[1] if words[0].startswith("python") and words[1:] else words[0]
-        # A process title or an inline script may contain secrets.
+        """The file name of the executable or, for Python, of the script."""
+        names = [word.rpartition("/")[2] for word in self.command if not word.startswith("-")] or [""]
+        name = names[0]
+        if name.startswith("python") and len(names) > 1:
+            name = names[1]
+        # A process title or an inline script may contain secrets, so only the first word is kept.
         return re.split(r"[^\w.+-]", name)[0]
 
     @property
     def own_endpoints(self) -> list[str]:
-        """The endpoints in its arguments or its environment. Patroni reads neither."""
-        flags = re.findall(r"(?:^| )--etcd-servers[= ](\S+)", " ".join(self.command))
-        text = "" if _PROGRAMS.get(self.program) == PATRONI else (flags or [self.variable])[-1]
-        return [url for url in text.split(",") if url]
+        """The etcd endpoints in the process's arguments or environment; empty for Patroni, which reads neither."""
+        if _TYPE_BY_PROGRAM.get(self.program) == PATRONI:
+            return []
+        flag_values = re.findall(r"(?:^| )--etcd-servers[= ](\S+)", " ".join(self.command))
+        urls = flag_values[-1] if flag_values else self.variable
+        return [url for url in urls.split(",") if url]
 
 
 class Delivered(t.NamedTuple):
-    """What a client has been given. `addresses` are those of the present and the former members."""
+    """The configuration that the role has installed for a client, with the history of its endpoints and CA bundle.
+
+    `addresses` are those of the current and the former members.
+    """
 
     kind: str
     directory: str
@@ -73,73 +81,92 @@ def endpoints_file(kind: str) -> str:
 
 
 def endpoints_in(text: str) -> str:
-    """The URLs in a file that `ClientConfig` has rendered, separated by commas."""
-    hosts = re.search(r'(?m)^  hosts: \[(.*)\]\n  protocol: "(\w+)"', text)
-    if hosts:
-        return ",".join(f"{hosts[2]}://{host}" for host in re.findall(r'"([^"]+)"', hosts[1]))
-    return "".join(re.findall(r'(?m)^ETCDCTL_ENDPOINTS="(.*)"', text)[-1:])
+    """Returns the comma-separated etcd URLs in a client's Patroni file or environment file; empty if it has none."""
+    patroni_settings = re.search(r'(?m)^  hosts: \[(.*)\]\n  protocol: "(\w+)"', text)
+    if patroni_settings:
+        quoted_hosts, scheme = patroni_settings.groups()
+        return ",".join(f"{scheme}://{host}" for host in re.findall(r'"([^"]+)"', quoted_hosts))
+    values: list[str] = re.findall(r'(?m)^ETCDCTL_ENDPOINTS="(.*)"', text)
+    return values[-1] if values else ""
 
 
 def with_version(versions: Versions, value: str, written: float) -> Versions:
-    """Adds the value that a file has now, unless it is the last one."""
-    is_known = not value or (versions and versions[-1][1] == value)
-    return versions if is_known else [*versions, (written, value)]
+    """Returns a file's history with its current value appended, unless the value is empty or already the latest."""
+    if not value or (versions and versions[-1][1] == value):
+        return versions
+    return [*versions, (written, value)]
 
 
-def _at_start(process: Process, versions: Versions) -> str:
-    """Empty for a process that is older than every known version."""
-    return next((value for written, value in reversed(versions) if written <= process.started + _TICK), "")
+def _value_at_start(process: Process, versions: Versions) -> str:
+    """Returns the value that a file had when the process started; empty if the process predates the file's history."""
+    for written, value in reversed(versions):
+        if written <= process.started + _TICK_SECONDS:
+            return value
+    return ""
 
 
-def _kind(process: Process, client: Delivered) -> str:
-    return client.kind if _PROGRAMS.get(process.program) == client.kind else GENERIC
+def _client_type_of(process: Process, client: Delivered) -> str:
+    """Returns the client's type, such as Patroni, if the process runs that program; otherwise GENERIC."""
+    if _TYPE_BY_PROGRAM.get(process.program) == client.kind:
+        return client.kind
+    return GENERIC
 
 
-def _names_members(process: Process, client: Delivered) -> bool:
+def _has_member_endpoint(process: Process, client: Delivered) -> bool:
+    """Returns whether the process's arguments or environment name a current or former member as an endpoint."""
     return any(address_of(url) in client.addresses for url in process.own_endpoints)
 
 
-def _belongs(process: Process, client: Delivered) -> bool:
+def _is_client_process(process: Process, client: Delivered) -> bool:
+    """Returns whether a process belongs to the client, judging by its connections, its command line and its unit."""
     if is_server(process.command):
         return False
     if process.has_connected:
         return True
-    is_typed = _kind(process, client) != GENERIC
+    is_known_program = _client_type_of(process, client) != GENERIC
     # A login shell or an editor is no client.
-    if process.is_interactive and not is_typed:
+    if process.is_interactive and not is_known_program:
         return False
-    files = r"\S*" if is_typed else rf"({ENVIRONMENT_FILE}|{CA_FILE})?"
-    words = " ".join(client.reload_command).split()
-    return bool(
-        _names_members(process, client)
-        or re.search(rf"(?<![\w./-]){re.escape(client.directory)}(/{files})?(?![\w./-])", " ".join(process.command))
-        or (process.unit and (process.unit in words or process.unit.rpartition(".")[0] in words))
-    )
+    if _has_member_endpoint(process, client):
+        return True
+    file_pattern = r"\S*" if is_known_program else rf"({ENVIRONMENT_FILE}|{CA_FILE})?"
+    client_path_pattern = rf"(?<![\w./-]){re.escape(client.directory)}(/{file_pattern})?(?![\w./-])"
+    if re.search(client_path_pattern, " ".join(process.command)):
+        return True
+    if not process.unit:
+        return False
+    reload_words = " ".join(client.reload_command).split()
+    unit_without_suffix = process.unit.rpartition(".")[0]
+    return process.unit in reload_words or unit_without_suffix in reload_words
 
 
-def _endpoints(process: Process, client: Delivered) -> list[str]:
-    """Empty if they are unknown, or were not delivered."""
+def _endpoints_in_use(process: Process, client: Delivered) -> list[str]:
+    """Returns the endpoints that a process started with; empty if they are unknown, or did not come from the role."""
+    if _has_member_endpoint(process, client):
+        return process.own_endpoints
     if process.own_endpoints:
-        return process.own_endpoints if _names_members(process, client) else []
-    # Patroni merges the files of a directory, but reads nothing beside a single file.
-    if _kind(process, client) == PATRONI and process.command[-1].endswith((".yml", ".yaml")):
         return []
-    return [url for url in _at_start(process, client.endpoints).split(",") if url]
+    # Patroni merges the files of a directory, but reads nothing beside a single file.
+    if _client_type_of(process, client) == PATRONI and process.command[-1].endswith((".yml", ".yaml")):
+        return []
+    return [url for url in _value_at_start(process, client.endpoints).split(",") if url]
 
 
 def client_processes(processes: t.Iterable[Process], client: Delivered) -> list[dict[str, t.Any]]:
-    """If the program of the client's type runs, no other process is the client."""
-    found = [process for process in processes if _belongs(process, client)]
+    """Returns a description of each of the client's processes, with its endpoints and whether its CA is outdated."""
+    candidates = [process for process in processes if _is_client_process(process, client)]
+    # If the program of the client's type runs, no other process is the client.
+    of_client_type = [process for process in candidates if _client_type_of(process, client) != GENERIC]
     return [
         {
             "pid": process.pid,
             "program": process.program,
             "unit": process.unit,
-            "type": _kind(process, client),
-            "endpoints": _endpoints(process, client),
+            "type": _client_type_of(process, client),
+            "endpoints": _endpoints_in_use(process, client),
             "has_own_endpoints": bool(process.own_endpoints),
             "connected": sorted(process.connected),
-            "has_old_ca": bool(client.bundles) and _at_start(process, client.bundles) != client.bundles[-1][1],
+            "has_old_ca": bool(client.bundles) and _value_at_start(process, client.bundles) != client.bundles[-1][1],
         }
-        for process in [one for one in found if _kind(one, client) != GENERIC] or found
+        for process in of_client_type or candidates
     ]

@@ -22,26 +22,31 @@ GO_BOOLEANS = _TRUE | {"0", "f", "F", "FALSE", "false", "False"}
 
 
 def environment_of(settings: t.Mapping[t.Any, t.Any], release: str = "") -> dict[str, str]:
-    """The ETCD_* variables for a version. Names are not translated if the version is unknown or older than 3.4.
+    """Returns the settings as the ETCD_* variables of an etcd version.
 
-    Null settings are omitted. If two settings are equivalent, the later one wins.
+    Names are not translated if the version is unknown or older than 3.4. Null settings are omitted. If two settings are
+    equivalent, the later one wins.
     """
     return {"ETCD_" + name.upper().replace("-", "_"): text for name, text in settings_for(settings, release).items()}
 
 
 def settings_for(settings: t.Mapping[t.Any, t.Any], release: str = "") -> dict[str, str]:
-    """The settings as strings, under this version's flag names. Unsupported flags and features are omitted."""
+    """Returns the settings as text, under this version's flag names. Unsupported flags and features are omitted."""
     version = flags.naming_version(release)
     if version is None:
-        return _by_name(settings, flag_name)
+        return _texts_by_name(settings, flag_name)
     features = features_of(settings)
-    others = {
+    non_features = {
         key: value
         for key, value in settings.items()
         if flag_name(key) not in BECAME_FEATURE and flag_name(key) != FEATURE_GATES
     }
-    named = ((_name_in_version(name, version), text) for name, text in _by_name(others, _newest_name).items())
-    return {**{name: text for name, text in named if name}, **_feature_settings(features, version)}
+    translated = {}
+    for newest_name, text in _texts_by_name(non_features, _newest_name).items():
+        name = _name_in_version(newest_name, version)
+        if name:
+            translated[name] = text
+    return {**translated, **_feature_settings(features, version)}
 
 
 def _newest_name(key: t.Any) -> str:
@@ -49,11 +54,15 @@ def _newest_name(key: t.Any) -> str:
 
 
 def _name_in_version(name: str, version: Version) -> str:
-    """A name that is not in the flag table is kept, because it may belong to a newer version."""
-    return flags.name_for(name, version) if name in FLAGS else name
+    """Returns the name that a flag has in this etcd version; empty if the version lacks the flag."""
+    if name not in FLAGS:
+        # The flag may belong to a version that is newer than the table.
+        return name
+    return flags.name_for(name, version)
 
 
-def _by_name(settings: t.Mapping[t.Any, t.Any], name_of: t.Callable[[t.Any], str]) -> dict[str, str]:
+def _texts_by_name(settings: t.Mapping[t.Any, t.Any], name_of: t.Callable[[t.Any], str]) -> dict[str, str]:
+    """Returns each value as text under `name_of(key)`. A later key replaces an equivalent one, and null removes it."""
     named: dict[str, str] = {}
     for key, value in settings.items():
         named.pop(name_of(key), None)
@@ -72,7 +81,7 @@ def text_of(value: t.Any) -> str:
 
 
 def is_one_line(value: t.Any) -> bool:
-    """Whether this is a single value without a character that ends a line for systemd."""
+    """Returns whether this is a single value without a character that ends a line for systemd."""
     return not isinstance(value, (t.Mapping, list, tuple)) and set(str(value)).isdisjoint("\n\r\0")
 
 
@@ -80,14 +89,16 @@ def is_one_line(value: t.Any) -> bool:
 
 
 def features_of(settings: t.Mapping[t.Any, t.Any]) -> dict[str, str]:
-    """The value of each feature that is set through `feature-gates` or a legacy flag."""
+    """Returns the value of each feature that is set through `feature-gates` or a legacy flag."""
     features: dict[str, str] = {}
     for key, value in settings.items():
         name = flag_name(key)
-        given = {BECAME_FEATURE[name]: value} if name in BECAME_FEATURE else {}
-        if name == FEATURE_GATES and value is not None:
-            given = dict(parse_feature_gates(text_of(value)))
-        for feature, switch in given.items():
+        switches = {}
+        if name in BECAME_FEATURE:
+            switches = {BECAME_FEATURE[name]: value}
+        elif name == FEATURE_GATES and value is not None:
+            switches = dict(parse_feature_gates(text_of(value)))
+        for feature, switch in switches.items():
             features.pop(feature, None)
             if switch is not None:
                 features[feature] = text_of(switch)
@@ -104,19 +115,31 @@ def parse_feature_gates(text: str) -> tuple[tuple[str, str], ...]:
 
 
 def is_on(switch: str) -> bool:
+    """Returns whether etcd reads the value of a Boolean flag or a feature gate as true."""
     return switch in _TRUE
 
 
 def feature_flag(feature: str, version: Version) -> str:
-    """The flag that controls a feature in this version, or "" if the version lacks the feature."""
-    known = FEATURES.get(feature)
-    if known is None or version[:2] >= known.since:
-        return FEATURE_GATES if FLAGS[FEATURE_GATES].is_known_to(version) else ""
-    return known.former_flag if known.former_flag and FLAGS[known.former_flag].is_known_to(version) else ""
+    """Returns the flag that controls a feature in this etcd version; empty if the version lacks the feature."""
+    definition = FEATURES.get(feature)
+    flag = FEATURE_GATES
+    if definition is not None and version[:2] < definition.since:
+        flag = definition.former_flag
+    if flag and FLAGS[flag].is_known_to(version):
+        return flag
+    return ""
 
 
 def _feature_settings(features: t.Mapping[str, str], version: Version) -> dict[str, str]:
-    by_flag = [(feature_flag(feature, version), feature, switch) for feature, switch in features.items()]
-    gates = ",".join(f"{feature}={switch}" for flag, feature, switch in by_flag if flag == FEATURE_GATES)
-    former = {flag: switch for flag, _feature, switch in by_flag if flag not in (FEATURE_GATES, "")}
-    return {**former, **({FEATURE_GATES: gates} if gates else {})}
+    """Returns the settings that switch the features in this etcd version: `feature-gates`, or the older flags."""
+    settings = {}
+    gates = []
+    for feature, switch in features.items():
+        flag = feature_flag(feature, version)
+        if flag == FEATURE_GATES:
+            gates.append(f"{feature}={switch}")
+        elif flag:
+            settings[flag] = switch
+    if gates:
+        settings[FEATURE_GATES] = ",".join(gates)
+    return settings

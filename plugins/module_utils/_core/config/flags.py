@@ -105,12 +105,12 @@ _TABLE: tuple[tuple[str, str, str], ...] = (
 )
 
 
-def _names(text: str) -> frozenset[str]:
+def _word_set(text: str) -> frozenset[str]:
     return frozenset(text.split())
 
 
 # Flags by registered type. All other flags are strings.
-BOOLEAN = _names(
+BOOLEAN = _word_set(
     """
     auto-tls client-cert-auth discovery-insecure-skip-tls-verify discovery-insecure-transport
     enable-distributed-tracing enable-grpc-gateway enable-log-rotation enable-pprof enable-v2
@@ -122,7 +122,7 @@ BOOLEAN = _names(
     socket-reuse-port strict-reconfig-check unsafe-no-fsync
     """
 )
-NUMBER = _names(
+NUMBER = _word_set(
     """
     auth-token-ttl backend-batch-limit bcrypt-cost bootstrap-defrag-threshold-megabytes compaction-batch-limit
     distributed-tracing-sampling-rate election-timeout experimental-bootstrap-defrag-threshold-megabytes
@@ -133,7 +133,7 @@ NUMBER = _names(
     """
 )
 SIGNED_NUMBER = frozenset(["quota-backend-bytes"])
-DURATION = _names(
+DURATION = _word_set(
     """
     backend-batch-interval compact-hash-check-time compaction-sleep-interval corrupt-check-time discovery-dial-timeout
     discovery-keepalive-time discovery-keepalive-timeout discovery-request-timeout downgrade-check-time
@@ -213,74 +213,84 @@ class Flag:
         return self.last is not None and version[:2] > self.last
 
     def first_version_from(self, version: Version) -> str:
-        """The first version with the flag, in the minor version of `version` or a later one."""
+        """Returns the first version with the flag, in the minor version of `version` or a later one."""
         minor = max(version[:2], min(self.since))
         return f"{minor[0]}.{minor[1]}.{self.since.get(minor, 0)}"
 
 
-def _minor(text: str) -> tuple[int, int] | None:
+def _parse_minor(text: str) -> tuple[int, int] | None:
     version = parse(text)
     return version[:2] if version else None
 
 
-def _flags() -> t.Iterator[Flag]:
+def _flags_in_table() -> t.Iterator[Flag]:
     for since, last, names in _TABLE:
-        first = {version[:2]: version[2] for version in map(parse, since.split()) if version}
+        first_patch_by_minor = {version[:2]: version[2] for version in map(parse, since.split()) if version}
         for name in names.split():
-            yield Flag(name, first, _minor(last))
+            yield Flag(name, first_patch_by_minor, _parse_minor(last))
 
 
-FLAGS: t.Mapping[str, Flag] = {flag.name: flag for flag in sorted(_flags(), key=lambda flag: flag.name)}
+FLAGS: t.Mapping[str, Flag] = {flag.name: flag for flag in sorted(_flags_in_table(), key=lambda flag: flag.name)}
 
 
 def supported_version(release: str) -> Version | None:
-    """The parsed version, or None if it is unknown or outside the range of the table."""
+    """Returns the parsed etcd version, or None if it is unknown or outside the range of the flag table."""
     version = parse(release)
-    return version if version and FIRST_MINOR <= version[:2] <= LAST_MINOR else None
+    if version and FIRST_MINOR <= version[:2] <= LAST_MINOR:
+        return version
+    return None
 
 
 def naming_version(release: str) -> Version | None:
-    """The table version whose flag names apply, or None if `release` is unknown or older than the table.
-
-    A newer version is treated as the newest in the table, because removed flags do not return.
-    """
+    """Returns the etcd version whose flag names apply to `release`; None if it is unknown or older than the table."""
     version = parse(release)
-    return (*LAST_MINOR, 0) if version and version[:2] > LAST_MINOR else supported_version(release)
+    if version and version[:2] > LAST_MINOR:
+        # A newer version is treated as the newest in the table, because removed flags do not return.
+        return (*LAST_MINOR, 0)
+    return supported_version(release)
 
 
 def known_to(version: Version | None) -> tuple[str, ...]:
-    """The flag names that a version supports, or all names if it is None."""
+    """Returns the names of the flags that an etcd version supports, or of all flags if the version is None."""
     return tuple(name for name, flag in FLAGS.items() if version is None or flag.is_known_to(version))
 
 
 def flag_name(key: t.Any) -> str:
-    """Normalises a name: `--Snapshot_Count` and `ETCD_SNAPSHOT_COUNT` become `snapshot-count`."""
+    """Normalizes the name of a flag: `--Snapshot_Count` and `ETCD_SNAPSHOT_COUNT` become `snapshot-count`."""
     name = str(key).strip().strip("-").lower().replace("_", "-")
-    return name[len("etcd-") :] if name.startswith("etcd-") else name
+    if name.startswith("etcd-"):
+        return name[len("etcd-") :]
+    return name
 
 
 def newest_name(name: str) -> str:
-    """The latest name of a flag. Most experimental flags were renamed."""
-    later = name[len(_EXPERIMENTAL) :]
-    return later if name.startswith(_EXPERIMENTAL) and later in FLAGS else name
+    """Returns the latest name of a flag. Most experimental flags have lost their prefix."""
+    without_prefix = name[len(_EXPERIMENTAL) :]
+    if name.startswith(_EXPERIMENTAL) and without_prefix in FLAGS:
+        return without_prefix
+    return name
 
 
 def former_name(name: str) -> str:
-    """The name of a flag before it was renamed, or ""."""
+    """Returns the name that a flag had while it was experimental; empty if it had none."""
     earlier = _EXPERIMENTAL + name
     return earlier if earlier in FLAGS else ""
 
 
 def name_for(name: str, version: Version) -> str:
-    """The latest name of the flag that this version supports, or ""."""
+    """Returns the latest name of the flag that this etcd version supports; empty if it supports none."""
     newest = newest_name(name)
-    names = filter(None, (newest, former_name(newest)))
-    return next((one for one in names if one in FLAGS and FLAGS[one].is_known_to(version)), "")
+    for candidate in (newest, former_name(newest)):
+        if candidate in FLAGS and FLAGS[candidate].is_known_to(version):
+            return candidate
+    return ""
 
 
 def successor(name: str) -> str:
-    """The flag that replaced this one, or ""."""
+    """Returns the flag that has replaced the flag `name`; empty if there is none."""
     if name in BECAME_FEATURE:
         return FEATURE_GATES
     newest = newest_name(name)
-    return newest if newest != name else _REPLACED.get(name, "")
+    if newest != name:
+        return newest
+    return _REPLACED.get(name, "")

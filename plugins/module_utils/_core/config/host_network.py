@@ -15,7 +15,10 @@ Data = t.Mapping[str, t.Any]
 
 
 class Address(t.NamedTuple):
-    """`names` has the interface and its label. A secondary address is also a temporary or deprecated one."""
+    """An IP address of a network interface.
+
+    `names` has the interface and its label. A temporary or deprecated address also counts as secondary.
+    """
 
     ip: str
     subnet: str
@@ -29,7 +32,7 @@ def contains(network: str, ip: str) -> bool:
 
 @dataclass(frozen=True)
 class HostNetwork:
-    """`interfaces` is the return value of member_discovery_info, or None if unknown.
+    """A host's addresses and routes. `interfaces` has them as member_discovery_info returns them; None if unknown.
 
     `login` is the address to which Ansible connects, and `gathered` that of the default route in Ansible's facts. Each
     is empty unless it is an IP address that other hosts can use.
@@ -41,52 +44,70 @@ class HostNetwork:
 
     @property
     def addresses(self) -> list[Address]:
-        """Those that other hosts can use."""
-        return [
-            Address(ip, one["address"], (one["interface"], one["label"]), one["secondary"])
-            for one in (self.interfaces or {}).get("addresses", ())
-            for ip in [one["address"].partition("/")[0]]
-            if is_routable(ip)
-        ]
+        """The addresses of this host that other hosts can use."""
+        routable = []
+        for entry in (self.interfaces or {}).get("addresses", ()):
+            ip = entry["address"].partition("/")[0]
+            if is_routable(ip):
+                routable.append(Address(ip, entry["address"], (entry["interface"], entry["label"]), entry["secondary"]))
+        return routable
 
     def lacks(self, ip: str) -> bool:
-        """Whether the host is known not to have the address."""
+        """Returns whether the host is known not to have the address."""
         if self.interfaces is None:
             return False
-        own = (*(one.ip for one in self.addresses), *self.interfaces["local"])
-        return not any(contains(network, ip) for network in own)
+        own_networks = (*(address.ip for address in self.addresses), *self.interfaces["local"])
+        return not any(contains(network, ip) for network in own_networks)
 
     def default_address(self, *, must_be_local: bool) -> str:
-        """The address of a member that has no others to follow; empty if there is none."""
-        is_usable = self.login and not (must_be_local and self.lacks(self.login))
-        return self.login if is_usable else self.default_source
+        """Returns the address to which Ansible connects, or else that of the default route; empty if there is none.
+
+        With `must_be_local`, Ansible's address counts only if it may be on one of the host's interfaces.
+        """
+        if not self.login or (must_be_local and self.lacks(self.login)):
+            return self.default_source
+        return self.login
 
     @property
     def default_source(self) -> str:
         """The address of the default route, IPv4 before IPv6; empty if there is none."""
         routes = [route for route in self._routes if route["destination"].endswith("/0")]
         routes.sort(key=lambda route: (":" in route["destination"], route["metric"]))
-        return next(filter(None, map(self._source, routes)), self.gathered)
+        for route in routes:
+            source = self._source_address(route)
+            if source:
+                return source
+        return self.gathered
 
     def source_for(self, ip: str) -> str:
-        """The address from which the host reaches `ip`; empty without a route."""
+        """Returns the address from which the host reaches `ip`; empty without a route."""
         routes = [route for route in self._routes if contains(route["destination"], ip)]
+        if not routes:
+            return ""
+        # The longest prefix wins, and then the lowest metric.
         routes.sort(key=lambda route: (-int(route["destination"].partition("/")[2]), route["metric"]))
-        return self._source(routes[0]) if routes else ""
+        return self._source_address(routes[0])
 
     @property
     def _routes(self) -> list[Data]:
         return list((self.interfaces or {}).get("routes", ()))
 
-    def _source(self, route: Data) -> str:
+    def _source_address(self, route: Data) -> str:
+        """Returns the address from which the host sends over a route; empty if other hosts can use none."""
         if is_routable(route["source"]):
             return str(route["source"])
-        is_ipv6, gateway = ":" in route["destination"], route["gateway"]
-        found = [one for one in self.addresses if one.names[0] == route["interface"] and (":" in one.ip) == is_ipv6]
-        found.sort(key=lambda one: (one.is_secondary, not (gateway and contains(one.subnet, gateway))))
-        return found[0].ip if found else ""
+        is_ipv6 = ":" in route["destination"]
+        gateway = route["gateway"]
+        on_interface = [address for address in self.addresses if address.names[0] == route["interface"]]
+        candidates = [address for address in on_interface if (":" in address.ip) == is_ipv6]
+        if not candidates:
+            return ""
+        # Primary addresses come first, and among them those in the gateway's subnet.
+        candidates.sort(key=lambda address: (address.is_secondary, not (gateway and contains(address.subnet, gateway))))
+        return candidates[0].ip
 
     def __str__(self) -> str:
         if self.interfaces is None:
             return "its interfaces cannot be read"
-        return f"it has {', '.join(f'{one.subnet} on {one.names[0]}' for one in self.addresses) or 'no address'}"
+        subnets = ", ".join(f"{address.subnet} on {address.names[0]}" for address in self.addresses)
+        return f"it has {subnets or 'no address'}"

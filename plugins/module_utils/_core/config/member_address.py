@@ -21,24 +21,33 @@ def kept_address(
     first_alt_name: str,
     is_local: t.Callable[[str], bool],
 ) -> str | None:
-    """The address with which a member was configured, if its host still has it.
+    """Returns the IP address with which a member was configured, if its host still has the address; otherwise None.
 
-    `urls` are the wanted URLs by etcd flag, and `configured` the member's environment variables. Only a flag with the
-    placeholder shows the address: the others may name another network. If no flag has it, the address is recorded only
-    in the certificate, as its first subject alternative name.
+    `urls` are the desired URLs by etcd flag, with PLACEHOLDER for the address. `configured` has the member's current
+    environment variables, and `first_alt_name` is the first subject alternative name of its certificate.
     """
-    wanted = {name: hosts_in(value) for name, value in environment_of(urls).items()}
-    derived = [name for name, hosts in wanted.items() if PLACEHOLDER in hosts]
-    in_urls = [host for name in derived for host in hosts_in(configured.get(name, "")) if host not in wanted[name]]
-    candidates = in_urls if derived else [first_alt_name]
-    return next((host for host in candidates if is_routable(host) and is_local(host)), None)
+    desired_hosts = {name: hosts_in(value) for name, value in environment_of(urls).items()}
+    # Only a flag with the placeholder shows the address. The others may name another network.
+    with_placeholder = [name for name, hosts in desired_hosts.items() if PLACEHOLDER in hosts]
+    candidates = []
+    for name in with_placeholder:
+        candidates += [host for host in hosts_in(configured.get(name, "")) if host not in desired_hosts[name]]
+    if not with_placeholder:
+        # The address is recorded only in the certificate.
+        candidates = [first_alt_name]
+    for host in candidates:
+        if is_routable(host) and is_local(host):
+            return host
+    return None
 
 
 def hosts_in(urls: str) -> list[str]:
+    """Returns the host of each comma-separated URL, without the brackets of an IPv6 address."""
     return [host.strip("[]") for host in re.findall(r"://(\[[^\]]*\]|[^:/,]*)", urls)]
 
 
 def is_routable(host: str) -> bool:
+    """Returns whether the text is an IP address that other hosts can use."""
     try:
         address = ipaddress.ip_address(host)
     except ValueError:

@@ -83,39 +83,43 @@ _SNAPSHOT_COUNT_CHANGED_IN = (3, 6)
 
 
 def problems(settings: t.Mapping[t.Any, t.Any], release: str = "") -> tuple[str, ...]:
-    """A message for each invalid setting.
+    """Returns a message for each invalid entry of `etcd_cluster_settings`.
 
     Without a version, any flag of 3.4 to 3.7 is accepted. With one, that version must support the flag under some name.
     Names are not checked for versions before 3.4. For versions after 3.7, only removed flags are rejected.
     """
-    found: list[str] = []
-    seen: dict[str, t.Any] = {}
+    messages: list[str] = []
+    keys: dict[str, t.Any] = {}
     for key, value in settings.items():
         name = flag_name(key)
         problem = _name_problem(name, release) or _value_problem(name, value, release)
-        if name in seen:
-            problem = f"{SETTINGS} sets {name} twice, once as {seen[name]} and once as {key}. Remove one of them."
-        seen.setdefault(name, key)
-        found += [problem] if problem else []
-    given = {name: settings[key] for name, key in seen.items() if settings[key] is not None}
-    return (*found, *_alias_conflicts(given), *_feature_gate_conflicts(given))
+        if name in keys:
+            problem = f"{SETTINGS} sets {name} twice, once as {keys[name]} and once as {key}. Remove one of them."
+        keys.setdefault(name, key)
+        if problem:
+            messages.append(problem)
+    values_by_flag = {name: settings[key] for name, key in keys.items() if settings[key] is not None}
+    return (*messages, *_alias_conflicts(values_by_flag), *_feature_gate_conflicts(values_by_flag))
 
 
 def deprecations(settings: t.Mapping[t.Any, t.Any], release: str) -> tuple[str, ...]:
-    """Warnings about settings that are deprecated or have a reduced effect in this version."""
+    """Returns warnings about settings that are deprecated or have a reduced effect in this etcd version."""
     version = flags.naming_version(release)
     if version is None:
         return ()
-    given = {flag_name(key): value for key, value in settings.items() if value is not None}
-    deprecated = (
-        f"{SETTINGS} sets {name}: {message}"
-        for name, (since, message) in DEPRECATED.items()
-        if name in given and version[:2] >= since
-    )
-    return (*deprecated, *filter(None, [_snapshot_count_warning(given.get("snapshot-count"), version)]))
+    values_by_flag = {flag_name(key): value for key, value in settings.items() if value is not None}
+    warnings = []
+    for name, (since, message) in DEPRECATED.items():
+        if name in values_by_flag and version[:2] >= since:
+            warnings.append(f"{SETTINGS} sets {name}: {message}")
+    snapshot_warning = _snapshot_count_warning(values_by_flag.get("snapshot-count"), version)
+    if snapshot_warning:
+        warnings.append(snapshot_warning)
+    return tuple(warnings)
 
 
 def _snapshot_count_warning(count: t.Any, version: Version) -> str:
+    """Returns a warning if snapshot-count is above its default on etcd 3.6 or newer; otherwise empty."""
     default = flags.CHANGED_DEFAULTS["snapshot-count"][_SNAPSHOT_COUNT_CHANGED_IN]
     if version[:2] < _SNAPSHOT_COUNT_CHANGED_IN or not _NUMBER.fullmatch(str(count)) or int(count) <= int(default):
         return ""
@@ -129,13 +133,14 @@ def _snapshot_count_warning(count: t.Any, version: Version) -> str:
 
 
 def _name_problem(name: str, release: str) -> str:
+    """Returns why the user cannot set this flag on this etcd version; empty if the flag is allowed."""
     if name in RESERVED_FLAGS:
         return f"{SETTINGS} sets {name}, which would override the role.{_reserved_hint(name)}"
     version = flags.naming_version(release)
     if release and version is None:
         return ""
     if name not in FLAGS:
-        return _unknown_flag(name, release, version)
+        return _unknown_flag_problem(name, release, version)
     if version is None or _is_supported(name, version):
         return ""
     if FLAGS[name].is_removed_in(version):
@@ -147,7 +152,7 @@ def _name_problem(name: str, release: str) -> str:
 
 
 def _is_supported(name: str, version: Version) -> bool:
-    """Whether a version supports the flag under any name. `feature-gates` is checked per feature instead."""
+    """Returns whether a version supports the flag under any name. `feature-gates` is checked per feature instead."""
     if name == FEATURE_GATES:
         return True
     if name in BECAME_FEATURE:
@@ -156,67 +161,77 @@ def _is_supported(name: str, version: Version) -> bool:
 
 
 def _reserved_hint(name: str) -> str:
-    return f" {RESERVED_FLAGS[name]}" if name in RESERVED_FLAGS else ""
+    """Returns, after a space, what to do instead of setting a flag that the role controls; empty for other flags."""
+    if name not in RESERVED_FLAGS:
+        return ""
+    return f" {RESERVED_FLAGS[name]}"
 
 
-def _unknown_flag(name: str, release: str, version: Version | None) -> str:
+def _unknown_flag_problem(name: str, release: str, version: Version | None) -> str:
     if release and flags.supported_version(release) is None:
         return ""  # it may belong to a version that is newer than the table
     versions = release or "3.4 to 3.7"
-    near = nearest(name, flags.known_to(version))
-    hint = f"Did you mean {near}?{_reserved_hint(near)}" if near else "See etcd --help."
+    suggestion = nearest(name, flags.known_to(version))
+    hint = f"Did you mean {suggestion}?{_reserved_hint(suggestion)}" if suggestion else "See etcd --help."
     return f"{SETTINGS} sets {name}, which is not a flag of etcd {versions}. {hint}"
 
 
 def _replacement_hint(name: str) -> str:
+    """Returns, after a space, what to do about a flag that etcd has removed."""
     replacement = flags.successor(name)
-    return f" Use {replacement} instead." if replacement else f" {_REMOVAL_HINTS.get(name, 'Remove it.')}"
+    if replacement:
+        return f" Use {replacement} instead."
+    return f" {_REMOVAL_HINTS.get(name, 'Remove it.')}"
 
 
-def _alias_conflicts(given: t.Mapping[str, t.Any]) -> tuple[str, ...]:
-    """Only one of the names would take effect, and etcd 3.6, which supports both, fails to start."""
+def _alias_conflicts(values_by_flag: t.Mapping[str, t.Any]) -> tuple[str, ...]:
+    """Returns a message for each flag that is set under both its old and its new name."""
+    # Only one of the names would take effect, and etcd 3.6, which supports both, fails to start.
     return tuple(
         f"{SETTINGS} sets {name} and {flags.successor(name)}, two names for the same flag. Remove {name}."
-        for name in sorted(given)
-        if flags.successor(name) in given and name not in BECAME_FEATURE
+        for name in sorted(values_by_flag)
+        if flags.successor(name) in values_by_flag and name not in BECAME_FEATURE
     )
 
 
-def _feature_gate_conflicts(given: t.Mapping[str, t.Any]) -> tuple[str, ...]:
-    gates = [name for name, _switch in parse_feature_gates(text_of(given.get(FEATURE_GATES, "")))]
+def _feature_gate_conflicts(values_by_flag: t.Mapping[str, t.Any]) -> tuple[str, ...]:
+    """Returns a message for each feature that is in `feature-gates` twice, or is also set by its former flag."""
+    gates = [name for name, _switch in parse_feature_gates(text_of(values_by_flag.get(FEATURE_GATES, "")))]
     duplicates = sorted({name for name in gates if gates.count(name) > 1})
-    both = sorted(name for name in given if BECAME_FEATURE.get(name) in gates)
-    return (
-        *(f"{SETTINGS} sets feature-gates with {name} twice. Remove one of them." for name in duplicates),
-        *(
-            f"{SETTINGS} sets {name}, and {BECAME_FEATURE[name]} in feature-gates, two names for the same setting. "
-            f"Remove {name}."
-            for name in both
-        ),
-    )
+    messages = [f"{SETTINGS} sets feature-gates with {name} twice. Remove one of them." for name in duplicates]
+    for name in sorted(values_by_flag):
+        if BECAME_FEATURE.get(name) in gates:
+            messages.append(
+                f"{SETTINGS} sets {name}, and {BECAME_FEATURE[name]} in feature-gates, two names for the same setting. "
+                f"Remove {name}."
+            )
+    return tuple(messages)
 
 
 # Values
 
 
 def _value_problem(name: str, value: t.Any, release: str) -> str:
+    """Returns why a value cannot be passed to the etcd flag `name`; empty if it can."""
     if value is None:
         return ""
     items = value if isinstance(value, (list, tuple)) else [value]
     if not all(map(is_one_line, items)):
-        return _invalid_value(name, value, "a plain value on one line")
+        return _invalid_value_message(name, value, "a plain value on one line")
     if name == "feature-gates":
         return _feature_gates_problem(",".join(map(str, items)), release)
     # etcd ignores an empty variable, so the trial start would not report it.
-    is_ignored = name in _NEEDS_VALUE and not text_of(value)
-    return _invalid_value(name, value, "a value, or null for etcd's default") if is_ignored else ""
+    if name in _NEEDS_VALUE and not text_of(value):
+        return _invalid_value_message(name, value, "a value, or null for etcd's default")
+    return ""
 
 
-def _invalid_value(name: str, value: t.Any, expected: str) -> str:
+def _invalid_value_message(name: str, value: t.Any, expected: str) -> str:
     return f"{SETTINGS} sets {name} to {value!r}. It must be {expected}."
 
 
 def _feature_gates_problem(text: str, release: str) -> str:
+    """Returns the first problem in a value of `feature-gates`; empty if there is none."""
     version = flags.naming_version(release)
     for name, switch in parse_feature_gates(text):
         if switch not in GO_BOOLEANS:
@@ -227,12 +242,15 @@ def _feature_gates_problem(text: str, release: str) -> str:
     return ""
 
 
-def _feature_problem(name: str, on: bool, release: str, version: Version | None) -> str:
+def _feature_problem(name: str, is_enabled: bool, release: str, version: Version | None) -> str:
+    """Returns why a feature gate cannot be set on this etcd version; empty if it can."""
     if name not in FEATURES:
-        may_be_newer = release and flags.supported_version(release) is None
-        return "" if may_be_newer else _unknown_feature(name, release)
+        if release and flags.supported_version(release) is None:
+            # The feature may belong to a version that is newer than the table.
+            return ""
+        return _unknown_feature_problem(name, release)
     # Disabling a feature that the version lacks is harmless.
-    if version is None or not on or feature_flag(name, version):
+    if version is None or not is_enabled or feature_flag(name, version):
         return ""
     major, minor = FEATURES[name].since
     return (
@@ -241,14 +259,14 @@ def _feature_problem(name: str, on: bool, release: str, version: Version | None)
     )
 
 
-def _unknown_feature(name: str, release: str) -> str:
-    near = nearest(name, FEATURES)
-    hint = f" Did you mean {near}?" if near else ""
+def _unknown_feature_problem(name: str, release: str) -> str:
+    suggestion = nearest(name, FEATURES)
+    hint = f" Did you mean {suggestion}?" if suggestion else ""
     return f"{SETTINGS} sets the feature gate {name}, which etcd {release or '3.6 and 3.7'} does not support.{hint}"
 
 
 def compaction_problem(settings: t.Mapping[t.Any, t.Any]) -> str:
-    """Detects merged settings with which etcd would never compact.
+    """Returns a message if etcd would never compact with these settings, which include the preset; otherwise empty.
 
     In `revision` mode, etcd converts a duration such as 1h to nanoseconds and keeps that many revisions
     (server/embed/etcd.go parseCompactionRetention).

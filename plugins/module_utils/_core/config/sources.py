@@ -43,7 +43,7 @@ _ASSIGNMENT = re.compile(
 
 
 def process_settings(arguments: t.Sequence[str], environment: t.Mapping[str, str]) -> Settings:
-    """Returns the flags that take effect. With a configuration file, that is only CONFIG_FILE."""
+    """Returns the flags that take effect in an etcd process. If it has a configuration file, only that flag does."""
     supplied = supplied_settings(arguments, environment)
     if CONFIG_FILE in supplied:
         return {CONFIG_FILE: supplied[CONFIG_FILE]}
@@ -53,21 +53,21 @@ def process_settings(arguments: t.Sequence[str], environment: t.Mapping[str, str
 def supplied_settings(arguments: t.Sequence[str], environment: t.Mapping[str, str]) -> Settings:
     """Returns the flags in the arguments and variables, even if etcd ignores them. An empty value is unset.
 
-    An argument comes before its variable, although etcd starts with both only for CONFIG_FILE.
+    An argument overrides its variable, although etcd starts with both only for CONFIG_FILE.
     """
     variables = {flag_of_variable(name): value for name, value in environment.items() if flag_of_variable(name)}
-    given = _argument_settings(arguments)
-    if not given.get(CONFIG_FILE):
-        given.pop(CONFIG_FILE, None)
-    return {name: value for name, value in {**variables, **given}.items() if value}
+    from_arguments = _argument_settings(arguments)
+    if not from_arguments.get(CONFIG_FILE):
+        from_arguments.pop(CONFIG_FILE, None)
+    return {name: value for name, value in {**variables, **from_arguments}.items() if value}
 
 
 def conflicting_variables(arguments: t.Sequence[str], environment: t.Mapping[str, str]) -> list[str]:
     """Returns the variables, even empty ones, that repeat an argument. etcd then exits (pkg/flags verifyEnv)."""
     if CONFIG_FILE in supplied_settings(arguments, environment):
         return []
-    given = _argument_settings(arguments)
-    return sorted(name for name in environment if flag_of_variable(name) in given)
+    from_arguments = _argument_settings(arguments)
+    return sorted(name for name in environment if flag_of_variable(name) in from_arguments)
 
 
 def flag_of_variable(name: str) -> str:
@@ -76,18 +76,18 @@ def flag_of_variable(name: str) -> str:
 
 
 def _argument_settings(arguments: t.Sequence[str]) -> Settings:
-    """Returns the value of each flag. The last one counts, but feature gates add up."""
-    found: Settings = {}
-    for name, value in _flags(arguments):
-        if name == flags.FEATURE_GATES and name in found:
-            gates = dict(parse_feature_gates(f"{found[name]},{value}"))
-            found[name] = ",".join(f"{feature}={switch}" for feature, switch in gates.items())
+    """Returns the value of each flag in the arguments. A repeated flag has its last value, but feature gates add up."""
+    settings: Settings = {}
+    for name, value in _parse_flags(arguments):
+        if name == flags.FEATURE_GATES and name in settings:
+            gates = dict(parse_feature_gates(f"{settings[name]},{value}"))
+            settings[name] = ",".join(f"{feature}={switch}" for feature, switch in gates.items())
         else:
-            found[name] = value
-    return found
+            settings[name] = value
+    return settings
 
 
-def _flags(arguments: t.Sequence[str]) -> t.Iterator[tuple[str, str]]:
+def _parse_flags(arguments: t.Sequence[str]) -> t.Iterator[tuple[str, str]]:
     """Yields each flag and its value. Go accepts one or two dashes, and stops at the first other word."""
     words = list(arguments)
     while words and re.match("--?[^-]", words[0]):
@@ -108,29 +108,44 @@ def _takes_value(name: str, next_word: str) -> bool:
 
 
 def file_settings(document: t.Mapping[t.Any, t.Any]) -> Settings:
-    """The flags that are equivalent to a parsed configuration file. A key without one has a name that is no flag."""
-    found = {}
-    for key, value in _leaves(document, ""):
-        name = _FLAG_OF_KEY.get(key, f"{key} (at the top level)" if key in _NOT_KEYS else key)
-        # A duration is a number of nanoseconds there.
-        found[name] = f"{value}ns" if name in flags.DURATION and isinstance(value, int) else text_of(value)
-    return found
+    """Returns the settings of a parsed etcd configuration file, by the names of the equivalent flags.
+
+    A key without an equivalent flag is returned under a name that no flag has.
+    """
+    settings = {}
+    for key, value in _flatten(document, prefix=""):
+        if key in _FLAG_OF_KEY:
+            name = _FLAG_OF_KEY[key]
+        elif key in _NOT_KEYS:
+            name = f"{key} (at the top level)"
+        else:
+            name = key
+        if name in flags.DURATION and isinstance(value, int):
+            # In a configuration file, a duration is a number of nanoseconds.
+            settings[name] = f"{value}ns"
+        else:
+            settings[name] = text_of(value)
+    return settings
 
 
-def _leaves(document: t.Mapping[t.Any, t.Any], prefix: str) -> t.Iterator[tuple[str, t.Any]]:
-    """etcd matches keys in any letter case."""
+def _flatten(document: t.Mapping[t.Any, t.Any], prefix: str) -> t.Iterator[tuple[str, t.Any]]:
+    """Yields each nonempty value of nested dictionaries after its dotted path, such as `socket-options.reuse-port`."""
     for key, value in document.items():
+        # etcd matches keys in any letter case.
+        path = prefix + str(key).lower()
         if isinstance(value, t.Mapping):
-            yield from _leaves(value, f"{prefix}{str(key).lower()}.")
+            yield from _flatten(value, f"{path}.")
         elif value not in (None, "", []):
-            yield prefix + str(key).lower(), value
+            yield path, value
 
 
 def parse_environment_file(text: str) -> dict[str, str]:
-    """The variables of a systemd EnvironmentFile (systemd.exec(5))."""
+    """Returns the variables in the text of a systemd EnvironmentFile (systemd.exec(5))."""
     variables = {}
     for line in _ASSIGNMENT.finditer(text.replace("\r\n", "\n")):
         parts = re.findall(_QUOTED, line["quoted"], re.DOTALL)
+        # A backslash joins lines, and escapes the next character. In double quotes it escapes only " \ ` and $, and in
+        # single quotes it has no effect.
         quoted = "".join(single + re.sub(r'\\(?:\n|(["\\`$]))', r"\1", double) for single, double in parts)
         variables[line["name"]] = quoted + re.sub(r"\\(?:\n|(.))", r"\1", line["plain"].strip())
     return variables
@@ -139,7 +154,10 @@ def parse_environment_file(text: str) -> dict[str, str]:
 def settings_not_in_effect(
     wanted: t.Mapping[str, str], arguments: t.Sequence[str], environment: t.Mapping[str, str]
 ) -> list[str]:
-    """The flags among the `wanted` variables with which a process does not run. Its first start may differ."""
+    """Returns the flags that the `wanted` variables set, and with whose values an etcd process does not run.
+
+    Flags that apply only to a first start are ignored. With a configuration file, the result is only CONFIG_FILE.
+    """
     running = process_settings(arguments, environment)
     if CONFIG_FILE in running:
         return [CONFIG_FILE]
@@ -148,6 +166,6 @@ def settings_not_in_effect(
 
 
 def changed_settings(old: t.Mapping[str, str], new: t.Mapping[str, str]) -> dict[str, list[str | None]]:
-    """The old and the new value of each flag that differs, except those that only apply to a first start."""
+    """Returns `[old value, new value]` for each flag that differs, except those that apply only to a first start."""
     names = sorted(name for name in {*old, *new} if not re.match("initial-cluster|discovery|unsupported-arch", name))
     return {name: [old.get(name), new.get(name)] for name in names if old.get(name) != new.get(name)}

@@ -8,9 +8,11 @@ from __future__ import annotations
 import difflib
 import typing as t
 
+_MIN_SIMILARITY = 0.7
+
 
 def nearest(word: str, words: t.Iterable[str]) -> str:
-    """The closest match, ignoring case, or "" if none is close."""
+    """Returns the one of `words` that is most similar to `word`, ignoring case; empty if none is similar."""
     by_lower = {candidate.lower(): candidate for candidate in words}
-    found = difflib.get_close_matches(word.lower(), list(by_lower), n=1, cutoff=0.7)
-    return by_lower[found[0]] if found else ""
+    matches = difflib.get_close_matches(word.lower(), list(by_lower), n=1, cutoff=_MIN_SIMILARITY)
+    return by_lower[matches[0]] if matches else ""
