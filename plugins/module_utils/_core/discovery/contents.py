@@ -33,14 +33,18 @@ _MOVE_TO_FILE = "Move such variables to a file without etcd settings, and name i
 
 
 class Loss(t.NamedTuple):
-    """Something that may restrict or change the member, and that the role cannot keep."""
+    """A part of another tool's unit that may restrict or change the member, and that the role's unit cannot keep."""
 
     subject: str
     next_step: str
 
 
 class Contents(t.NamedTuple):
-    """`directives` are those of the unit file, without its command, its variables and its files of etcd settings."""
+    """What becomes of another tool's systemd unit when the role's unit replaces it.
+
+    `directives` and `variables` can be carried over, `losses` cannot, and `unused` names what has no effect. The
+    directives are those of the unit file, without its command, its variables and its files of etcd settings.
+    """
 
     directives: tuple[Directive, ...] = ()
     variables: t.Mapping[str, str] = {}
@@ -48,88 +52,130 @@ class Contents(t.NamedTuple):
     unused: tuple[str, ...] = ()
 
 
-def contents_of(instance: Instance, unit: Unit, files: Files, known: t.Container[str] | None) -> Contents:
-    """`known` has the flags of the instance's version; None if that is unknown or newer than the collection."""
-    own = [one for one in directives_of(unit.text) if one.key not in ("Environment", "EnvironmentFile", "ExecStart")]
-    patterns, in_drop_ins = split_patterns(unit)
-    standalone = [pattern for pattern in patterns if _is_standalone(pattern, unit, files)]
-    own += [Directive("Service", "EnvironmentFile", pattern.replace("%", "%%")) for pattern in standalone]
-    staying = {name: unit.environment.get(name, "") for _path, name in drop_in_variables(unit)}
-    for variables in readable_files((*standalone, *in_drop_ins), files).values():
-        staying.update(variables)
-    commands = " ".join(one.value for one in (*own, *drop_in_directives(unit)) if one.key.startswith("Exec"))
-    variables, losses, unused = {}, [*_command_losses(instance, unit)], [*_unused_settings(instance, files, known)]
-    for name, value in _other_variables(instance).items():
-        origin = instance.start.origins.get(name, "") if instance.start else unit.program
-        if staying.get(name) == value:
+def contents_of(instance: Instance, unit: Unit, files: Files, known_flags: t.Container[str] | None) -> Contents:
+    """Sorts the contents of another tool's unit into what the role can carry over, what is lost, and what is unused.
+
+    `known_flags` are those of the instance's etcd version; None if that is unknown or newer than the collection.
+    """
+    unit_patterns, drop_in_patterns = split_patterns(unit)
+    kept_patterns = [pattern for pattern in unit_patterns if _has_only_unrelated_variables(pattern, unit, files)]
+    directives = _kept_directives(unit, kept_patterns)
+    still_set = _variables_still_set(unit, (*kept_patterns, *drop_in_patterns), files)
+    all_directives = (*directives, *drop_in_directives(unit))
+    commands = " ".join(directive.value for directive in all_directives if directive.key.startswith("Exec"))
+
+    variables = {}
+    losses = list(_command_losses(instance, unit))
+    unused = list(_unused_settings(instance, files, known_flags))
+    for name, value in _non_flag_variables(instance).items():
+        if still_set.get(name) == value:
             continue
+        origin = instance.start.origins.get(name, "") if instance.start else unit.program
+        looks_like_setting = name.startswith("ETCD_") and name != UNSUPPORTED_ARCH
         if _is_unused(name, value, unit, commands):
             unused.append(f"the variable {name}")
-        elif (
-            name in staying
-            or name.startswith("ETCD_") != (name == UNSUPPORTED_ARCH)
-            or _is_private(name, value, origin, files)
-        ):
+        elif name in still_set or looks_like_setting or _is_private(name, value, origin, files):
             losses.append(Loss(f"the variable {name}", _MOVE_TO_FILE))
         else:
             variables[name] = value
-    return Contents(tuple(own), variables, (*losses, *_unknown_settings(instance, files, known)), tuple(unused))
+    losses.extend(_unknown_settings(instance, files, known_flags))
+    return Contents(tuple(directives), variables, tuple(losses), tuple(unused))
+
+
+def _kept_directives(unit: Unit, kept_patterns: t.Iterable[str]) -> list[Directive]:
+    """Returns the unit file's directives without its command and variables, and with only these environment files."""
+    replaced_keys = ("Environment", "EnvironmentFile", "ExecStart")
+    directives = [directive for directive in directives_of(unit.text) if directive.key not in replaced_keys]
+    directives += [Directive("Service", "EnvironmentFile", pattern.replace("%", "%%")) for pattern in kept_patterns]
+    return directives
+
+
+def _variables_still_set(unit: Unit, kept_patterns: t.Iterable[str], files: Files) -> dict[str, str]:
+    """Returns the variables that outlast the unit file: those of its drop-ins, and of the kept environment files."""
+    variables = {name: unit.environment.get(name, "") for _path, name in drop_in_variables(unit)}
+    for file_variables in readable_files(kept_patterns, files).values():
+        variables.update(file_variables)
+    return variables
 
 
 def drop_in_directives(unit: Unit) -> list[Directive]:
-    return [one for text in unit.drop_ins.values() for one in directives_of(text)]
+    directives = []
+    for text in unit.drop_ins.values():
+        directives += directives_of(text)
+    return directives
 
 
 def drop_in_variables(unit: Unit) -> list[tuple[str, str]]:
-    """The path of a drop-in and the name of a variable, for each one that is set with Environment."""
-    directives = ((path, one) for path, text in unit.drop_ins.items() for one in directives_of(text))
-    return [(path, name) for path, one in directives if one.key == "Environment" for name in assignments_of(one.value)]
+    """Returns (path of the drop-in, variable name) for each variable that a drop-in sets with Environment."""
+    variables = []
+    for path, text in unit.drop_ins.items():
+        for directive in directives_of(text):
+            if directive.key == "Environment":
+                variables += [(path, name) for name in assignments_of(directive.value)]
+    return variables
 
 
 def split_patterns(unit: Unit) -> tuple[tuple[str, ...], tuple[str, ...]]:
-    """The environment files of the unit file, and those of its drop-ins."""
-    count = sum(1 for one in drop_in_directives(unit) if one.key == "EnvironmentFile" and one.value)
-    index = max(len(unit.environment_files) - count, 0)
-    return unit.environment_files[:index], unit.environment_files[index:]
+    """Returns the EnvironmentFile patterns of the unit file, and those of its drop-ins, which systemd lists last."""
+    drop_in_count = sum(
+        1 for directive in drop_in_directives(unit) if directive.key == "EnvironmentFile" and directive.value
+    )
+    own_count = max(len(unit.environment_files) - drop_in_count, 0)
+    return unit.environment_files[:own_count], unit.environment_files[own_count:]
 
 
-def _is_standalone(pattern: str, unit: Unit, files: Files) -> bool:
-    """Whether the files have variables, and none for etcd or its command line."""
-    names = [name for variables in readable_files([pattern], files).values() for name in variables]
-    return bool(names) and not any(name.startswith("ETCD_") or _mentions(unit.command, name) for name in names)
+def _has_only_unrelated_variables(pattern: str, unit: Unit, files: Files) -> bool:
+    """Returns whether the environment files that match a pattern set variables, and none for etcd or its command."""
+    names: list[str] = []
+    for variables in readable_files([pattern], files).values():
+        names.extend(variables)
+    return bool(names) and not any(name.startswith("ETCD_") or _expands_variable(unit.command, name) for name in names)
 
 
-def _mentions(command: str, name: str) -> bool:
+def _expands_variable(command: str, name: str) -> bool:
+    """Returns whether a command contains `$name` or `${name}`."""
     return bool(re.search(rf"\$\{{?{re.escape(name)}\b", command))
 
 
-def _other_variables(instance: Instance) -> dict[str, str]:
-    """The variables that are not flags."""
-    launch = instance.start.launch if instance.start else instance.launch
-    return {
-        name: value
-        for name, value in launch.environment.items()
-        if flag_of_variable(name) not in flags.FLAGS
-        if name and (instance.start or not _AMBIENT.fullmatch(name))
-    }
+def _non_flag_variables(instance: Instance) -> dict[str, str]:
+    """Returns the environment variables that are configured for the instance, and that set no etcd flag."""
+    if instance.start:
+        environment = instance.start.launch.environment
+    else:
+        # The unit's command is not understood, so only the environment of the process is known.
+        environment = {
+            name: value for name, value in instance.launch.environment.items() if not _AMBIENT.fullmatch(name)
+        }
+    return {name: value for name, value in environment.items() if name and flag_of_variable(name) not in flags.FLAGS}
 
 
-def _is_unused(name: str, value: str, unit: Unit, commands: str) -> bool:
-    """Whether neither etcd nor another command of the unit needs the variable."""
-    if _mentions(commands, name) or _RUNTIME.fullmatch(name):
+def _is_unused(name: str, value: str, unit: Unit, other_commands: str) -> bool:
+    """Returns whether a variable that sets no etcd flag is needed by neither etcd nor the unit's other commands."""
+    if _expands_variable(other_commands, name) or _RUNTIME.fullmatch(name):
         # Go uses all CPUs by default.
         return name == "GOMAXPROCS" and COMPUTED in value
-    return name.startswith("ETCD_") or (name.startswith("ETCDCTL_") and not commands) or _mentions(unit.command, name)
+    if name.startswith("ETCDCTL_") and not other_commands:
+        return True
+    return name.startswith("ETCD_") or _expands_variable(unit.command, name)
 
 
 def _is_private(name: str, value: str, origin: str, files: Files) -> bool:
-    """Whether the variable cannot go into the inventory, the output and a world-readable unit."""
-    if COMPUTED in value or not is_one_line(value) or re.search(r":[^\s/@:]*@", value):
+    """Returns whether a variable cannot go into the inventory, the output and a world-readable unit.
+
+    `origin` is the file that sets the variable; empty if the unit does.
+    """
+    has_url_password = re.search(r":[^\s/@:]*@", value)
+    if COMPUTED in value or not is_one_line(value) or has_url_password:
         return True
-    return not _RUNTIME.fullmatch(name) and bool(_SECRET_NAME.search(name) or (origin and not files.is_public(origin)))
+    if _RUNTIME.fullmatch(name):
+        return False
+    if _SECRET_NAME.search(name):
+        return True
+    return bool(origin) and not files.is_public(origin)
 
 
 def _command_losses(instance: Instance, unit: Unit) -> t.Iterator[Loss]:
+    """Yields a loss for each program besides etcd that the unit runs, and that the role's unit would not."""
     programs = instance.start.helpers if instance.start else [unit.program]
     for program in dict.fromkeys(programs):
         yield Loss(
@@ -140,21 +186,24 @@ def _command_losses(instance: Instance, unit: Unit) -> t.Iterator[Loss]:
         yield Loss(f"the program {program}, which runs in the unit", "Give that program its own unit.")
 
 
-def _unknown_settings(instance: Instance, files: Files, known: t.Container[str] | None) -> t.Iterator[Loss]:
-    """etcd ignores a variable that is not one of its flags. A key in a file may have an effect without being one."""
-    given = given_settings(instance.launch, files.load)
-    effective = given if CONFIG_FILE in given or known is None else process_settings(instance.launch.arguments, {})
-    for name in sorted(set(effective) - {*flags.FLAGS, flags.flag_name(UNSUPPORTED_ARCH)}):
+def _unknown_settings(instance: Instance, files: Files, known_flags: t.Container[str] | None) -> t.Iterator[Loss]:
+    """Yields a loss for each setting that may affect the instance, and that the role does not know as an etcd flag."""
+    settings = given_settings(instance.launch, files.load)
+    if CONFIG_FILE not in settings and known_flags is not None:
+        # etcd ignores a variable that is not one of its flags. A key in a file may have an effect without being one.
+        settings = process_settings(instance.launch.arguments, {})
+    for name in sorted(set(settings) - {*flags.FLAGS, flags.flag_name(UNSUPPORTED_ARCH)}):
         if not name.startswith("discovery-config."):
             yield Loss(
                 f"the setting {name}, for which the role knows no flag", "Remove it if the member can do without."
             )
 
 
-def _unused_settings(instance: Instance, files: Files, known: t.Container[str] | None) -> t.Iterator[str]:
-    given = given_settings(instance.launch, files.load)
-    ignored = {name for name in given if name in flags.FLAGS and known is not None and name not in known}
-    if CONFIG_FILE in given:
+def _unused_settings(instance: Instance, files: Files, known_flags: t.Container[str] | None) -> t.Iterator[str]:
+    """Describes each flag that etcd ignores, because its version lacks the flag or it reads a configuration file."""
+    settings = given_settings(instance.launch, files.load)
+    ignored = {name for name in settings if name in flags.FLAGS and known_flags is not None and name not in known_flags}
+    if CONFIG_FILE in settings:
         supplied = supplied_settings(instance.launch.arguments, instance.launch.environment)
-        ignored.update(name for name in supplied if name in flags.FLAGS and name not in given)
+        ignored.update(name for name in supplied if name in flags.FLAGS and name not in settings)
     return (f"the setting {name}, which etcd ignores now" for name in sorted(ignored))

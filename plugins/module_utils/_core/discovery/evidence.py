@@ -46,12 +46,15 @@ class Process(t.NamedTuple):
 
 
 def service_of(group: str) -> str:
-    """The service that has a control group; empty if the innermost unit is of another type, such as a session."""
-    units = re.findall(r"[^/]+[.](?:service|scope|slice)(?![^/])", group)
-    return "".join(name for name in units[-1:] if name.endswith(".service"))
+    """Returns the systemd service that owns a control group; empty if the innermost unit is a scope or a slice."""
+    units: list[str] = re.findall(r"[^/]+[.](?:service|scope|slice)(?![^/])", group)
+    if units and units[-1].endswith(".service"):
+        return units[-1]
+    return ""
 
 
 def in_unit(group: str, unit: Unit) -> bool:
+    """Returns whether a control group belongs to the unit, and not to another unit that is nested in it."""
     return (
         bool(unit.control_group)
         and is_within(group, unit.control_group)
@@ -60,47 +63,67 @@ def in_unit(group: str, unit: Unit) -> bool:
 
 
 def runs(unit: Unit, process: Process, neighbors: t.Sequence[Neighbor], own_group: str) -> bool:
-    """Whether stopping and starting the unit stops and starts the process. `own_group` is that of this program.
+    """Returns whether stopping and starting the systemd unit stops and starts the etcd process.
 
-    The control group alone does not show that: cron and sshd leave their children running, and an agent that runs this
-    program starts etcd only on request.
+    `neighbors` are the host's processes, and `own_group` is the control group of this program.
     """
     if unit.pid == process.pid:
         return True
-    commands = [one.command for one in neighbors if in_unit(one.group, unit)]
+    commands = [neighbor.command for neighbor in neighbors if in_unit(neighbor.group, unit)]
     if in_unit(process.group, unit):
-        return unit.kills_all and not in_unit(own_group, unit) and sum(map(is_server, commands)) < 2
-    commands += [tuple(line.split()) for line in (unit.command, unit.stop_command) if unit.is_active]
+        # The control group alone is no proof: cron and sshd leave their children running, and an agent that runs this
+        # program starts etcd only on request.
+        server_count = sum(map(is_server, commands))
+        return unit.kills_all and not in_unit(own_group, unit) and server_count <= 1
+    if unit.is_active:
+        commands += [tuple(unit.command.split()), tuple(unit.stop_command.split())]
     return any(controls(command, process.container) for command in commands)
 
 
 def companions(unit: Unit, neighbors: t.Sequence[Neighbor]) -> list[str]:
-    """The other programs that stop with the unit, apart from its main process and a container engine's client."""
-    commands = (one.command for one in neighbors if in_unit(one.group, unit) and one.pid != unit.pid)
+    """Returns the programs that stop with the unit, apart from its main process, etcd and a container engine."""
+    commands = (
+        neighbor.command for neighbor in neighbors if in_unit(neighbor.group, unit) and neighbor.pid != unit.pid
+    )
     return sorted({command[0] for command in commands if not (is_server(command) or is_engine(command[0]))})
 
 
 def scripts_of(command: str, files: Files) -> list[str]:
-    """The texts of the scripts that a command names."""
-    return [text for path in re.findall(r"""(?<![\w/])/[^\s"';]+""", command) for text in [files.script(path)] if text]
+    """Returns the text of each script whose absolute path occurs in a command."""
+    paths = re.findall(r"""(?<![\w/])/[^\s"';]+""", command)
+    texts = [files.script(path) for path in paths]
+    return [text for text in texts if text]
 
 
 def may_start_member(unit: Unit, files: Files, known_data_dirs: t.Container[str]) -> bool:
-    """For a unit whose command is not understood. `known_data_dirs` are those of the instances that are."""
+    """Returns whether a unit whose command is not understood shows signs of starting an etcd member.
+
+    `known_data_dirs` are the data directories of the instances that are understood.
+    """
     if unit.is_job or unit.timers:
         return False
-    text = re.sub(r"(?m)^\s*#.*", "", "\n".join((unit.command, *scripts_of(unit.command, files)))).replace("\\\n", " ")
+    text = "\n".join((unit.command, *scripts_of(unit.command, files)))
+    # Remove comments, and join continued lines.
+    text = re.sub(r"(?m)^\s*#.*", "", text).replace("\\\n", " ")
     words = re.findall(r"""[^\s"'=;&|()\\]+""", text)
-    if _MEMBER_FLAG.search(text) or re.search(f"{_MEMBER_VARIABLE.pattern}=", text) or _names_etcd(text, words, files):
+    if (
+        _MEMBER_FLAG.search(text)
+        or re.search(f"{_MEMBER_VARIABLE.pattern}=", text)
+        or _invokes_etcd(text, words, files)
+    ):
         return True
     variables = readable_variables(unit, files)
     # An exporter or a backup script may share the environment file of a member.
     return any(map(_MEMBER_VARIABLE.match, variables)) and variables.get("ETCD_DATA_DIR") not in known_data_dirs
 
 
-def _names_etcd(text: str, words: t.Sequence[str], files: Files) -> bool:
-    """The word alone may be an argument of a client, a user or a directory."""
-    programs = (index for index, word in enumerate(words) if word.startswith("/") and is_etcd(word))
-    is_path = any(files.is_executable(words[index]) and is_server(words[index : index + 2]) for index in programs)
-    is_container = any(map(is_engine, words)) and bool(_CONTAINER.search(" ".join(words)))
-    return bool(_COMMAND.search(text)) or is_path or is_container
+def _invokes_etcd(text: str, words: t.Sequence[str], files: Files) -> bool:
+    """Returns whether shell code runs etcd: by its path, as a container or by name. `words` are those of `text`."""
+    # The word "etcd" alone may be an argument of a client, a user or a directory.
+    for index, word in enumerate(words):
+        is_etcd_binary = word.startswith("/") and is_etcd(word) and files.is_executable(word)
+        if is_etcd_binary and is_server(words[index : index + 2]):
+            return True
+    if any(map(is_engine, words)) and _CONTAINER.search(" ".join(words)):
+        return True
+    return bool(_COMMAND.search(text))

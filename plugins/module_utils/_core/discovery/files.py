@@ -9,29 +9,31 @@ import typing as t
 
 
 class NotUnderstood(Exception):
-    """The settings of an etcd cannot be determined. The message is the cause."""
+    """The error for an etcd instance whose settings cannot be determined. The message is the cause."""
 
 
 class WouldNotStart(NotUnderstood):
-    """The next start would fail, or would use a configuration that systemd has not loaded yet."""
+    """The error for an instance whose next start would fail, or would use a unit that systemd has not loaded yet."""
 
 
 class Files(t.Protocol):
+    """Read-only access to a host's files."""
+
     def read(self, path: str) -> str | None:
-        """None if there is no such file. Raises NotUnderstood if it is unreadable."""
+        """Returns a file's text, or None if there is no such file. Raises NotUnderstood if it is unreadable."""
 
     def script(self, path: str) -> str:
-        """The text of a file that starts with `#!`; otherwise empty."""
+        """Returns a file's text if it starts with `#!`; otherwise an empty string."""
 
     def load(self, path: str) -> t.Any:
-        """The parsed YAML file; None if it is missing, unreadable or invalid."""
+        """Returns the parsed YAML file; None if it is missing, unreadable or invalid."""
 
     def glob(self, pattern: str) -> list[str]: ...
 
     def is_executable(self, path: str) -> bool: ...
 
     def is_public(self, path: str) -> bool:
-        """Whether every user may read the file."""
+        """Returns whether every user may read the file."""
 
     def owner_of(self, path: str) -> int: ...
 
@@ -39,7 +41,7 @@ class Files(t.Protocol):
 
 
 def required_text(files: Files, path: str) -> str:
-    """Raises NotUnderstood."""
+    """Returns the text of a file that etcd needs to start. Raises NotUnderstood if it is missing or unreadable."""
     text = files.read(path)
     if text is None:
         raise WouldNotStart(f"{path} does not exist")

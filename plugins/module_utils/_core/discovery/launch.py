@@ -20,7 +20,10 @@ _PATH_FLAG = re.compile(r".*-(file|dir)")
 
 
 class Launch(t.NamedTuple):
-    """`mounts` maps directories in the process's file system to those on the host."""
+    """The arguments, environment and working directory with which an etcd process starts.
+
+    `mounts` maps directories in the process's file system to those on the host.
+    """
 
     arguments: tuple[str, ...] = ()
     environment: t.Mapping[str, str] = {}
@@ -28,39 +31,58 @@ class Launch(t.NamedTuple):
     mounts: t.Mapping[str, str] = {}
 
     def host_path(self, path: str) -> str:
-        absolute = normal_path(path if path.startswith("/") else f"{self.directory}/{path}")
-        mount = max((one for one in self.mounts if is_within(absolute, one)), key=len, default="")
-        return normal_path(f"{self.mounts.get(mount, '')}/{absolute[len(mount) :]}")
+        """Converts a path as the process sees it to an absolute path on the host."""
+        if not path.startswith("/"):
+            path = f"{self.directory}/{path}"
+        path = normal_path(path)
+        mount_points = [mount_point for mount_point in self.mounts if is_within(path, mount_point)]
+        innermost = max(mount_points, key=len, default="")
+        host_directory = self.mounts.get(innermost, "")
+        return normal_path(f"{host_directory}/{path[len(innermost) :]}")
 
 
 def is_etcd(binary: str) -> bool:
+    """Returns whether a path has the name of the etcd server's binary, possibly with a version such as `etcd-v3.5`."""
     return bool(_BINARY.fullmatch(binary))
 
 
 def is_server(command: t.Sequence[str]) -> bool:
-    """Whether a command runs a member, and not another program or a subcommand such as grpc-proxy."""
-    return bool(command) and is_etcd(command[0]) and all(word.startswith("-") for word in command[1:2])
+    """Returns whether a command runs an etcd member, and not another program or a subcommand such as grpc-proxy."""
+    if not command or not is_etcd(command[0]):
+        return False
+    return len(command) == 1 or command[1].startswith("-")
 
 
 def server_command(words: t.Sequence[str]) -> tuple[str, ...]:
-    """The etcd command in a command line that may start with a wrapper, such as `sh -c`; empty if there is none."""
-    flat = [part for word in words for part in ([word] if word.startswith("-") else word.split())]
-    return next((tuple(flat[start:]) for start in range(len(flat)) if is_server(flat[start:])), ())
+    """Returns the etcd command in a command line that may start with a wrapper, such as `sh -c`; empty without one."""
+    split_words = []
+    for word in words:
+        if word.startswith("-"):
+            split_words.append(word)
+        else:
+            split_words.extend(word.split())
+    for start in range(len(split_words)):
+        if is_server(split_words[start:]):
+            return tuple(split_words[start:])
+    return ()
 
 
 def effective_settings(launch: Launch, load: Loader) -> Settings:
-    """The flags that take effect, with paths on the host. `data-dir` is always set. Raises NotUnderstood."""
-    found = given_settings(launch, load)
-    found.setdefault("data-dir", f"{found.get('name', 'default')}.etcd")
+    """Returns the etcd flags that take effect, with paths as on the host. `data-dir` is always set.
+
+    Raises NotUnderstood if there is a configuration file that `load` cannot parse.
+    """
+    settings = given_settings(launch, load)
+    settings.setdefault("data-dir", f"{settings.get('name', 'default')}.etcd")
     return {
         name: launch.host_path(value) if _PATH_FLAG.fullmatch(name) else value
-        for name, value in found.items()
+        for name, value in settings.items()
         if name in flags.FLAGS and name != "discovery-password"
     }
 
 
 def settings_without_file(launch: Launch) -> Settings:
-    """Returns `effective_settings` for a caller that cannot parse a configuration file; empty if there is one."""
+    """Returns the etcd flags that take effect, without reading a file; empty if etcd has a configuration file."""
     try:
         return effective_settings(launch, lambda _path: None)
     except NotUnderstood:
@@ -68,15 +90,18 @@ def settings_without_file(launch: Launch) -> Settings:
 
 
 def given_settings(launch: Launch, load: Loader) -> Settings:
-    """Everything that etcd is given, including names that are not flags. Raises NotUnderstood."""
-    found = process_settings(launch.arguments, launch.environment)
-    if CONFIG_FILE not in found:
-        return found
-    path = launch.host_path(found[CONFIG_FILE])
+    """Returns the settings that etcd reads at startup, including names that are not flags.
+
+    Raises NotUnderstood if there is a configuration file that `load` cannot parse.
+    """
+    settings = process_settings(launch.arguments, launch.environment)
+    if CONFIG_FILE not in settings:
+        return settings
+    path = launch.host_path(settings[CONFIG_FILE])
     document = load(path)
     if not isinstance(document, t.Mapping):
         raise NotUnderstood(f"its configuration file {path} is missing, unreadable or invalid")
-    return {**file_settings(document), CONFIG_FILE: found[CONFIG_FILE]}
+    return {**file_settings(document), CONFIG_FILE: settings[CONFIG_FILE]}
 
 
 def is_within(path: str, directory: str) -> bool:
@@ -84,8 +109,11 @@ def is_within(path: str, directory: str) -> bool:
 
 
 def normal_path(path: str) -> str:
-    """An absolute path without empty, `.` and `..` parts."""
+    """Returns an absolute path without empty, `.` and `..` parts."""
     parts: list[str] = []
     for part in path.split("/"):
-        parts = parts[:-1] if part == ".." else parts if part in ("", ".") else [*parts, part]
+        if part == "..":
+            parts = parts[:-1]
+        elif part not in ("", "."):
+            parts.append(part)
     return "/" + "/".join(parts)

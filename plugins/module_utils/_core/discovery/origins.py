@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where other tools keep the files that etcd's own settings do not name."""
+"""The files and commands of other tools that deploy etcd, as far as etcd's own settings do not name them."""
 
 from __future__ import annotations
 
@@ -19,10 +19,10 @@ NODE_CERTIFICATES = "node-*.pem"
 PASSWORD_FILE = "etcd.pass"
 # The suffix of the copy that `adopt` keeps of an expired certificate.
 BEFORE_RENEWAL = ".before-renewal"
-_KUBEADM = "With kubeadm, run kubeadm certs renew all on each control plane node, and restart its static pods."
+_KUBEADM_RENEWAL = "With kubeadm, run kubeadm certs renew all on each control plane node, and restart its static pods."
 # By the start of the default path of the server certificate.
 _RENEWALS = {
-    "/etc/kubernetes/pki/etcd/server.crt": _KUBEADM,
+    "/etc/kubernetes/pki/etcd/server.crt": _KUBEADM_RENEWAL,
     "/etc/ssl/etcd/ssl/member-": "With Kubespray, run cluster.yml --tags etcd -e force_etcd_cert_refresh=true.",
     "/etc/etcd/tls/server.crt": "With autobase, run vitabaks.autobase.etcd_cluster -e etcd_tls_cert_regenerate=true.",
     "/etc/etcd/server.crt": "With Pigsty, run ./etcd.yml -t etcd_cert.",
@@ -45,12 +45,13 @@ class Distribution(t.NamedTuple):
         return f"{self.data_dir}/config"
 
     def renewal(self, of_ca: bool = False) -> str:
+        """Returns advice on renewing the certificates, or with `of_ca` the CAs, with the distribution's command."""
         if of_ca:
             return f"Replace the CAs with {self.command} certificate rotate-ca, as the {self.name} manual describes."
         return f"On one server at a time, stop {self.unit}, run {self.command} certificate rotate, and start it again."
 
     def alternative(self, entry_point: str) -> str:
-        """The distribution's own way to do what an entry point does."""
+        """Returns advice on how to do with the distribution's own commands what an entry point of the role does."""
         restore = f"Run {self.command} server --cluster-reset"
         return {
             "restart": f"Run systemctl restart {self.unit} on one server at a time.",
@@ -65,17 +66,25 @@ class Distribution(t.NamedTuple):
 
 
 DISTRIBUTIONS = {
-    one.name: one for one in (Distribution("k3s", "k3s", "k3s"), Distribution("RKE2", "rke2", "rke2-server"))
+    distribution.name: distribution
+    for distribution in (Distribution("k3s", "k3s", "k3s"), Distribution("RKE2", "rke2", "rke2-server"))
 }
 
 
 def renewal_command(server_certificate: str, is_static_pod: bool) -> str:
-    """How the tool with this layout renews the certificates, but not their CA. Empty for an unknown layout."""
-    known = (text for prefix, text in _RENEWALS.items() if server_certificate.startswith(prefix))
-    return _KUBEADM if is_static_pod else next(known, "")
+    """Returns how to renew the certificates, but not their CA, with the tool that deployed the member.
+
+    The tool is recognized by the path of the server certificate. The result is empty for an unknown tool.
+    """
+    if is_static_pod:
+        return _KUBEADM_RENEWAL
+    for prefix, advice in _RENEWALS.items():
+        if server_certificate.startswith(prefix):
+            return advice
+    return ""
 
 
 def key_paths(certificate: str) -> tuple[str, ...]:
-    """The customary names of a certificate's key: those of OpenSSL and of cfssl."""
+    """Returns the customary paths of a certificate's key: those of OpenSSL and of cfssl."""
     stem, _dot, suffix = certificate.rpartition(".")
     return f"{stem}.key", f"{stem}-key.{suffix}"

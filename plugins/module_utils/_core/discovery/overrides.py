@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What stays in effect beside the role's unit file, and can override its settings."""
+"""Finds the drop-ins and environment files that stay in effect beside the role's unit, and can override it."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from .files import Files
 from .units import Directive, Unit, directives_of, readable_files
 
 # The role's unit names its settings and those of the first start before any other file.
-_OWN_FILES = 2
+_OWN_FILE_COUNT = 2
 
 
 class Override(t.NamedTuple):
@@ -25,22 +25,28 @@ class Override(t.NamedTuple):
 
 
 def overrides_of(unit: Unit, files: Files) -> list[Override]:
-    patterns = unit.environment_files[_OWN_FILES:] if unit.is_managed else split_patterns(unit)[1]
-    found = [Override(path, name, None) for path, name in drop_in_variables(unit)]
-    found += [
-        # Any other value differs from the role's anyway, and may be a secret.
-        Override(path, name, value if flags.flag_name(name) in flags.FLAGS and "PASSWORD" not in name else "")
-        for path, variables in readable_files(patterns, files).items()
-        for name, value in variables.items()
-    ]
-    return [one for one in found if one.name.startswith("ETCD_")]
+    """Returns the ETCD_* variables from drop-ins and additional environment files, which the role does not control."""
+    if unit.is_managed:
+        patterns = unit.environment_files[_OWN_FILE_COUNT:]
+    else:
+        _unit_patterns, patterns = split_patterns(unit)
+    overrides = [Override(path, name, None) for path, name in drop_in_variables(unit)]
+    for path, variables in readable_files(patterns, files).items():
+        for name, value in variables.items():
+            if flags.flag_name(name) in flags.FLAGS and "PASSWORD" not in name:
+                overrides.append(Override(path, name, value))
+            else:
+                # The value differs from the role's anyway, and may be a secret.
+                overrides.append(Override(path, name, ""))
+    return [override for override in overrides if override.name.startswith("ETCD_")]
 
 
 def overriding_drop_ins(unit: Unit) -> list[str]:
-    """The drop-ins that would replace the command or discard the settings of the role's unit."""
-    return [path for path, text in unit.drop_ins.items() if any(map(_replaces, directives_of(text)))]
+    """Returns the paths of the drop-ins that would replace the command or discard the settings of the role's unit."""
+    return [path for path, text in unit.drop_ins.items() if any(map(_overrides_role_unit, directives_of(text)))]
 
 
-def _replaces(one: Directive) -> bool:
-    is_reset = one.key in ("Environment", "EnvironmentFile", "ExecStartPost") and not one.value
-    return is_reset or one.key == "ExecStart" or (one.key == "Type" and one.value != "notify")
+def _overrides_role_unit(directive: Directive) -> bool:
+    """Returns whether a drop-in's directive replaces the command or the type of the role's unit, or resets a list."""
+    is_reset = directive.key in ("Environment", "EnvironmentFile", "ExecStartPost") and not directive.value
+    return is_reset or directive.key == "ExecStart" or (directive.key == "Type" and directive.value != "notify")

@@ -19,45 +19,64 @@ class Pod(t.NamedTuple):
 
 
 def may_run_etcd(manifest: str) -> bool:
-    """A test that needs no YAML parser."""
+    """Returns whether the text of a pod manifest looks as if it configures etcd, without parsing the YAML."""
     return "etcd" in manifest and bool(re.search("-data-dir|-config-file|ETCD_DATA_DIR|ETCD_CONFIG_FILE", manifest))
 
 
 def etcd_pod(document: t.Any) -> Pod | None:
-    """The etcd container of a parsed manifest; None if it has none. Raises NotUnderstood."""
+    """Returns the etcd container of a parsed manifest, or None. Raises NotUnderstood if the manifest is malformed."""
     try:
         spec = document["spec"]
-        volumes = {one["name"]: one["hostPath"]["path"] for one in spec.get("volumes", ()) if "hostPath" in one}
-        return next(filter(None, (_pod(container, volumes) for container in spec["containers"])), None)
+        volumes = [volume for volume in spec.get("volumes", ()) if "hostPath" in volume]
+        host_paths = {volume["name"]: volume["hostPath"]["path"] for volume in volumes}
+        for container in spec["containers"]:
+            pod = _parse_container(container, host_paths)
+            if pod:
+                return pod
     except (AttributeError, KeyError, TypeError):
         raise NotUnderstood("its manifest is malformed") from None
+    return None
 
 
-def _pod(container: t.Mapping[str, t.Any], volumes: t.Mapping[str, str]) -> Pod | None:
-    environment = {one["name"]: str(one["value"]) for one in container.get("env", ()) if "value" in one}
+def _parse_container(container: t.Mapping[str, t.Any], host_paths: t.Mapping[str, str]) -> Pod | None:
+    """Returns how a pod's container runs etcd, or None if it does not. `host_paths` has the volumes by name."""
+    environment = {entry["name"]: str(entry["value"]) for entry in container.get("env", ()) if "value" in entry}
     words = [str(word) for word in (*container.get("command", ()), *container.get("args", ()))]
-    command = server_command([re.sub(r"\$\((\w+)\)", lambda name: environment.get(name[1], ""), one) for one in words])
+    # Kubernetes expands $(NAME).
+    expanded = [re.sub(r"\$\((\w+)\)", lambda match: environment.get(match[1], ""), word) for word in words]
+    command = server_command(expanded)
     mounts = {
-        normal_path(one["mountPath"]): f"{volumes[one['name']]}/{one.get('subPath', '')}"
-        for one in container.get("volumeMounts", ())
-        if one["name"] in volumes
+        normal_path(mount["mountPath"]): f"{host_paths[mount['name']]}/{mount.get('subPath', '')}"
+        for mount in container.get("volumeMounts", ())
+        if mount["name"] in host_paths
     }
+    if not command:
+        return None
     launch = Launch(command[1:], environment, container.get("workingDir", "/"), mounts)
-    return Pod(container["image"], command[0], launch) if command else None
+    return Pod(container["image"], command[0], launch)
 
 
 def is_api_server_of(manifest: str, client_urls: t.Iterable[str]) -> bool:
-    """Whether a manifest is that of an API server which stores data at the port of one of these URLs."""
+    """Returns whether a manifest is that of a kube-apiserver that uses etcd at the port of one of these URLs."""
     servers = " ".join(re.findall(r"--etcd-servers(?:-overrides)?=(\S+)", manifest))
-    return not {url.rpartition(":")[2] for url in client_urls}.isdisjoint(re.findall(r":([0-9]+)\b", servers))
+    used_ports = re.findall(r":([0-9]+)\b", servers)
+    client_ports = {url.rpartition(":")[2] for url in client_urls}
+    return not client_ports.isdisjoint(used_ports)
 
 
 def parked_path(manifest: str) -> str:
-    """Where a manifest is kept while its pod is stopped. The kubelet ignores names that start with a dot."""
+    """Returns the path at which a static pod's manifest is kept while the pod is stopped."""
     directory, _slash, name = manifest.rpartition("/")
+    # The kubelet ignores names that start with a dot.
     return f"{directory}/.{name}.stopped"
 
 
 def live_name(name: str) -> str:
-    """The name that a file in the manifest directory has while its pod runs; empty for other hidden files."""
-    return "".join(re.findall(r"^[.](.+)[.]stopped$", name)) if name.startswith(".") else name
+    """Returns the file name that a manifest has while its pod runs: `.etcd.yaml.stopped` becomes `etcd.yaml`.
+
+    The result is empty for any other hidden file.
+    """
+    if not name.startswith("."):
+        return name
+    stopped = re.match(r"^[.](.+)[.]stopped$", name)
+    return stopped[1] if stopped else ""

@@ -21,7 +21,7 @@ _EXPANSION = re.compile(rf"""\\([\\"$`])|\$(\w+)|\$\{{(\w+)(?::-([^}}$]*))?\}}|{
 
 
 def commands_of(script: str) -> list[list[str]]:
-    """The words of each command, with their quotes."""
+    """Splits a shell script into commands, and each command into words that still have their quotes."""
     commands: list[list[str]] = [[]]
     for token in _TOKEN.finditer(script.replace("\\\n", "")):
         if token["other"]:
@@ -34,36 +34,52 @@ def commands_of(script: str) -> list[list[str]]:
 
 
 def value_of(word: str, variables: t.Mapping[str, str]) -> str:
-    """The expansion of a word as the value of an assignment."""
+    """Expands a shell word as the value of an assignment, which is not split into fields."""
     return _expand(word, variables).replace(_SEPARATOR, " ")
 
 
 def fields_of(word: str, variables: t.Mapping[str, str], arguments: t.Sequence[str]) -> list[str]:
-    """The expansion of a word of a command. `arguments` are those of the script."""
+    """Expands a word of a shell command, and splits it into fields. `arguments` are those of the script, for `$@`."""
     if word.strip('"') in ("$@", "${@}", "$*"):
         return list(arguments)
-    # Such as $DAEMON_ARGS. Any other undefined variable may be one that systemd or the shell sets.
+    # An undefined variable that is a whole word, such as $DAEMON_ARGS, is empty. Any other undefined variable may be
+    # one that systemd or the shell sets.
     if re.fullmatch(r"\$\{?\w+\}?", word) and word.strip("${}") not in variables:
         return []
-    text = _expand(word, variables)
-    return [field for field in text.split(_SEPARATOR) if field] or ([""] if word[0] in "'\"" else [])
+    fields = [field for field in _expand(word, variables).split(_SEPARATOR) if field]
+    if not fields and word[0] in "'\"":
+        # A quoted word is a field even if it is empty.
+        return [""]
+    return fields
 
 
 def _expand(word: str, variables: t.Mapping[str, str]) -> str:
-    def expansion(found: t.Match[str]) -> str:
-        value = variables.get(found[2] or found[3] or "")
-        if found[4] is not None:
-            return value or found[4]
-        return found[1] or (COMPUTED if value is None else value)
+    """Removes the quotes of a shell word, and expands its variables.
 
-    def part(found: t.Match[str]) -> str:
-        text = found[0]
+    COMPUTED stands for text that is unknown until run time, and _SEPARATOR for unquoted whitespace.
+    """
+
+    def substitute(match: t.Match[str]) -> str:
+        """Returns the text for an escape, `$NAME`, `${NAME}`, `${NAME:-default}` or a command substitution."""
+        escaped_character, name, braced_name, default = match.groups()
+        if escaped_character:
+            return escaped_character
+        value = variables.get(name or braced_name or "")
+        if default is not None:
+            return value or default
+        if value is None:
+            return COMPUTED
+        return value
+
+    def expand_part(match: t.Match[str]) -> str:
+        """Returns the text for a single-quoted, escaped, double-quoted or unquoted part of a shell word."""
+        text = match[0]
         if text[0] == "'":
             return text[1:-1]
         if text[0] == "\\":
             return text[1]
         if text[0] == '"':
-            return _EXPANSION.sub(expansion, text[1:-1])
-        return re.sub(r"\s+", _SEPARATOR, _EXPANSION.sub(expansion, text))
+            return _EXPANSION.sub(substitute, text[1:-1])
+        return re.sub(r"\s+", _SEPARATOR, _EXPANSION.sub(substitute, text))
 
-    return _PART.sub(part, word)
+    return _PART.sub(expand_part, word)

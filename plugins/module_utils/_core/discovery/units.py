@@ -67,6 +67,7 @@ class Unit(t.NamedTuple):
 
     @property
     def is_managed(self) -> bool:
+        """Whether the role has written the unit file."""
         return self.text.startswith(ROLE_HEADER)
 
     @property
@@ -76,102 +77,134 @@ class Unit(t.NamedTuple):
 
 def cluster_name_in(text: str) -> str:
     """Returns the cluster name from the text of the role's unit. It is empty for any other unit."""
-    described = _DESCRIPTION.search(text)
-    return described[1] if described else ""
+    description = _DESCRIPTION.search(text)
+    return description[1] if description else ""
 
 
 def parse_units(output: str, read: t.Callable[[str], str]) -> list[Unit]:
-    """The loaded units in the output of `systemctl show`, and masked or deleted ones that still have their process.
+    """Returns the loaded units in the output of `systemctl show`, and masked or deleted ones that still have a process.
 
     An alias counts once. `read` returns the text of a file.
     """
     units = {}
     for block in output.split("\n\n"):
-        pairs = [line.partition("=")[::2] for line in block.splitlines()]
-        state, pid = dict(pairs).get("LoadState"), int(dict(pairs).get("MainPID") or 0)
+        properties = {}
+        file_patterns = []
+        for line in block.splitlines():
+            name, _equals, value = line.partition("=")
+            properties[name] = value
+            if name == "EnvironmentFiles" and value:
+                file_patterns.append(_environment_file_pattern(value))
+        state = properties.get("LoadState")
+        pid = int(properties.get("MainPID") or 0)
         if state == "loaded" or (pid and state in ("masked", "not-found")):
-            files = [value.rpartition(" (") for name, value in pairs if name == "EnvironmentFiles" and value]
-            unit = _unit(dict(pairs), [("-" if "=yes" in flag else "") + path for path, _space, flag in files], read)
+            unit = _unit_from_properties(properties, file_patterns, read)
             units[unit.name] = unit
     return list(units.values())
 
 
-def _unit(properties: t.Mapping[str, str], environment_files: t.Sequence[str], read: t.Callable[[str], str]) -> Unit:
-    def shown(name: str) -> str:
+def _environment_file_pattern(value: str) -> str:
+    """Converts `PATH (ignore_errors=yes)` from `systemctl show` to the syntax of a unit file: `-PATH` if optional."""
+    path, _separator, ignore_errors = value.rpartition(" (")
+    if "=yes" in ignore_errors:
+        return "-" + path
+    return path
+
+
+def _unit_from_properties(
+    properties: t.Mapping[str, str], environment_files: t.Sequence[str], read: t.Callable[[str], str]
+) -> Unit:
+    """Returns the unit that has these properties in `systemctl show`. `read` returns the text of a file."""
+
+    def value_of(name: str) -> str:
         return properties.get(name, "")
 
-    binds = (bind.lstrip("-").split(":") for bind in f"{shown('BindPaths')} {shown('BindReadOnlyPaths')}".split())
+    binds = (bind.lstrip("-").split(":") for bind in f"{value_of('BindPaths')} {value_of('BindReadOnlyPaths')}".split())
     return Unit(
-        name=shown("Id").rpartition(".")[0],
-        pid=int(shown("MainPID") or 0),
-        is_active=shown("ActiveState") == "active",
-        is_enabled=shown("UnitFileState").startswith("enabled"),
-        is_job=shown("Type") == "oneshot" and shown("RemainAfterExit") != "yes",
-        needs_reload=shown("NeedDaemonReload") == "yes",
-        control_group=shown("ControlGroup"),
-        kills_all=shown("KillMode") not in ("process", "none"),
-        user=shown("User"),
-        group=shown("Group"),
-        command=_command(shown("ExecStart")),
-        stop_command=_command(shown("ExecStop")),
-        environment=assignments_of(shown("Environment")),
+        name=value_of("Id").rpartition(".")[0],
+        pid=int(value_of("MainPID") or 0),
+        is_active=value_of("ActiveState") == "active",
+        is_enabled=value_of("UnitFileState").startswith("enabled"),
+        is_job=value_of("Type") == "oneshot" and value_of("RemainAfterExit") != "yes",
+        needs_reload=value_of("NeedDaemonReload") == "yes",
+        control_group=value_of("ControlGroup"),
+        kills_all=value_of("KillMode") not in ("process", "none"),
+        user=value_of("User"),
+        group=value_of("Group"),
+        command=_parse_command(value_of("ExecStart")),
+        stop_command=_parse_command(value_of("ExecStop")),
+        environment=assignments_of(value_of("Environment")),
         environment_files=tuple(environment_files),
-        unset=tuple(word.partition("=")[0] for word in words_of(shown("UnsetEnvironment"))),
-        directory=shown("WorkingDirectory").lstrip("!-") or "/",
-        root=shown("RootDirectory") or shown("RootImage"),
+        unset=tuple(word.partition("=")[0] for word in words_of(value_of("UnsetEnvironment"))),
+        directory=value_of("WorkingDirectory").lstrip("!-") or "/",
+        root=value_of("RootDirectory") or value_of("RootImage"),
         mounts={paths[1]: paths[0] for paths in binds if len(paths) > 1},
-        timers=tuple(name for name in shown("TriggeredBy").split() if name.endswith(".timer")),
-        path=shown("FragmentPath"),
-        text=read(shown("FragmentPath")),
-        drop_ins={path: read(path) for path in shown("DropInPaths").split()},
+        timers=tuple(name for name in value_of("TriggeredBy").split() if name.endswith(".timer")),
+        path=value_of("FragmentPath"),
+        text=read(value_of("FragmentPath")),
+        drop_ins={path: read(path) for path in value_of("DropInPaths").split()},
     )
 
 
-def _command(shown: str) -> str:
-    """The first argument may be another name than that of the program."""
-    return "".join(map("".join, re.findall(r"path=(\S*) ; argv\[\]=\S*(.*?) ; ignore_errors=", shown)))
+def _parse_command(value: str) -> str:
+    """Returns the command line in a property such as ExecStart, as `systemctl show` prints it."""
+    # argv[0] may be another name than that of the program, so the path replaces it.
+    commands = re.findall(r"path=(\S*) ; argv\[\]=\S*(.*?) ; ignore_errors=", value)
+    return "".join(path + arguments for path, arguments in commands)
 
 
 def words_of(text: str) -> list[str]:
-    """Splits a value as systemd does (systemd.syntax(7), Quoting)."""
+    """Splits a value into words, and removes their quotes as systemd does (systemd.syntax(7), Quoting)."""
 
-    def unquote(found: t.Match[str]) -> str:
-        return re.sub(
-            r"\\(.)", lambda escape: _ESCAPES.get(escape[1], escape[1]), found[1] or found[2] or found[3] or ""
-        )
+    def unquote(match: t.Match[str]) -> str:
+        double_quoted, single_quoted, unquoted = match.groups()
+        content = double_quoted or single_quoted or unquoted or ""
+        return re.sub(r"\\(.)", lambda escape: _ESCAPES.get(escape[1], escape[1]), content)
 
-    part = r""""((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|((?:[^\s"'\\]|\\.)+)"""
-    return [re.sub(part, unquote, word[0]) for word in re.finditer(f"(?:{part})+", text)]
+    part_pattern = r""""((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|((?:[^\s"'\\]|\\.)+)"""
+    return [re.sub(part_pattern, unquote, word[0]) for word in re.finditer(f"(?:{part_pattern})+", text)]
 
 
 def assignments_of(text: str) -> dict[str, str]:
-    """The variables in a value of Environment."""
-    return dict(word.partition("=")[::2] for word in words_of(text) if "=" in word)
+    """Returns the variables in a value of systemd's Environment directive."""
+    assignments = [word.partition("=") for word in words_of(text)]
+    return {name: value for name, equals, value in assignments if equals}
 
 
 def environment_files(patterns: t.Iterable[str], files: Files) -> dict[str, dict[str, str]]:
-    """The variables of each file, in the order in which systemd reads them. Raises NotUnderstood."""
-    return {
-        path: parse_environment_file(required_text(files, path))
-        for pattern in patterns
-        for path in files.glob(pattern.lstrip("-")) or ([] if pattern.startswith("-") else [pattern])
-    }
+    """Returns the variables of each file that the EnvironmentFile patterns match, in the order of systemd's reads.
+
+    Raises NotUnderstood if a file is unreadable, or is missing and not optional.
+    """
+    variables_by_path = {}
+    for pattern in patterns:
+        paths = files.glob(pattern.lstrip("-"))
+        if not paths and not pattern.startswith("-"):
+            # Reading the missing file raises the error.
+            paths = [pattern]
+        for path in paths:
+            variables_by_path[path] = parse_environment_file(required_text(files, path))
+    return variables_by_path
 
 
 def readable_files(patterns: t.Iterable[str], files: Files) -> dict[str, dict[str, str]]:
-    """Like `environment_files`, for a unit that is already known not to start if one of them fails."""
-    found: dict[str, dict[str, str]] = {}
+    """Returns the variables of each file that the EnvironmentFile patterns match, skipping patterns that fail."""
+    variables_by_path: dict[str, dict[str, str]] = {}
     for pattern in patterns:
         try:
-            found.update(environment_files([pattern], files))
+            variables_by_path.update(environment_files([pattern], files))
         except NotUnderstood:
+            # A unit with such a file is already known not to start.
             continue
-    return found
+    return variables_by_path
 
 
 def readable_variables(unit: Unit, files: Files) -> dict[str, str]:
-    sources = (unit.environment, *readable_files(unit.environment_files, files).values())
-    return {name: value for variables in sources for name, value in variables.items()}
+    """Returns the variables that a unit sets with Environment, and in the environment files that can be read."""
+    variables = dict(unit.environment)
+    for file_variables in readable_files(unit.environment_files, files).values():
+        variables.update(file_variables)
+    return variables
 
 
 def hardening_of(text: str) -> list[str]:
@@ -181,14 +214,17 @@ def hardening_of(text: str) -> list[str]:
 
 
 def directives_of(text: str) -> list[Directive]:
-    """The assignments in a unit file, in order."""
+    """Returns the assignments in a unit file, in order."""
     lines = (line.strip() for line in text.splitlines())
-    joined = "\n".join(line for line in lines if not line.startswith(("#", ";"))) + "\n"
-    found, section = [], ""
-    for line in re.sub(r"\\\\|[ \t]*(\\\n)", lambda one: " " if one[1] else one[0], joined).splitlines():
+    without_comments = "\n".join(line for line in lines if not line.startswith(("#", ";"))) + "\n"
+    # A trailing backslash continues the line, unless it is escaped.
+    unfolded = re.sub(r"\\\\|[ \t]*(\\\n)", lambda match: " " if match[1] else match[0], without_comments)
+    directives = []
+    section = ""
+    for line in unfolded.splitlines():
         key, equals, value = (part.strip() for part in line.partition("="))
         if key.startswith("["):
             section = key.strip("[]")
         elif equals:
-            found.append(Directive(section, key, value))
-    return found
+            directives.append(Directive(section, key, value))
+    return directives
