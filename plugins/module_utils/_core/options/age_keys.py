@@ -16,15 +16,19 @@ from .converters import ConversionError, list_of, optional_text, text
 
 
 def key_path(value: t.Any) -> str:
+    """Converts the optional path of an age identity file. Rejects a value that contains the private key itself."""
     if has_private_key(str(value)):
         raise ConversionError("It must be the path of a file on the controller, not the key itself.")
     return optional_text(value)
 
 
 def public_keys(value: t.Any) -> list[str]:
-    """Converts a list of keys or the text of a recipients file, whose comments may have commas."""
-    is_file = isinstance(value, str) and value.strip()[:1] not in ("", "[", "{")
+    """Returns the age public keys in a list, or in the text of a recipients file."""
+    is_file_text = isinstance(value, str) and value.strip()[:1] not in ("", "[", "{")
     try:
-        return parse_recipients([value] if is_file else list_of(text)(value))
+        if is_file_text:
+            # The text is not split like a list, because its comments may have commas.
+            return parse_recipients([value])
+        return parse_recipients(list_of(text)(value))
     except InvalidRecipients as problem:
         raise ConversionError(str(problem)) from None

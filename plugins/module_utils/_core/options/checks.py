@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checks for a single value or list item of a role variable."""
+"""Checks for a single value or list item of a role variable. Each returns an error message, or "" if it passes."""
 
 from __future__ import annotations
 
@@ -19,10 +19,11 @@ from ..state.versions import EXAMPLE_VERSION
 from . import cron
 
 Check = t.Callable[[t.Any], str]
-"""Returns an error message, or "" if the value is valid."""
+"""A function that returns an error message for a value, or "" if the value is valid."""
 
 
 def names(text: str) -> frozenset[str]:
+    """Returns the set of the words in a text."""
     return frozenset(text.split())
 
 
@@ -49,6 +50,7 @@ _VOLATILE_DIRECTORIES = ("/tmp", "/var/tmp", "/run", "/var/run", "/dev", "/proc"
 
 
 def matching(pattern: str, expected: str) -> Check:
+    """Returns a check that the whole value matches a pattern. `expected` completes the message "It must be ..."."""
     regex = re.compile(pattern)
     return lambda value: "" if regex.fullmatch(str(value)) else f"It must be {expected}."
 
@@ -57,32 +59,39 @@ plain_name = matching(r"[^\s,=\"'\\%$]+", "a name without spaces, commas, quotes
 
 
 def between(minimum: int, maximum: int, expected: str) -> Check:
+    """Returns a check that a number is in an inclusive range. `expected` is its error message."""
     return lambda value: "" if minimum <= value <= maximum else expected
 
 
 def wal_interval(seconds: int) -> str:
+    """Returns an error message unless the value is a valid interval for archiving the WAL, or 0."""
     if seconds == 0 or MIN_INTERVAL_SECONDS <= seconds <= MAX_INTERVAL_SECONDS:
         return ""
     return f"It must be from {MIN_INTERVAL_SECONDS} to {MAX_INTERVAL_SECONDS} seconds, or 0 to turn the archive off."
 
 
-def _sentence(problem: str) -> str:
+def _as_sentence(problem: str) -> str:
     if not problem:
         return ""
     return f"{problem[0].upper()}{problem[1:]}."
 
 
 def member_url(value: t.Any) -> str:
-    return _sentence(peer_urls.url_error(str(value)))
+    """Returns an error message unless the value is a URL that a member can advertise."""
+    return _as_sentence(peer_urls.url_error(str(value)))
 
 
 def listen_url(value: t.Any) -> str:
-    return _sentence(peer_urls.url_error(str(value), to_listen=True))
+    """Returns an error message unless the value is a URL on which etcd can listen."""
+    return _as_sentence(peer_urls.url_error(str(value), to_listen=True))
 
 
 def endpoint(value: t.Any) -> str:
-    text = str(value)
-    return member_url(text if "://" in text else f"https://{text}")
+    """Returns an error message unless the value is a member's URL, with or without its scheme."""
+    url = str(value)
+    if "://" not in url:
+        url = f"https://{url}"
+    return member_url(url)
 
 
 def _is_ip(text: str) -> bool:
@@ -94,6 +103,7 @@ def _is_ip(text: str) -> bool:
 
 
 def address(value: t.Any) -> str:
+    """Returns an error message unless the value is an IP address or a host name that a member can advertise."""
     text = str(value)
     host = f"[{text}]" if ":" in text and _is_ip(text) else text
     if not text:
@@ -109,23 +119,31 @@ def address(value: t.Any) -> str:
 
 
 def network(value: str) -> str:
+    """Returns an error message unless the value is a subnet in CIDR notation, or may be the name of an interface."""
     try:
         ipaddress.ip_network(value, strict=False)
     except ValueError:
         is_valid = bool(re.fullmatch(r"(?![0-9.]+$)[^\s/,]{1,15}", value))
     else:
         is_valid = "/" in value
-    return "" if is_valid else "It must be a subnet, such as 10.0.0.0/24, or the name of an interface, such as eth1."
+    if is_valid:
+        return ""
+    return "It must be a subnet, such as 10.0.0.0/24, or the name of an interface, such as eth1."
 
 
 def certificate_name(value: t.Any) -> str:
+    """Returns an error message unless the value is an IP address or a host name, which may start with `*.`."""
     text = str(value)
-    plain = text[2:] if text.startswith("*.") else text
-    is_name = plain and not re.fullmatch(r"[0-9.]+|.*:.*", plain) and not peer_urls.url_error(f"https://{plain}:1")
-    return "" if is_name or _is_ip(text) else "It must be a host name or an IP address, without scheme and port."
+    host = text[len("*.") :] if text.startswith("*.") else text
+    resembles_address = re.fullmatch(r"[0-9.]+|.*:.*", host)
+    is_host_name = host and not resembles_address and not peer_urls.url_error(f"https://{host}:1")
+    if is_host_name or _is_ip(text):
+        return ""
+    return "It must be a host name or an IP address, without scheme and port."
 
 
 def directory(value: t.Any) -> str:
+    """Returns an error message unless the value is a normalized absolute path without special characters."""
     text = str(value)
     parts = text.rstrip("/").split("/")[1:]
     if not text.startswith("/"):
@@ -138,6 +156,7 @@ def directory(value: t.Any) -> str:
 
 
 def dedicated_directory(value: t.Any) -> str:
+    """Returns an error message unless the value is a valid path, and not a system directory such as /var/lib."""
     text = str(value)
     if text and (text.rstrip("/") or "/") in _SYSTEM_DIRECTORIES:
         return "This is a system directory. Use a directory dedicated to etcd."
@@ -145,10 +164,12 @@ def dedicated_directory(value: t.Any) -> str:
 
 
 def is_below(path: str, parent: str) -> bool:
+    """Returns whether `path` is the directory `parent`, or is inside it."""
     return f"{path.rstrip('/')}/".startswith(f"{parent.rstrip('/')}/")
 
 
 def persistent_directory(value: t.Any) -> str:
+    """Returns an error message unless the value is a directory for etcd alone, whose contents survive a restart."""
     problem = dedicated_directory(value)
     if not problem and any(is_below(str(value), volatile) for volatile in _VOLATILE_DIRECTORIES):
         return "This directory does not survive a restart. Use a directory on persistent storage."
@@ -156,20 +177,25 @@ def persistent_directory(value: t.Any) -> str:
 
 
 def optional(check: Check) -> Check:
+    """Returns a check that accepts an empty string, and passes any other value to `check`."""
     return lambda value: "" if value == "" else check(value)
 
 
 def refusal_code(value: t.Any) -> str:
+    """Returns an error message unless the value is the code of a refusal that the user may override."""
     code = str(value)
     if code in ACCEPTABLE:
         return ""
     if code in CODES:
         return "This refusal cannot be overridden, see docs/reference/refusals.md."
-    near = nearest(code, ACCEPTABLE)
-    return f"Did you mean {near}?" if near else f"It must be one of {', '.join(ACCEPTABLE)}."
+    suggestion = nearest(code, ACCEPTABLE)
+    if suggestion:
+        return f"Did you mean {suggestion}?"
+    return f"It must be one of {', '.join(ACCEPTABLE)}."
 
 
 def checksum(value: t.Any) -> str:
+    """Returns an error message unless the value is `ALGORITHM:DIGEST`, or `ALGORITHM:URL` of a checksum file."""
     algorithm, _colon, rest = str(value).partition(":")
     if re.match(r"(https?|ftp|file)://", rest) and algorithm in _DIGEST_LENGTHS:
         return ""
@@ -179,34 +205,44 @@ def checksum(value: t.Any) -> str:
 
 
 def fits_unit_line(value: t.Any) -> bool:
-    """Whether a value stays on its line of a unit file. An unescaped trailing backslash continues the line."""
+    """Returns whether a value stays on its line of a unit file. An unescaped trailing backslash continues the line."""
     return is_one_line(value) and not str(value).rstrip().replace("\\\\", "").endswith("\\")
 
 
 def calendar(value: str) -> str:
-    """The syntax is checked on the host, by systemd-analyze."""
+    """Returns an error message for a value that is clearly no systemd calendar expression, such as one for cron.
+
+    The full syntax is checked on the host, by systemd-analyze.
+    """
     if value.isdigit():
         return "It must be a systemd calendar expression. Quote a time: YAML reads 12:30 as the number 750."
     if cron.is_cron(value):
         converted = cron.as_calendar(value)
         remedy = f"Use '{converted}'." if converted else "For example, '0 3 * * *' is '*-*-* 03:00:00'."
         return f"It must be a systemd calendar expression, not a cron expression. {remedy}"
-    return "" if fits_unit_line(value) else "It must be a systemd calendar expression on one line."
+    if not fits_unit_line(value):
+        return "It must be a systemd calendar expression on one line."
+    return ""
 
 
 def cluster_name(value: str) -> str:
+    """Returns an error message unless the value, in composed Unicode form, is a valid cluster name."""
     return _composed_name(composed(value))
 
 
 def reboot_options(value: t.Mapping[t.Any, t.Any]) -> str:
-    """ansible.builtin.reboot would reject them only after the first hook has run."""
+    """Returns an error message unless the dictionary has valid options for ansible.builtin.reboot."""
+    # That module would reject them only after the first hook has run.
     if not set(value) <= _REBOOT_SECONDS | _REBOOT_OPTIONS:
         return f"Its keys must be among {', '.join(sorted(_REBOOT_SECONDS | _REBOOT_OPTIONS))}."
-    wrong = [name for name in value if name in _REBOOT_SECONDS and not re.fullmatch("[0-9]+", str(value[name]))]
-    return f"{wrong[0]} must be a whole number of seconds." if wrong else ""
+    for name in value:
+        if name in _REBOOT_SECONDS and not re.fullmatch("[0-9]+", str(value[name])):
+            return f"{name} must be a whole number of seconds."
+    return ""
 
 
 def count(unit: str, minimum: int, maximum: int = 10**6) -> Check:
+    """Returns a range check for a number of `unit`, such as "days". Its message names only the minimum."""
     return between(minimum, maximum, f"It must be a whole number of {unit}, {minimum} or more.")
 
 

@@ -35,8 +35,8 @@ _OPTIONS = {
 # A proxy command may have a password.
 _PRIVATE_OPTIONS = {"ssh_common_args": "--ssh-common-args", "ssh_extra_args": "--ssh-extra-args"}
 _DEFAULTS = {"connection": "ssh", "become_method": "sudo", "tags": "all"}
-_REPLACED = ("restore_from", "restore_until", "restore_keys", "restore_again", "forget", "accept")
-_NEEDED = Use.IDENTITY | Use.QUERY | Use.LEASE | Use.CHANGE | Use.BACKUP | Use.RESTORE
+_NOT_REPEATED = ("restore_from", "restore_until", "restore_keys", "restore_again", "forget", "accept")
+_NEEDED_USES = Use.IDENTITY | Use.QUERY | Use.LEASE | Use.CHANGE | Use.BACKUP | Use.RESTORE
 _MAY_HOLD_SECRETS = ("backup_offsite_command",)
 _RESTORE = re.compile(r"(quorum\.etcd\.|.*/quorum/etcd/playbooks/)restore(\.yml)?")
 # In NAME=VALUE, Ansible splits at spaces, and interprets quotes and backslashes.
@@ -44,40 +44,52 @@ _PLAIN = re.compile(r"[A-Za-z0-9/_.:@+~*-]+")
 
 
 def extra_variable(name: str, value: object) -> list[str]:
-    """Returns the arguments that set a role variable."""
+    """Returns the `-e` arguments of ansible-playbook that set a role variable. `name` has no prefix."""
     if isinstance(value, (str, int)) and _PLAIN.fullmatch(str(value)):
         return ["-e", f"{PREFIX}{name}={value}"]
     return ["-e", json.dumps({PREFIX + name: value})]
 
 
-def repeated(given: t.Mapping[str, t.Any], inline: t.Iterable[str], values: t.Mapping[str, t.Any]) -> CommandLine:
-    """`given` has the parsed command line, `inline` the names in its `-e NAME=VALUE`, and `values` the role's."""
-    arguments = [argument for name in _OPTIONS for argument in _option(name, given.get(name))]
-    arguments += map(_for_keys, given.get("args", ()))
-    for text in given.get("extra_vars", ()):
+def repeated(
+    cli_options: t.Mapping[str, t.Any], inline_names: t.Iterable[str], values: t.Mapping[str, t.Any]
+) -> CommandLine:
+    """Returns the ansible-playbook arguments that repeat this run to restore keys, and names what may be secret.
+
+    `cli_options` is the parsed command line, `inline_names` has the names in its `-e NAME=VALUE`, and `values` has the
+    role's variables. An option or variable that may hold a secret is only named, in `omitted`.
+    """
+    arguments: list[str] = []
+    for name in _OPTIONS:
+        arguments += _option_arguments(name, cli_options.get(name))
+    arguments += map(_key_restore_playbook, cli_options.get("args", ()))
+    for text in cli_options.get("extra_vars", ()):
         if text.startswith("@"):
             arguments += ["-e", text]
-    omitted = [flag for name, flag in _PRIVATE_OPTIONS.items() if given.get(name)]
-    for name in inline:
+    omitted = [flag for name, flag in _PRIVATE_OPTIONS.items() if cli_options.get(name)]
+    for name in inline_names:
         variable = VARIABLES.get(name)
         if variable is None or variable.secret or variable.name in _MAY_HOLD_SECRETS:
             omitted.append(name)
         elif name == RECIPIENTS and not values.get(name):
             # A literal [] would be the consent to a plain backup.
             continue
-        elif variable.use & _NEEDED and variable.name not in _REPLACED and name in values:
+        elif variable.use & _NEEDED_USES and variable.name not in _NOT_REPEATED and name in values:
             arguments += extra_variable(variable.name, values[name])
     return {"arguments": arguments, "omitted": omitted}
 
 
-def _for_keys(playbook: str) -> str:
-    """Replaces `restore` with `restore_keys`. A user's own playbook stays, because it may set variables."""
-    return "quorum.etcd.restore_keys" if _RESTORE.fullmatch(playbook) else playbook
+def _key_restore_playbook(playbook: str) -> str:
+    """Returns `quorum.etcd.restore_keys` for the collection's `restore` playbook, and any other playbook unchanged."""
+    if _RESTORE.fullmatch(playbook):
+        return "quorum.etcd.restore_keys"
+    # A user's own playbook may set variables.
+    return playbook
 
 
-def _option(name: str, given: t.Any) -> t.Iterator[str]:
+def _option_arguments(name: str, parsed_value: t.Any) -> t.Iterator[str]:
+    """Yields the arguments that set an option of ansible-playbook to its parsed value; nothing for a default."""
     flag = _OPTIONS[name]
-    values = given if isinstance(given, (list, tuple)) else [given]
+    values = parsed_value if isinstance(parsed_value, (list, tuple)) else [parsed_value]
     for value in values:
         if value is True:
             yield flag

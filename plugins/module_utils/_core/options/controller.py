@@ -13,7 +13,9 @@ from ..refusals.refusal import INVALID_VARIABLE, NEEDS_ALL_HOSTS, Refusal
 from .play_hosts import PlayHosts
 from .variables import Kind, of_kind
 
-_PATHS, _CERTIFICATES, _TASK_FILES = of_kind(Kind.PATH), of_kind(Kind.CERTIFICATE), of_kind(Kind.TASKS)
+_PATHS = of_kind(Kind.PATH)
+_CERTIFICATES = of_kind(Kind.CERTIFICATE)
+_TASK_FILES = of_kind(Kind.TASKS)
 _ARCHIVE = "etcd_cluster_archive"
 
 
@@ -32,17 +34,22 @@ class Controller:
 
 
 def uses_certificates(values: t.Mapping[str, t.Any], source: str) -> bool:
+    """Returns whether TLS is enabled with certificates from `source`, a value of etcd_cluster_certificates."""
     return bool(values.get("etcd_cluster_tls")) and values.get("etcd_cluster_certificates") == source
 
 
 def absolute_paths(values: t.Mapping[str, t.Any], controller: Controller) -> dict[str, str]:
-    """The absolute form of each path on the controller. A file that is not found keeps its path."""
-    files = {name: controller.find_file(values[name]) or values[name] for name in _files(values)}
-    return {**files, **{name: controller.absolute_path(values[name]) for name in _PATHS if values.get(name)}}
+    """Returns the absolute path for each variable that is a path on the controller. A missing file keeps its path."""
+    files = {name: controller.find_file(values[name]) or values[name] for name in _file_variables(values)}
+    other_paths = {name: controller.absolute_path(values[name]) for name in _PATHS if values.get(name)}
+    return {**files, **other_paths}
 
 
-def _files(values: t.Mapping[str, t.Any]) -> list[str]:
-    names = list(_CERTIFICATES) if uses_certificates(values, "given") else []
+def _file_variables(values: t.Mapping[str, t.Any]) -> list[str]:
+    """Returns the names of the variables that must refer to existing files on the controller."""
+    names: list[str] = []
+    if uses_certificates(values, "given"):
+        names += _CERTIFICATES
     names += [name for name in _TASK_FILES if values.get(name)]
     is_local = values.get(_ARCHIVE) and not re.match(r"(https?|ftp)://", values[_ARCHIVE])
     if is_local and values.get("etcd_cluster_install_from") == "archive":
@@ -51,25 +58,29 @@ def _files(values: t.Mapping[str, t.Any]) -> list[str]:
 
 
 def problems(values: t.Mapping[str, t.Any], controller: Controller) -> list[str]:
-    """Problems that block a run over the whole group. A variable without a value is not checked."""
-    found = list(_missing_files(values, controller))
+    """Returns the problems with files, the inventory group and the CA's location that block a run on the whole group.
+
+    A variable without a value is not checked.
+    """
+    messages = list(_missing_file_problems(values, controller))
     if "etcd_cluster_group" in values:
-        found += _group_problems(values["etcd_cluster_group"], controller)
+        messages += _group_problems(values["etcd_cluster_group"], controller)
     if uses_certificates(values, "private_ca"):
-        found += _ca_problems(values, controller)
+        messages += _ca_problems(values, controller)
     if uses_certificates(values, "host"):
-        found += _host_file_problems(values)
-    return found
+        messages += _host_file_problems(values)
+    return messages
 
 
 def missing_group(group: str, groups: t.Mapping[str, t.Sequence[str]], named: t.Iterable[str]) -> Refusal:
-    """Why a playbook has found no hosts. `named` has the values of etcd_cluster_group in the inventory."""
-    other = next(iter(filter(None, named)), "")
+    """Returns the refusal for a playbook that found no hosts. `named` has the inventory's etcd_cluster_group values."""
+    named_group = next((name for name in named if name), "")
     # If the group exists, an inventory variable has named it, which the playbook did not see.
-    problem = f"the inventory has no hosts in the group {'etcd' if groups.get(group) else group}, so nothing was done"
-    if other and (other != group or groups.get(group)):
+    empty_group = "etcd" if groups.get(group) else group
+    problem = f"the inventory has no hosts in the group {empty_group}, so nothing was done"
+    if named_group and (named_group != group or groups.get(group)):
         cause = "It sets etcd_cluster_group for some hosts, but a playbook cannot select hosts by a host variable"
-        return Refusal(INVALID_VARIABLE, f"{problem}. {cause}", f"Run it with -e etcd_cluster_group={other}.")
+        return Refusal(INVALID_VARIABLE, f"{problem}. {cause}", f"Run it with -e etcd_cluster_group={named_group}.")
     step = "Add the etcd hosts to it, or name their group: -e etcd_cluster_group=NAME."
     return Refusal(INVALID_VARIABLE, problem, step)
 
@@ -83,6 +94,7 @@ def _group_problems(group: str, controller: Controller) -> t.Iterator[str]:
 
 
 def absent_hosts(group: str, controller: Controller) -> t.Iterator[Refusal]:
+    """Yields a refusal if any host of the inventory group is excluded from this run."""
     absent = [host for host in controller.groups.get(group, ()) if host not in controller.hosts_in_run]
     if absent:
         yield Refusal(
@@ -93,12 +105,13 @@ def absent_hosts(group: str, controller: Controller) -> t.Iterator[Refusal]:
         )
 
 
-def _missing_files(values: t.Mapping[str, t.Any], controller: Controller) -> t.Iterator[str]:
-    missing = [name for name in _files(values) if not controller.find_file(values[name])]
+def _missing_file_problems(values: t.Mapping[str, t.Any], controller: Controller) -> t.Iterator[str]:
+    missing = [name for name in _file_variables(values) if not controller.find_file(values[name])]
     certificates = ", ".join(name for name in missing if name in _CERTIFICATES)
     if certificates:
         yield f"With etcd_cluster_certificates set to given, set {certificates} to files that exist on the controller."
-    for name in (name for name in missing if name in _TASK_FILES):
+    missing_task_files = [name for name in missing if name in _TASK_FILES]
+    for name in missing_task_files:
         yield f"{name} is {values[name]}, and there is no such file on the controller. Set it to a file of tasks."
     if _ARCHIVE in missing:
         yield (
@@ -108,15 +121,19 @@ def _missing_files(values: t.Mapping[str, t.Any], controller: Controller) -> t.I
 
 
 def _host_file_problems(values: t.Mapping[str, t.Any]) -> t.Iterator[str]:
-    """Without a client certificate, the role connects with the server certificate."""
-    client = ("etcd_cluster_client_cert", "etcd_cluster_client_key")
-    names = [name for name in _CERTIFICATES if name not in client or any(map(values.get, client))]
-    wrong = [name for name in names if name in values and not re.fullmatch("/.*[^/]", values[name])]
-    if wrong:
-        yield f"With etcd_cluster_certificates set to host, set {', '.join(wrong)} to absolute paths on the host."
+    """Yields a message if certificates that are already on the host are not named by absolute paths."""
+    required = list(_CERTIFICATES)
+    client_variables = ("etcd_cluster_client_cert", "etcd_cluster_client_key")
+    if not any(values.get(name) for name in client_variables):
+        # Without a client certificate, the role connects with the server certificate.
+        required = [name for name in required if name not in client_variables]
+    invalid = [name for name in required if name in values and not re.fullmatch("/.*[^/]", values[name])]
+    if invalid:
+        yield f"With etcd_cluster_certificates set to host, set {', '.join(invalid)} to absolute paths on the host."
 
 
 def _ca_problems(values: t.Mapping[str, t.Any], controller: Controller) -> t.Iterator[str]:
+    """Yields a message if the host of the private CAs is unknown, and if their directory is not set."""
     host = values.get("etcd_cluster_ca_host", "localhost")
     if host not in (*controller.groups["all"], "localhost", "127.0.0.1"):
         yield (
@@ -124,10 +141,20 @@ def _ca_problems(values: t.Mapping[str, t.Any], controller: Controller) -> t.Ite
             "localhost for the controller."
         )
     if values.get("etcd_cluster_ca_dir") == "" and controller.groups.get(values.get("etcd_cluster_group", "")):
-        inventories, former = ", ".join(controller.inventory_dirs()), ", ".join(controller.former_ca_dirs())
-        reason = f"the hosts of the group come from inventories in {inventories}"
-        yield (
-            f"Set etcd_cluster_ca_dir to a persistent directory on {host} for the private CAs. There is no default, "
-            f"since {reason if inventories else 'the inventory is not in a file'}."
-            + (f" Running members trust the CAs of earlier runs, so move them there: {former}" if former else "")
-        )
+        yield _missing_ca_dir_message(host, controller)
+
+
+def _missing_ca_dir_message(ca_host: str, controller: Controller) -> str:
+    """Returns a message that asks for etcd_cluster_ca_dir, and explains why it has no default."""
+    inventory_dirs = ", ".join(controller.inventory_dirs())
+    former_dirs = ", ".join(controller.former_ca_dirs())
+    reason = "the inventory is not in a file"
+    if inventory_dirs:
+        reason = f"the hosts of the group come from inventories in {inventory_dirs}"
+    message = (
+        f"Set etcd_cluster_ca_dir to a persistent directory on {ca_host} for the private CAs. There is no default, "
+        f"since {reason}."
+    )
+    if former_dirs:
+        message += f" Running members trust the CAs of earlier runs, so move them there: {former_dirs}"
+    return message

@@ -28,17 +28,23 @@ QUOTE_IT = 'Quote it: "..." in YAML, \'"..."\' on a host line of an INI inventor
 
 
 class ConversionError(ValueError):
-    """A value has none of the accepted forms. The message says what is expected and never contains the value."""
+    """The error for a value in none of the accepted forms. The message says what is expected, but never the value."""
 
 
 def text(value: t.Any) -> str:
+    """Converts a single value to trimmed text. Null becomes an empty string."""
     if isinstance(value, (t.Mapping, list, tuple)):
         raise ConversionError("It must be a single value, not a list or a dictionary.")
-    return "" if value is None else str(value).strip()
+    if value is None:
+        return ""
+    return str(value).strip()
 
 
 def optional_text(value: t.Any) -> str:
-    return "" if value is False else text(value)
+    """Converts a single value to trimmed text. Null and false become an empty string."""
+    if value is False:
+        return ""
+    return text(value)
 
 
 def lower_case(value: t.Any) -> str:
@@ -46,6 +52,7 @@ def lower_case(value: t.Any) -> str:
 
 
 def member_name(value: t.Any) -> str:
+    """Converts a member name to text. Rejects a value that Ansible has read as a Boolean or a decimal number."""
     if isinstance(value, (bool, float)):
         raise ConversionError(f"It must be text. {QUOTE_IT}")
     return text(value)
@@ -59,10 +66,13 @@ def boolean(value: t.Any) -> bool:
 
 
 def boolean_or_auto(value: t.Any) -> bool | None:
+    """Converts any spelling of true or false to a Boolean, and `auto` to None."""
     word = lower_case(value)
     if word not in {*TRUE, *FALSE, "auto"}:
         raise ConversionError("It must be auto, true or false.")
-    return None if word == "auto" else word in TRUE
+    if word == "auto":
+        return None
+    return word in TRUE
 
 
 def integer(value: t.Any) -> int:
@@ -73,6 +83,7 @@ def integer(value: t.Any) -> int:
 
 
 def size(value: t.Any) -> int:
+    """Converts a whole number, or a size with a unit such as `8GiB`, to a number of bytes."""
     if _INTEGER.fullmatch(text(value)):
         return integer(value)
     number = parse_size(text(value))
@@ -82,49 +93,72 @@ def size(value: t.Any) -> int:
 
 
 def choice(*choices: str) -> Converter:
+    """Returns a converter that accepts one of the choices, in any letter case and with hyphens for underscores."""
+
     def convert(value: t.Any) -> str:
         word = lower_case(value).replace("-", "_")
         if word in choices:
             return word
-        near = nearest(word, choices)
-        raise ConversionError(f"It must be one of {', '.join(choices)}." + (f" Did you mean {near}?" if near else ""))
+        suggestion = nearest(word, choices)
+        message = f"It must be one of {', '.join(choices)}."
+        if suggestion:
+            message += f" Did you mean {suggestion}?"
+        raise ConversionError(message)
 
     return convert
 
 
 def version(value: t.Any) -> str:
+    """Converts an optional version to text without a leading `v`."""
     return re.sub(r"^[vV](?=[0-9])", "", optional_text(value))
 
 
 def address(value: t.Any) -> str:
+    """Converts an address to text without the brackets of an IPv6 address."""
     return re.sub(r"^\[(.*:.*)\]$", r"\1", text(value))
 
 
 def url(value: t.Any) -> str:
+    """Converts a URL to text without slashes after its port."""
     return re.sub(r"(?<=[0-9])/+$", "", text(value))
 
 
 def checksum(value: t.Any) -> str:
+    """Converts an optional `ALGORITHM:DIGEST` to text with both parts trimmed, and the algorithm in lowercase."""
     algorithm, colon, digest = optional_text(value).partition(":")
     return f"{algorithm.strip().lower()}{colon}{digest.strip()}"
 
 
 def restore_label(value: t.Any) -> str:
-    """Any form of false or null is no label. Other text is part of the restore token, so it is not normalised."""
-    return "" if lower_case(value) in _NO_LABEL else str(value)
+    """Converts etcd_cluster_restore_again, the label of a repeated restore. Any form of false or null becomes empty."""
+    if lower_case(value) in _NO_LABEL:
+        return ""
+    # The label is part of the restore token, so it is not normalized.
+    return str(value)
 
 
 def equivalent_restore_labels(label: str) -> tuple[str, ...]:
-    """The label for a new restore, then the spellings with the same meaning that an earlier restore may have used."""
-    word = restore_label(label).strip()
-    same = _NO_LABEL if not word else _TRUE_LABELS if word.lower() in _TRUE_LABELS else frozenset()
-    return (word, label, *(form for one in sorted(same) for form in (one, one.title(), one.upper())))
+    """Returns the spellings of an etcd_cluster_restore_again value that mean the same, such as `true` and `Yes`.
+
+    A new restore uses the first. An earlier restore may have used any of them.
+    """
+    normalized = restore_label(label).strip()
+    synonyms: frozenset[str] = frozenset()
+    if not normalized:
+        synonyms = _NO_LABEL
+    elif normalized.lower() in _TRUE_LABELS:
+        synonyms = _TRUE_LABELS
+    spellings = [normalized, label]
+    for synonym in sorted(synonyms):
+        spellings += [synonym, synonym.title(), synonym.upper()]
+    return tuple(spellings)
 
 
 def key_patterns(value: t.Any) -> list[str]:
-    """Converts one pattern or a list. Keys may have commas and spaces, so text is neither split nor trimmed."""
+    """Converts one pattern for etcd keys, or a list of patterns, to a nonempty list."""
     if isinstance(value, str) and re.match(r"""\s*\[\s*["'\]]""", value):
-        value = _literal(value.strip())
+        value = _parse_literal(value.strip())
+    # Keys may have commas and spaces, so text is neither split nor trimmed.
     patterns = list(value) if isinstance(value, (list, tuple)) else [value]
     if not patterns or not all(isinstance(pattern, str) and pattern.strip() for pattern in patterns):
         raise ConversionError(
@@ -135,63 +169,85 @@ def key_patterns(value: t.Any) -> list[str]:
 
 
 def is_literal_empty_list(raw: t.Any) -> bool:
-    """Whether an unevaluated value is [], in YAML or as the text that -e NAME=[] and INI inventories give."""
+    """Returns whether an unevaluated value is [], in YAML or as the text that -e NAME=[] and INI inventories give."""
     if isinstance(raw, str):
         return "".join(raw.split()) == "[]"
     return isinstance(raw, list) and not raw
 
 
 def list_of(element: Converter) -> Converter:
+    """Returns a converter for a flat list, which converts each entry with `element`."""
+
     def convert(value: t.Any) -> list[t.Any]:
-        items = items_of(value)
-        if any(isinstance(item, (t.Mapping, list, tuple)) for item in items):
+        entries = items_of(value)
+        if any(isinstance(entry, (t.Mapping, list, tuple)) for entry in entries):
             raise ConversionError("It must be a list of single values.")
-        return [element(item) for item in items]
+        return [element(entry) for entry in entries]
 
     return convert
 
 
 def command(value: t.Any) -> list[str]:
-    """An argument list. Text is not split, and arguments are not trimmed."""
+    """Converts a list, or its JSON text, to a command's arguments. Text is not split, and arguments are not trimmed."""
     if isinstance(value, str):
         value = decode(value.strip()) or []
     if value is None:
         return []
     if not isinstance(value, (list, tuple)):
         raise ConversionError('It must be a list of arguments, such as [rclone, copy, "{path}", "offsite:"].')
-    if any(isinstance(item, bool) or not isinstance(item, (str, int)) or "\0" in str(item) for item in value):
+    if not all(map(_is_valid_argument, value)):
         raise ConversionError('Each argument must be text. Quote arguments such as "{path}", "offsite:" and "true".')
     if value and not re.fullmatch(r"/.+|[^/\s]+", str(value[0])):
         raise ConversionError("The first item must be the name or the absolute path of a command, without arguments.")
-    return [str(item) for item in value]
+    return [str(argument) for argument in value]
+
+
+def _is_valid_argument(value: t.Any) -> bool:
+    """Returns whether a value can be a command's argument: an integer, or text without a null character."""
+    return isinstance(value, (str, int)) and not isinstance(value, bool) and "\0" not in str(value)
 
 
 def items_of(value: t.Any) -> list[t.Any]:
-    """The items of a list option or variable. Text may be JSON, a Python list, or items between commas or newlines."""
-    if not isinstance(value, str):
-        return [] if value is None else list(value) if isinstance(value, (list, tuple)) else [value]
-    written = value.strip()
+    """Converts the value of a list option or variable to a list. It may be a list, null, a single value or text."""
+    if isinstance(value, str):
+        return _parse_list(value.strip())
+    if value is None:
+        return []
+    if isinstance(value, (list, tuple)):
+        return list(value)
+    return [value]
+
+
+def _parse_list(written: str) -> list[t.Any]:
+    """Parses a list that is written as JSON, as a Python literal, or as entries between commas or newlines."""
     if re.match(r"""\[\s*["'{\]]|\{\s*["']""", written):
-        return items_of(_literal(written))
+        return items_of(_parse_literal(written))
     # The shell and the INI parser remove the quotes from ["a","b"]. Brackets within are those of IPv6 addresses.
     enclosed = re.fullmatch(r"\[((?:[^][]|\[[^][]*\])*)\]", written)
-    items = [item.strip() for item in re.split(r"[,\n]", enclosed[1] if enclosed else written)]
-    # Commas alone must not become the empty list, which can mean all members.
-    return [item for item in items if item] or ([written] if len(items) > 1 else [])
+    content = enclosed[1] if enclosed else written
+    entries = [entry.strip() for entry in re.split(r"[,\n]", content)]
+    if len(entries) > 1 and not any(entries):
+        # Commas alone must not become the empty list, which can mean all members.
+        return [written]
+    return [entry for entry in entries if entry]
 
 
-def _literal(written: str) -> t.Any:
+def _parse_literal(written: str) -> t.Any:
+    """Parses a list or a dictionary that is written as JSON or as a Python literal."""
     decoded = decode(written)
+    if not isinstance(decoded, str):
+        return decoded
     try:
-        return ast.literal_eval(written) if isinstance(decoded, str) else decoded
+        return ast.literal_eval(written)
     except (SyntaxError, TypeError, ValueError):
         raise ConversionError("It must be a YAML list, or values separated by commas.") from None
 
 
 def dictionary(value: t.Any) -> dict[t.Any, t.Any]:
+    """Converts a mapping, null, JSON text or text such as `a=1,b=2` to a dictionary."""
     if isinstance(value, str):
         written = value.strip()
-        value = decode(written) if written.startswith("{") else _pairs(written)
+        value = decode(written) if written.startswith("{") else _parse_assignments(written)
     if value is None:
         return {}
     if not isinstance(value, t.Mapping):
@@ -199,18 +255,25 @@ def dictionary(value: t.Any) -> dict[t.Any, t.Any]:
     return dict(value)
 
 
-def _pairs(written: str) -> dict[str, str] | str:
-    """The dictionary that `a=1,b=2` stands for, or the text itself if it is ambiguous."""
-    parts = re.split(r"[,\s]+(?=[\w-]+\s*=)", written) if written else []
-    matches = [re.fullmatch(r"""([\w-]+)\s*=\s*([^="']*)""", part) for part in parts]
-    pairs = {match[1]: match[2] for match in matches if match}
-    return pairs if len(pairs) == len(parts) else written
+def _parse_assignments(written: str) -> dict[str, str] | str:
+    """Returns the dictionary that `a=1,b=2` stands for, or the text itself if it is malformed or repeats a name."""
+    if not written:
+        return {}
+    values = {}
+    for part in re.split(r"[,\s]+(?=[\w-]+\s*=)", written):
+        assignment = re.fullmatch(r"""([\w-]+)\s*=\s*([^="']*)""", part)
+        if not assignment or assignment[1] in values:
+            return written
+        name, value = assignment.groups()
+        values[name] = value
+    return values
 
 
 def decode(written: str) -> t.Any:
-    """The value of JSON, which may use single quotes throughout, or the text itself."""
+    """Parses JSON, which may use single quotes throughout. Returns the text unchanged if it is not JSON."""
+    double_quoted = written if '"' in written else written.replace("'", '"')
     try:
         # Decimals stay text, so that 1.10 does not become 1.1.
-        return json.loads(written if '"' in written else written.replace("'", '"'), parse_float=str)
+        return json.loads(double_quoted, parse_float=str)
     except ValueError:
         return written

@@ -29,7 +29,10 @@ _MIN_PASSPHRASE_LENGTH = 8
 
 @dataclass(frozen=True)
 class Scope:
-    """The variables in `read` need the right type. Those in `checked` also need a value that could be deployed."""
+    """The role variables that an entry point validates, whether it needs all hosts, and its target etcd version.
+
+    The variables in `read` need the right type. Those in `checked` also need a value that could be deployed.
+    """
 
     read: tuple[str, ...]
     checked: tuple[str, ...] = ()
@@ -37,58 +40,71 @@ class Scope:
     release: str = ""
 
 
-def _scope(read: Use, checked: Use = Use.NONE, *, needs_all_hosts: bool = False) -> Scope:
-    names = [tuple(name for name, one in VARIABLES.items() if one.use & use) for use in (read, checked)]
-    return Scope(names[0], names[1], needs_all_hosts)
+def _scope_for_uses(read: Use, checked: Use = Use.NONE, *, needs_all_hosts: bool = False) -> Scope:
+    """Returns the scope that reads and checks the role variables that are declared with any of these uses."""
+    return Scope(
+        read=tuple(name for name, variable in VARIABLES.items() if variable.use & read),
+        checked=tuple(name for name, variable in VARIABLES.items() if variable.use & checked),
+        needs_all_hosts=needs_all_hosts,
+    )
 
 
 _QUERY = Use.IDENTITY | Use.QUERY
 _LEASE = _QUERY | Use.LEASE
 # These work with unreachable hosts. A mistake in an unrelated variable must not block them during an outage.
 _PARTIAL_SCOPES = {
-    "status": _scope(_LEASE),
-    "check": _scope(_QUERY, Use.CLIENTS | Use.CHECK),
-    "backup": _scope(_QUERY, Use.BACKUP),
-    "monitor": _scope(Use.IDENTITY, Use.MONITOR),
-    "maintain": _scope(_LEASE, Use.CHANGE | Use.MAINTAIN),
-    "remove": _scope(_LEASE, Use.CHANGE | Use.REMOVE | Use.CLIENTS),
-    "restore_keys": _scope(_LEASE, Use.CHANGE | Use.BACKUP | Use.RESTORE),
+    "status": _scope_for_uses(_LEASE),
+    "check": _scope_for_uses(_QUERY, Use.CLIENTS | Use.CHECK),
+    "backup": _scope_for_uses(_QUERY, Use.BACKUP),
+    "monitor": _scope_for_uses(Use.IDENTITY, Use.MONITOR),
+    "maintain": _scope_for_uses(_LEASE, Use.CHANGE | Use.MAINTAIN),
+    "remove": _scope_for_uses(_LEASE, Use.CHANGE | Use.REMOVE | Use.CLIENTS),
+    "restore_keys": _scope_for_uses(_LEASE, Use.CHANGE | Use.BACKUP | Use.RESTORE),
 }
 # Nothing is deployed on another tool's cluster, so the variables for that do not matter.
 _FOREIGN_SCOPES = {
-    "backup": _scope(_QUERY, Use.BACKUP | Use.SCHEDULE | Use.METRICS),
-    "maintain": _scope(_LEASE, Use.CHANGE | Use.MAINTAIN | Use.MAINTAIN_SCHEDULE | Use.METRICS),
-    "reboot": _scope(_LEASE, Use.CHANGE | Use.REBOOT, needs_all_hosts=True),
-    "replace": _scope(_LEASE, Use.CHANGE | Use.REPLACE, needs_all_hosts=True),
+    "backup": _scope_for_uses(_QUERY, Use.BACKUP | Use.SCHEDULE | Use.METRICS),
+    "maintain": _scope_for_uses(_LEASE, Use.CHANGE | Use.MAINTAIN | Use.MAINTAIN_SCHEDULE | Use.METRICS),
+    "reboot": _scope_for_uses(_LEASE, Use.CHANGE | Use.REBOOT, needs_all_hosts=True),
+    "replace": _scope_for_uses(_LEASE, Use.CHANGE | Use.REPLACE, needs_all_hosts=True),
     **dict.fromkeys(
-        ("restart", "restore", "recover"), _scope(_LEASE, Use.CHANGE | Use.BACKUP | Use.RESTORE, needs_all_hosts=True)
+        ("restart", "restore", "recover"),
+        _scope_for_uses(_LEASE, Use.CHANGE | Use.BACKUP | Use.RESTORE, needs_all_hosts=True),
     ),
 }
 
 
 def selected(entry_point: str, defined: t.Container[str]) -> str:
-    """Returns the name of the operation. A selection of keys never means a whole restore, whatever its value."""
-    return "restore_keys" if entry_point == "restore" and "etcd_cluster_restore_keys" in defined else entry_point
+    """Returns the operation that an entry point of the role runs, given the names of the defined variables."""
+    if entry_point == "restore" and "etcd_cluster_restore_keys" in defined:
+        # A selection of keys never means a whole restore, whatever its value.
+        return "restore_keys"
+    return entry_point
 
 
 def foreign_scope(entry_point: str, discovered: t.Container[str]) -> Scope:
-    """Discovered values are facts. They are not checked, even if the role would not deploy them."""
+    """Returns the variables to validate for an entry point on a cluster that another tool manages.
+
+    `discovered` names the variables whose values were read from the hosts.
+    """
     scope = _FOREIGN_SCOPES.get(entry_point) or _PARTIAL_SCOPES[entry_point]
+    # Discovered values are facts. They are not checked, even if the role would not deploy them.
     return replace(scope, checked=tuple(name for name in scope.checked if name not in discovered))
 
 
 def scope_of(entry_point: str, values: t.Mapping[str, t.Any]) -> Scope:
+    """Returns the variables to validate for an entry point on a cluster that the role manages."""
     if entry_point == "downgrade" and values.get("etcd_cluster_downgrade_cancel"):
-        return _scope(_LEASE)
+        return _scope_for_uses(_LEASE)
     if entry_point in _PARTIAL_SCOPES:
         return _PARTIAL_SCOPES[entry_point]
-    release = _TARGET_VERSION_VARIABLES.get(entry_point, "")
-    checked = tuple(name for name in TYPES if name == release or name not in _TARGET_VERSION_VARIABLES.values())
-    return Scope((), checked, needs_all_hosts=True, release=values.get(release, ""))
+    target_variable = _TARGET_VERSION_VARIABLES.get(entry_point, "")
+    checked = tuple(name for name in TYPES if name == target_variable or name not in _TARGET_VERSION_VARIABLES.values())
+    return Scope((), checked, needs_all_hosts=True, release=values.get(target_variable, ""))
 
 
 def missing_variable(entry_point: str, parsed: Parsed) -> Refusal | None:
-    """None if the entry point has its required variable, even with an invalid value."""
+    """Refuses an entry point whose required variable is not set. An invalid value counts as set."""
     name, placeholder = _REQUIRED.get(entry_point, ("", ""))
     if not name or name in parsed.values or name in parsed.errors:
         return None
@@ -102,51 +118,61 @@ def problems(
     all_settings: t.Mapping[t.Any, t.Any],
     controller: role_controller.Controller,
 ) -> list[str]:
-    """Every invalid variable. `all_settings` includes the settings of the preset."""
+    """Returns a message for each invalid variable in the scope. `all_settings` includes the settings of the preset."""
     checked = {name: parsed.values[name] for name in sorted(scope.checked) if name in parsed.values}
     errors = {name: error for name, error in parsed.errors.items() if name in scope.read + scope.checked}
-    found = list(clients.inventory_problems(parsed.values, controller.groups)) if clients.CLIENTS in checked else []
+    messages: list[str] = []
+    if clients.CLIENTS in checked:
+        messages += clients.inventory_problems(parsed.values, controller.groups)
     if not scope.needs_all_hosts:
-        return [*found, *validation.typed_problems(checked, errors)]
-    found += [
+        return [*messages, *validation.typed_problems(checked, errors)]
+    messages += [
         *role_controller.problems(checked, controller),
         *validation.typed_problems({**checked, validation.ALL_SETTINGS: all_settings}, errors, scope.release),
         *validation.secret_problems(secrets, checked),
     ]
     if secrets.get(_ROOT_PASSWORD):
-        found += [*clients.login_problems(checked), *_new_password_problems(secrets, checked)]
+        messages += [*clients.login_problems(checked), *_new_password_problems(secrets, checked)]
         # The settings are empty if a variable is invalid.
-        found += clients.compaction_problems(checked, all_settings) if all_settings else ()
-    length = len(str(secrets.get(_PASSPHRASE) or ""))
-    if role_controller.uses_certificates(checked, "private_ca") and 0 < length < _MIN_PASSPHRASE_LENGTH:
-        found.append(f"{_PASSPHRASE} is shorter than {_MIN_PASSPHRASE_LENGTH} characters. Set a longer one.")
-    return found
+        if all_settings:
+            messages += clients.compaction_problems(checked, all_settings)
+    passphrase_length = len(str(secrets.get(_PASSPHRASE) or ""))
+    if role_controller.uses_certificates(checked, "private_ca") and 0 < passphrase_length < _MIN_PASSPHRASE_LENGTH:
+        messages.append(f"{_PASSPHRASE} is shorter than {_MIN_PASSPHRASE_LENGTH} characters. Set a longer one.")
+    return messages
 
 
 def _new_password_problems(secrets: t.Mapping[str, t.Any], values: t.Mapping[str, t.Any]) -> t.Iterator[str]:
-    """A longer password that is already in use keeps working."""
+    """Yields a message if the root password is being changed to one that is too long for etcd."""
+    # A longer password that is already in use keeps working.
     is_new = secrets.get(_PREVIOUS_PASSWORD) or ROOT_PASSWORD_LOST in values.get("etcd_cluster_accept", ())
     if is_new and len(str(secrets[_ROOT_PASSWORD]).encode("utf-8", "replace")) > MAX_PASSWORD_BYTES:
         yield f"{_ROOT_PASSWORD} is longer than etcd's limit of {MAX_PASSWORD_BYTES} bytes. Set a shorter one."
 
 
 def comparison_problems(parsed: Parsed, discovered: t.Container[str], is_foreign: bool) -> list[str]:
-    """The mistakes that would stop the playbooks that apply the inventory. They do not stop `check`."""
-    foreign = [foreign_scope(name, discovered) for name in ("backup", "maintain")]
-    names = {name for one in (foreign if is_foreign else [scope_of("main", {})]) for name in one.checked}
+    """Returns the problems in the role's variables that would stop the playbooks that apply them, but not `check`.
+
+    `is_foreign` means that another tool manages the cluster. `discovered` names the variables read from its hosts.
+    """
+    if is_foreign:
+        names = {*foreign_scope("backup", discovered).checked, *foreign_scope("maintain", discovered).checked}
+    else:
+        names = set(scope_of("main", {}).checked)
     values = {name: value for name, value in parsed.values.items() if name in names}
-    return list(validation.typed_problems(values, {name: one for name, one in parsed.errors.items() if name in names}))
+    errors = {name: error for name, error in parsed.errors.items() if name in names}
+    return list(validation.typed_problems(values, errors))
 
 
 def warnings(scope: Scope, parsed: Parsed, secrets: t.Mapping[str, t.Any]) -> list[str]:
-    """Warnings about values that the entry point accepts."""
-    return [
-        *(warning for name, warning in parsed.warnings.items() if name in scope.read + scope.checked),
-        *(clients.login_warnings(parsed.values) if scope.needs_all_hosts and secrets.get(_ROOT_PASSWORD) else ()),
-        *settings.deprecations(parsed.values.get(settings.SETTINGS, {}), scope.release),
-        *(
-            f"{name} is a number and is used as Ansible read it, so 0123 is 83 and 1.10 is 1.1. {QUOTE_IT}"
-            for name, value in secrets.items()
-            if isinstance(value, (int, float))
-        ),
-    ]
+    """Returns warnings about role variables that are valid, but may not do what the user expects."""
+    messages = [warning for name, warning in parsed.warnings.items() if name in scope.read + scope.checked]
+    if scope.needs_all_hosts and secrets.get(_ROOT_PASSWORD):
+        messages += clients.login_warnings(parsed.values)
+    messages += settings.deprecations(parsed.values.get(settings.SETTINGS, {}), scope.release)
+    for name, value in secrets.items():
+        if isinstance(value, (int, float)):
+            messages.append(
+                f"{name} is a number and is used as Ansible read it, so 0123 is 83 and 1.10 is 1.1. {QUOTE_IT}"
+            )
+    return messages

@@ -35,20 +35,26 @@ _LISTS = frozenset(
 
 
 def convert(value: t.Any) -> dict[t.Any, t.Any]:
-    return {key: _convert_value(flags.flag_name(key), one) for key, one in converters.dictionary(value).items()}
+    """Converts `etcd_cluster_settings` to a dictionary whose values are spelled as etcd reads them."""
+    settings = converters.dictionary(value)
+    return {key: _convert_value(flags.flag_name(key), setting) for key, setting in settings.items()}
 
 
 def _convert_value(flag: str, value: t.Any) -> t.Any:
+    """Returns the value of a flag in a form that etcd reads."""
     if flag == flags.FEATURE_GATES:
-        return _feature_gates(value)
+        return _convert_feature_gates(value)
     if flag in _LISTS and isinstance(value, (str, list, tuple)):
         return _convert_list(value)
     if isinstance(value, float) and value.is_integer() and flag in _NUMBERS | _DURATIONS:
         return int(value)
-    return _convert_text(flag, value) if isinstance(value, str) else value
+    if isinstance(value, str):
+        return _convert_text(flag, value)
+    return value
 
 
 def _convert_text(flag: str, value: str) -> str | int:
+    """Corrects the whitespace and the letter case in the value of an etcd flag, and converts a size to bytes."""
     word = value.strip()
     if flag in flags.BOOLEAN:
         return _convert_boolean(word)
@@ -57,29 +63,37 @@ def _convert_text(flag: str, value: str) -> str | int:
         return word if size is None else size
     if flag in _DURATIONS | _LOWER_CASE:
         # 1M may mean a month, so it is not turned into a minute.
-        return word if re.search(r"[0-9] *M$", word) else word.lower().replace(" ", "")
+        keeps_case = re.search(r"[0-9] *M$", word)
+        return word if keeps_case else word.lower().replace(" ", "")
     if flag in _UPPER_CASE:
         return word.upper()
-    return word if flag in _NUMBERS or flag == "log-level" else value
+    if flag in _NUMBERS or flag == "log-level":
+        return word
+    return value
 
 
 def _convert_list(value: t.Any) -> t.Any:
+    """Rewrites text as comma-separated values without spaces around them. In a list, each text entry is rewritten."""
     if not isinstance(value, str):
-        return [_convert_list(item) if isinstance(item, str) else item for item in value]
+        return [_convert_list(entry) if isinstance(entry, str) else entry for entry in value]
     # An inventory with INI syntax or a command line gives the list as text.
     return ",".join(map(text_of, converters.items_of(value)))
 
 
 def _convert_boolean(word: str) -> str:
+    """Converts a Boolean that etcd cannot read, such as `yes`, to `true` or `false`. Other text stays as it is."""
     if word in GO_BOOLEANS or word.lower() not in converters.TRUE | converters.FALSE:
         return word
     return text_of(converters.boolean(word))
 
 
-def _feature_gates(value: t.Any) -> t.Any:
+def _convert_feature_gates(value: t.Any) -> t.Any:
+    """Converts a value of `feature-gates`, which may be a mapping, and corrects the spelling of names and Booleans."""
     if isinstance(value, t.Mapping):
         value = [f"{name}={text_of(switch)}" for name, switch in value.items()]
-    given = parse_feature_gates(text_of(value))
-    known = {name.lower(): name for name in flags.FEATURES}
-    gates = tuple((known.get(name.lower(), name), _convert_boolean(switch)) for name, switch in given)
-    return value if gates == given else ",".join(f"{name}={switch}" for name, switch in gates)
+    original = parse_feature_gates(text_of(value))
+    spellings = {name.lower(): name for name in flags.FEATURES}
+    corrected = tuple((spellings.get(name.lower(), name), _convert_boolean(switch)) for name, switch in original)
+    if corrected == original:
+        return value
+    return ",".join(f"{name}={switch}" for name, switch in corrected)

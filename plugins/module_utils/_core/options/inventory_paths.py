@@ -11,15 +11,18 @@ import typing as t
 def inventory_paths(
     directory: str, sources: t.Sequence[str], cluster: str, exists: t.Callable[[str], bool]
 ) -> dict[str, str]:
-    """`directory` has the file that lists the hosts, and `sources` are the inventories that Ansible was given.
+    """Returns the directories for an inventory's group_vars and host_vars, for its other files, and for its CAs.
 
-    Ansible parses every file below a source that is a directory, and loads group_vars and host_vars only at its top.
+    `directory` has the file that lists the hosts, and `sources` are the inventories that Ansible was given.
     """
-    given = (source.rstrip("/") for source in sources)
-    root = min((source for source in given if f"{directory}/".startswith(f"{source}/")), key=len, default="")
-    beside, ca_inside = root.rpartition("/")[0] if root else directory, f"{directory}/etcd-ca/{cluster}"
-    return {
-        "variables": root or directory,
-        "files": beside,
-        "ca": ca_inside if root and exists(ca_inside) else f"{beside}/etcd-ca/{cluster}",
-    }
+    source_paths = [source.rstrip("/") for source in sources]
+    enclosing = [source for source in source_paths if f"{directory}/".startswith(f"{source}/")]
+    root = min(enclosing, key=len, default="")
+    ca_dir = f"{directory}/etcd-ca/{cluster}"
+    if not root:
+        return {"variables": directory, "files": directory, "ca": ca_dir}
+    # Ansible parses every file below a source that is a directory, and loads group_vars and host_vars only at its top.
+    parent = root.rpartition("/")[0]
+    if not exists(ca_dir):
+        ca_dir = f"{parent}/etcd-ca/{cluster}"
+    return {"variables": root, "files": parent, "ca": ca_dir}

@@ -1,7 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Converts etcd_cluster_restore_until. Every module imports `converters`, and none needs times."""
+"""Converts etcd_cluster_restore_until.
+
+This is not in `converters`, because every module imports that file, and none needs to parse times.
+"""
 
 from __future__ import annotations
 
@@ -13,7 +16,7 @@ from .converters import ConversionError, optional_text
 
 
 def log_position(value: t.Any) -> str:
-    """Returns a Raft index without leading zeros, `end`, a time in UTC, or an empty string."""
+    """Converts etcd_cluster_restore_until to a Raft index without leading zeros, `end`, a UTC time, or empty text."""
     word = optional_text(value).lower()
     if word in ("", "end"):
         return word

@@ -14,12 +14,14 @@ from . import clients
 from . import converters as types
 from .variables import PREFIX, VARIABLES, Kind
 
-TYPES: t.Mapping[str, types.Converter] = {name: one.convert for name, one in VARIABLES.items() if not one.secret}
-SECRETS = {name: one.secret for name, one in VARIABLES.items() if one.secret}
+TYPES: t.Mapping[str, types.Converter] = {
+    name: variable.convert for name, variable in VARIABLES.items() if not variable.secret
+}
+SECRETS = {name: variable.secret for name, variable in VARIABLES.items() if variable.secret}
 
 
 class EvaluationError(Exception):
-    """The template of a variable cannot be evaluated."""
+    """The error for a role variable whose Jinja template cannot be evaluated."""
 
 
 @dataclass
@@ -32,7 +34,7 @@ class Parsed:
 
     @property
     def variables(self) -> Variables:
-        """The values by their names without the prefix."""
+        """The parsed values, by the variables' names without `etcd_cluster_`."""
         return t.cast(Variables, {name[len(PREFIX) :]: value for name, value in self.values.items()})
 
 
@@ -42,21 +44,33 @@ def parse(defined: t.Container[str], read: t.Callable[[str, t.Mapping[str, t.Any
     `read` returns the raw value of a variable. It gets the values parsed so far, from which defaults are derived.
     """
     parsed = Parsed()
-    for name in (name for name in TYPES if name in defined):
+    for name, convert in TYPES.items():
+        if name not in defined:
+            continue
         try:
             raw = read(name, parsed.values)
-            value = parsed.values[name] = TYPES[name](raw)
+            value = convert(raw)
         except EvaluationError as error:
             parsed.errors[name] = f"{name} cannot be evaluated: {error}"
         except types.ConversionError as error:
-            is_secret = name == clients.CLIENTS or has_private_key(str(raw))
-            shown = "invalid" if is_secret else "empty" if raw in ("", None) else repr(raw)
-            parsed.errors[name] = f"{name} is {shown}. {error}"
+            parsed.errors[name] = f"{name} is {_describe_invalid_value(name, raw)}. {error}"
         else:
+            parsed.values[name] = value
             if VARIABLES[name].kind is Kind.NAME and value and _has_number(raw):
                 parsed.warnings[name] = f"{name} is not text and is read as {value!r}. {types.QUOTE_IT}"
     return parsed
 
 
+def _describe_invalid_value(name: str, raw: t.Any) -> str:
+    """Returns a variable's value for an error message, or only "invalid" if the value may contain a secret."""
+    if name == clients.CLIENTS or has_private_key(str(raw)):
+        return "invalid"
+    if raw in ("", None):
+        return "empty"
+    return repr(raw)
+
+
 def _has_number(raw: t.Any) -> bool:
-    return any(isinstance(item, (int, float)) for item in (raw if isinstance(raw, list) else [raw]))
+    """Returns whether a value is a number, or a list that contains one."""
+    values = raw if isinstance(raw, list) else [raw]
+    return any(isinstance(value, (int, float)) for value in values)

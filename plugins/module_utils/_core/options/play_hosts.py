@@ -9,6 +9,8 @@ import typing as t
 
 
 class PlayHosts(t.NamedTuple):
+    """The hosts of the current Ansible play."""
+
     # The hosts that the play's pattern and the limit select.
     selected: t.Sequence[str] = ()
     # Those of them that Ansible has not dropped after a failure, and those in the current batch.
@@ -18,14 +20,15 @@ class PlayHosts(t.NamedTuple):
 
     @property
     def dropped(self) -> list[str]:
-        """Returns the hosts that were unreachable, or have failed or ended, in an earlier task or play."""
+        """The hosts that were unreachable, or have failed or ended, in an earlier task or play."""
         return [host for host in self.selected if host not in self.active]
 
     def step_to_include(self, absent: t.Iterable[str]) -> str:
-        """Returns the next step for these hosts, which names only what this run uses."""
+        """Returns advice on including the absent hosts in the run. It names only the causes that apply to this run."""
         return " ".join(dict.fromkeys(map(self._step_for, absent)))
 
     def _step_for(self, host: str) -> str:
+        """Returns advice on including an absent host, depending on the point at which Ansible has excluded it."""
         if host in self.batch:
             return "Remove run_once from the role, and give it a condition that is true on all hosts of the group."
         if host in self.active:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checks that involve more than one role variable."""
+"""Checks that involve more than one role variable. Each returns an error message, or "" if it passes."""
 
 from __future__ import annotations
 
@@ -21,17 +21,26 @@ class Relation:
     check: t.Callable[..., str]
 
 
-def _https_without_tls(tls: bool, *lists: t.Sequence[str]) -> str:
-    urls = [url for urls in lists for url in urls if url.lower().startswith("https:")]
-    if not urls or tls:
+def _check_https_has_tls(tls: bool, *url_lists: t.Sequence[str]) -> str:
+    """Returns an error message if TLS is off and a URL uses HTTPS."""
+    https_urls = _urls_starting_with("https:", url_lists)
+    if not https_urls or tls:
         return ""
-    return f"etcd_cluster_tls is false, but {urls[0]} uses https. Use http URLs, or set it to true."
+    return f"etcd_cluster_tls is false, but {https_urls[0]} uses https. Use http URLs, or set it to true."
 
 
-def _plaintext(allowed: bool, *lists: t.Sequence[str]) -> str:
+def _urls_starting_with(prefix: str, url_lists: t.Iterable[t.Sequence[str]]) -> list[str]:
+    matching = []
+    for urls in url_lists:
+        matching += [url for url in urls if url.lower().startswith(prefix)]
+    return matching
+
+
+def _check_plaintext_allowed(allowed: bool, *url_lists: t.Sequence[str]) -> str:
+    """Returns an error message if a URL other than a loopback URL uses HTTP, unless the user has allowed that."""
     loopback = re.compile(r"http://(127[.]|localhost[:/]|\[::1\])", re.IGNORECASE)
-    urls = [url for urls in lists for url in urls if url.lower().startswith("http:") and not loopback.match(url)]
-    if not urls or allowed:
+    exposed_urls = [url for url in _urls_starting_with("http:", url_lists) if not loopback.match(url)]
+    if not exposed_urls or allowed:
         return ""
     return (
         "Without TLS, anyone on the network can read and change the data in etcd. Enable etcd_cluster_tls, or set "
@@ -39,15 +48,18 @@ def _plaintext(allowed: bool, *lists: t.Sequence[str]) -> str:
     )
 
 
-def _separate(first: str, second: str, advice: str = "Use separate directories.") -> Relation:
-    def check(one: str, other: str) -> str:
-        overlap = one and (is_below(one, other) or is_below(other, one))
-        return f"{first} ({one}) and {second} ({other}) overlap. {advice}" if overlap else ""
+def _separate_directories(first: str, second: str, advice: str = "Use separate directories.") -> Relation:
+    """Returns the constraint that the directories in the variables `first` and `second` do not contain each other."""
 
-    return Relation((first, second), check)
+    def check_overlap(first_dir: str, second_dir: str) -> str:
+        if first_dir and (is_below(first_dir, second_dir) or is_below(second_dir, first_dir)):
+            return f"{first} ({first_dir}) and {second} ({second_dir}) overlap. {advice}"
+        return ""
+
+    return Relation((first, second), check_overlap)
 
 
-def _wal_overlaps_data(wal_dir: str, data_dir: str) -> str:
+def _check_wal_outside_data(wal_dir: str, data_dir: str) -> str:
     if wal_dir and (is_below(data_dir, wal_dir) or is_below(wal_dir, f"{data_dir.rstrip('/')}/member")):
         return (
             f"etcd_cluster_wal_dir ({wal_dir}) and etcd_cluster_data_dir ({data_dir}) overlap. Use a separate WAL "
@@ -56,7 +68,7 @@ def _wal_overlaps_data(wal_dir: str, data_dir: str) -> str:
     return ""
 
 
-def _renews_on_every_run(source: str, renew_before: int, days: int) -> str:
+def _check_renewal_period(source: str, renew_before: int, days: int) -> str:
     if source != "private_ca" or renew_before < days:
         return ""
     return (
@@ -65,7 +77,7 @@ def _renews_on_every_run(source: str, renew_before: int, days: int) -> str:
     )
 
 
-def _outlives_its_ca(days: int, ca_days: int) -> str:
+def _check_ca_outlives_certificates(days: int, ca_days: int) -> str:
     if days <= ca_days:
         return ""
     return (
@@ -74,14 +86,16 @@ def _outlives_its_ca(days: int, ca_days: int) -> str:
     )
 
 
-def _half_a_pair(certificate: str, key: str) -> str:
+def _check_certificate_and_key(certificate: str, key: str) -> str:
     if bool(certificate) == bool(key):
         return ""
     return "Set both etcd_cluster_host_client_cert and etcd_cluster_host_client_key, or neither."
 
 
-def _missing_archive(install_from: str, archive: str, checksum: str, version: str) -> str:
-    if install_from != "archive" or (checksum if archive else version):
+def _check_archive_specified(install_from: str, archive: str, checksum: str, version: str) -> str:
+    """Returns an error message if the user's archive has no checksum, or if an official release has no version."""
+    required_value = checksum if archive else version
+    if install_from != "archive" or required_value:
         return ""
     return (
         "To install from an archive, set etcd_cluster_archive to its path on the controller or its URL, and "
@@ -90,11 +104,14 @@ def _missing_archive(install_from: str, archive: str, checksum: str, version: st
     )
 
 
-def _missing_packages(install_from: str, packages: t.Sequence[str]) -> str:
-    return "etcd_cluster_packages is empty. List at least one." if install_from == "package" and not packages else ""
+def _check_packages_listed(install_from: str, packages: t.Sequence[str]) -> str:
+    if install_from == "package" and not packages:
+        return "etcd_cluster_packages is empty. List at least one."
+    return ""
 
 
-def _unpinned_packages(version: str, install_from: str, packages: t.Sequence[str]) -> str:
+def _check_packages_pinned(version: str, install_from: str, packages: t.Sequence[str]) -> str:
+    """Returns an error message if no package names the target version of an upgrade or a downgrade."""
     pattern = re.compile(rf"(?<![0-9.]){re.escape(version)}(?![0-9])")
     if install_from != "package" or any(pattern.search(package) for package in packages):
         return ""
@@ -104,8 +121,11 @@ def _unpinned_packages(version: str, install_from: str, packages: t.Sequence[str
     )
 
 
-def _copies_plaintext(recipients: t.Sequence[str], schedule: str, command: t.Sequence[str]) -> str:
-    if not (recipients and schedule and command) or any("{path}" in one or "{directory}" in one for one in command):
+def _check_offsite_copy_encrypted(recipients: t.Sequence[str], schedule: str, command: t.Sequence[str]) -> str:
+    """Returns an error message if scheduled backups are encrypted, but the off-site command does not name that copy."""
+    if not (recipients and schedule and command):
+        return ""
+    if any("{path}" in argument or "{directory}" in argument for argument in command):
         return ""
     return (
         "With etcd_cluster_backup_recipients, etcd_cluster_backup_host_offsite_command must contain {path} or "
@@ -113,7 +133,7 @@ def _copies_plaintext(recipients: t.Sequence[str], schedule: str, command: t.Seq
     )
 
 
-def _archives_without_backups(interval: int, schedule: str) -> str:
+def _check_wal_archive_has_backups(interval: int, schedule: str) -> str:
     if schedule or not interval:
         return ""
     return (
@@ -122,32 +142,34 @@ def _archives_without_backups(interval: int, schedule: str) -> str:
     )
 
 
-_URLS = tuple(name for name, one in VARIABLES.items() if one.needs_item and one.flag.endswith("-urls"))
+_URLS = tuple(name for name, variable in VARIABLES.items() if variable.needs_item and variable.flag.endswith("-urls"))
 _OTHER_DISK = "Use a separate backup directory, preferably on another disk."
 RELATIONS = (
-    Relation(("etcd_cluster_tls", *_URLS), _https_without_tls),
-    Relation(("etcd_cluster_tls", "etcd_cluster_metrics_urls"), _https_without_tls),
-    Relation(("etcd_cluster_allow_plaintext", *_URLS), _plaintext),
-    _separate("etcd_cluster_data_dir", "etcd_cluster_config_dir"),
-    _separate("etcd_cluster_wal_dir", "etcd_cluster_config_dir"),
-    Relation(("etcd_cluster_wal_dir", "etcd_cluster_data_dir"), _wal_overlaps_data),
-    _separate("etcd_cluster_backup_host_dir", "etcd_cluster_data_dir", _OTHER_DISK),
+    Relation(("etcd_cluster_tls", *_URLS), _check_https_has_tls),
+    Relation(("etcd_cluster_tls", "etcd_cluster_metrics_urls"), _check_https_has_tls),
+    Relation(("etcd_cluster_allow_plaintext", *_URLS), _check_plaintext_allowed),
+    _separate_directories("etcd_cluster_data_dir", "etcd_cluster_config_dir"),
+    _separate_directories("etcd_cluster_wal_dir", "etcd_cluster_config_dir"),
+    Relation(("etcd_cluster_wal_dir", "etcd_cluster_data_dir"), _check_wal_outside_data),
+    _separate_directories("etcd_cluster_backup_host_dir", "etcd_cluster_data_dir", _OTHER_DISK),
     Relation(
         ("etcd_cluster_certificates", "etcd_cluster_renew_before_days", "etcd_cluster_certificate_days"),
-        _renews_on_every_run,
+        _check_renewal_period,
     ),
     Relation(
         tuple(f"etcd_cluster_backup_{name}" for name in ("recipients", "schedule", "host_offsite_command")),
-        _copies_plaintext,
+        _check_offsite_copy_encrypted,
     ),
-    Relation(("etcd_cluster_backup_wal_interval", "etcd_cluster_backup_schedule"), _archives_without_backups),
-    Relation(("etcd_cluster_certificate_days", "etcd_cluster_ca_days"), _outlives_its_ca),
-    Relation(("etcd_cluster_host_client_cert", "etcd_cluster_host_client_key"), _half_a_pair),
+    Relation(("etcd_cluster_backup_wal_interval", "etcd_cluster_backup_schedule"), _check_wal_archive_has_backups),
+    Relation(("etcd_cluster_certificate_days", "etcd_cluster_ca_days"), _check_ca_outlives_certificates),
+    Relation(("etcd_cluster_host_client_cert", "etcd_cluster_host_client_key"), _check_certificate_and_key),
     Relation(
         ("etcd_cluster_install_from", "etcd_cluster_archive", "etcd_cluster_archive_checksum", "etcd_cluster_version"),
-        _missing_archive,
+        _check_archive_specified,
     ),
-    Relation(("etcd_cluster_install_from", "etcd_cluster_packages"), _missing_packages),
-    Relation(("etcd_cluster_upgrade_to", "etcd_cluster_install_from", "etcd_cluster_packages"), _unpinned_packages),
-    Relation(("etcd_cluster_downgrade_to", "etcd_cluster_install_from", "etcd_cluster_packages"), _unpinned_packages),
+    Relation(("etcd_cluster_install_from", "etcd_cluster_packages"), _check_packages_listed),
+    Relation(("etcd_cluster_upgrade_to", "etcd_cluster_install_from", "etcd_cluster_packages"), _check_packages_pinned),
+    Relation(
+        ("etcd_cluster_downgrade_to", "etcd_cluster_install_from", "etcd_cluster_packages"), _check_packages_pinned
+    ),
 )

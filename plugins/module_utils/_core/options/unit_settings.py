@@ -39,18 +39,20 @@ _TIME_LIMITS = {
 
 
 def unit_problems(settings: t.Mapping[t.Any, t.Any]) -> tuple[str, ...]:
-    """A message for each invalid setting. Settings may be nested under a section name."""
-    found: list[str] = []
+    """Returns a message for each invalid systemd setting. Settings may be nested under a section name."""
+    messages: list[str] = []
     for key, value in settings.items():
         if str(key) in _SECTIONS and isinstance(value, t.Mapping):
-            found += unit_problems(value)
+            messages += unit_problems(value)
             continue
         problem = _setting_problem(str(key), value)
-        found += [problem] if problem else []
-    return tuple(found)
+        if problem:
+            messages.append(problem)
+    return tuple(messages)
 
 
 def _setting_problem(name: str, value: t.Any) -> str:
+    """Returns why a systemd setting cannot go into the role's unit; empty if it can."""
     if name in _SECTIONS or isinstance(value, t.Mapping):
         return (
             f"{UNIT_SETTINGS} sets {name} to {value!r}. Put [Service] settings at the top level, or nest a dictionary "
@@ -64,19 +66,20 @@ def _setting_problem(name: str, value: t.Any) -> str:
 
 
 def _value_problem(name: str, value: t.Any) -> str:
-    items = value if isinstance(value, (list, tuple)) else [value]
-    if any(item is None or not fits_unit_line(item) for item in items):
+    """Returns why a systemd setting cannot have this value or list of values; empty if it can."""
+    entries = value if isinstance(value, (list, tuple)) else [value]
+    if any(entry is None or not fits_unit_line(entry) for entry in entries):
         return (
             f"{UNIT_SETTINGS} sets {name} to {value!r}. It must be a plain value on one line. A trailing backslash "
             "would join it to the next line."
         )
-    if name in _TIME_LIMITS and not all(re.fullmatch(_TIME_LIMITS[name], str(item).strip()) for item in items):
+    if name in _TIME_LIMITS and not all(re.fullmatch(_TIME_LIMITS[name], str(entry).strip()) for entry in entries):
         return (
             f"{UNIT_SETTINGS} sets {name} to {value!r}, which would stop every healthy member after that time. Remove "
             "it, or set it to infinity."
         )
-    if name in _ONLY_ADDED and not all(str(item).strip() for item in items):
+    if name in _ONLY_ADDED and not all(str(entry).strip() for entry in entries):
         return f"{UNIT_SETTINGS} resets {name}, which would override the role. Remove the empty value."
-    if name == _ENVIRONMENT and any(re.search(r"\bETCD_(?!UNSUPPORTED_ARCH=)", str(item)) for item in items):
+    if name == _ENVIRONMENT and any(re.search(r"\bETCD_(?!UNSUPPORTED_ARCH=)", str(entry)) for entry in entries):
         return f"{UNIT_SETTINGS} sets {name} to {value!r}. Put etcd settings in {SETTINGS}."
     return ""

@@ -19,70 +19,100 @@ ALL_SETTINGS = "etcd_cluster__all_settings"
 
 
 def secret_problems(secrets: t.Mapping[str, t.Any], options: t.Mapping[str, t.Any]) -> tuple[str, ...]:
-    """A message for each secret that is not a string, or that Ansible would mask in results that the role reads."""
-    found: list[str] = []
+    """Returns a message for each secret that is not text, or that Ansible would mask in results that the role reads."""
+    messages: list[str] = []
     for name, secret in parser.SECRETS.items():
         value = secrets.get(name)
         is_number = isinstance(value, (int, float)) and value not in (False, True)
         if not (value is None or isinstance(value, str) or (is_number and secret.may_be_number)):
-            found.append(f"{name} is not text, so Ansible may have changed it: YAML reads 0123 as 83. {QUOTE_IT}")
+            messages.append(f"{name} is not text, so Ansible may have changed it: YAML reads 0123 as 83. {QUOTE_IT}")
             continue
-        given = str(value or "")
-        places = [PREFIX + one for one in secret.variables if is_masked(options.get(PREFIX + one), given)]
-        if is_masked(secret.words, given):
+        secret_text = str(value or "")
+        variables = [PREFIX + variable for variable in secret.variables]
+        places = [variable for variable in variables if is_masked(options.get(variable), secret_text)]
+        if is_masked(secret.words, secret_text):
             places.append("a word that the role reads")
         if places:
-            found.append(
+            messages.append(
                 f"{name} occurs in {' and '.join(places)}. Ansible replaces it with asterisks in task results, so "
                 "members would start with corrupted values. Choose a different secret."
             )
-    return tuple(found)
+    return tuple(messages)
 
 
 def problems(options: t.Mapping[str, t.Any], release: str = "") -> tuple[str, ...]:
-    """A message for each invalid variable in `options`. `release` is the running or target etcd version."""
+    """Parses raw role variables, and returns their problems. `release` is the running or target etcd version."""
     options = {"etcd_cluster_version": "", **options}
     parsed = parser.parse(options, lambda name, _parsed: options[name])
     return typed_problems({**options, **parsed.values}, parsed.errors, release)
 
 
 def typed_problems(options: t.Mapping[str, t.Any], errors: t.Mapping[str, str], release: str = "") -> tuple[str, ...]:
-    """The problems of parsed variables, together with the `errors` of those that could not be parsed."""
-    found = {name: _variable_problems(name, value) for name, value in options.items() if name not in errors}
-    found.update({name: (error,) for name, error in errors.items()})
-    valid = {name for name, messages in found.items() if not messages}
-    root_causes = [name for name in found if valid.issuperset(_sources(name) & set(found))]
-    related = [
-        relation.check(*(options[name] for name in relation.variables))
-        for relation in RELATIONS
-        if valid.issuperset(set(relation.variables).union(*map(_sources, relation.variables)) & set(found))
-        and set(relation.variables) <= set(found)
-    ]
-    related += deprecated_names.conflicts({name: options[name] for name in valid})
-    in_settings: list[str] = []
-    if settings.SETTINGS in valid:
-        in_settings += settings.problems(options[settings.SETTINGS], release)
-    if ALL_SETTINGS in options and not in_settings:
-        in_settings += filter(None, [settings.compaction_problem(options[ALL_SETTINGS])])
-    if unit_settings.UNIT_SETTINGS in valid:
-        in_settings += unit_settings.unit_problems(options[unit_settings.UNIT_SETTINGS])
-    return (*(problem for name in root_causes for problem in found[name]), *filter(None, related), *in_settings)
+    """Returns the problems of parsed role variables, together with the `errors` of those that could not be parsed."""
+    by_variable = {name: _variable_problems(name, value) for name, value in options.items() if name not in errors}
+    by_variable.update({name: (error,) for name, error in errors.items()})
+    invalid = {name for name in by_variable if by_variable[name]}
+    valid_options = {name: options[name] for name in by_variable if name not in invalid}
+
+    messages: list[str] = []
+    for name, variable_messages in by_variable.items():
+        # If the default of a variable is derived from an invalid one, only that root cause is reported.
+        if invalid.isdisjoint(_default_sources(name)):
+            messages += variable_messages
+    messages += _relation_problems(valid_options, invalid)
+    messages += deprecated_names.conflicts(valid_options)
+    messages += _settings_problems(options, valid_options, release)
+    return tuple(messages)
 
 
-def _sources(name: str) -> set[str]:
-    return {PREFIX + source for source in VARIABLES[name].derived_from} if name in VARIABLES else set()
+def _relation_problems(valid_options: t.Mapping[str, t.Any], invalid: t.AbstractSet[str]) -> t.Iterator[str]:
+    """Yields a message for each conflict between variables that are valid, and not derived from `invalid` ones."""
+    for relation in RELATIONS:
+        if all(name in valid_options and invalid.isdisjoint(_default_sources(name)) for name in relation.variables):
+            values = [valid_options[name] for name in relation.variables]
+            message = relation.check(*values)
+            if message:
+                yield message
+
+
+def _settings_problems(options: t.Mapping[str, t.Any], valid_names: t.Container[str], release: str) -> list[str]:
+    """Returns the problems within the dictionaries of etcd settings and of systemd unit settings."""
+    messages: list[str] = []
+    if settings.SETTINGS in valid_names:
+        messages += settings.problems(options[settings.SETTINGS], release)
+    if ALL_SETTINGS in options and not messages:
+        compaction_problem = settings.compaction_problem(options[ALL_SETTINGS])
+        if compaction_problem:
+            messages.append(compaction_problem)
+    if unit_settings.UNIT_SETTINGS in valid_names:
+        messages += unit_settings.unit_problems(options[unit_settings.UNIT_SETTINGS])
+    return messages
+
+
+def _default_sources(name: str) -> set[str]:
+    """Returns the role variables from which the default of the variable `name` is derived."""
+    if name not in VARIABLES:
+        return set()
+    return {PREFIX + source for source in VARIABLES[name].derived_from}
 
 
 def _variable_problems(name: str, value: t.Any) -> tuple[str, ...]:
+    """Returns the problems of one parsed role variable. In a list, each entry is checked."""
     variable = VARIABLES.get(name)
     if not (variable and variable.check):
         return ()
     if not isinstance(value, list):
         problem = variable.check(value)
-        return (f"{name} is {'empty' if value == '' else repr(value)}. {problem}",) if problem else ()
+        if not problem:
+            return ()
+        value_text = "empty" if value == "" else repr(value)
+        return (f"{name} is {value_text}. {problem}",)
     if not value and variable.needs_item:
         return (f"{name} is empty. List at least one value, or unset it.",)
-    duplicates = sorted({str(item) for item in value if value.count(item) > 1})
-    repeated = tuple(f"{name} has {item!r} twice. Remove the duplicate." for item in duplicates)
-    checked = zip(value, map(variable.check, value))
-    return (*repeated, *(f"{name} has {item!r}. {problem}" for item, problem in checked if problem))
+    duplicates = sorted({str(entry) for entry in value if value.count(entry) > 1})
+    messages = [f"{name} has {entry!r} twice. Remove the duplicate." for entry in duplicates]
+    for entry in value:
+        problem = variable.check(entry)
+        if problem:
+            messages.append(f"{name} has {entry!r}. {problem}")
+    return tuple(messages)

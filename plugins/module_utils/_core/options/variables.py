@@ -19,7 +19,10 @@ RECIPIENTS = f"{PREFIX}backup_recipients"
 
 
 class Use(enum.Flag):
-    """The work that needs a variable. `entry_points` builds the scopes from it. A deployment needs every variable."""
+    """The kinds of work that need a role variable, which determine the entry points that validate it.
+
+    A deployment needs every variable.
+    """
 
     NONE = 0
     IDENTITY = enum.auto()
@@ -41,8 +44,10 @@ class Use(enum.Flag):
 
 
 class Kind(enum.Enum):
+    """What a role variable holds, if that needs special handling."""
+
     PLAIN = enum.auto()
-    # It can consist of digits. YAML reads 010 as 8 and 1.10 as 1.1, and the original spelling is lost.
+    # A name, which can consist of digits. YAML reads 010 as 8 and 1.10 as 1.1, and the original spelling is lost.
     NAME = enum.auto()
     # A path on the controller, relative to the working directory.
     PATH = enum.auto()
@@ -61,7 +66,7 @@ class Secret(t.NamedTuple):
 
 
 class Variable(t.NamedTuple):
-    """Variables are named without the prefix."""
+    """The declaration of a role variable. All variable names in it lack the prefix `etcd_cluster_`."""
 
     name: str
     convert: types.Converter
@@ -71,20 +76,20 @@ class Variable(t.NamedTuple):
     kind: Kind = Kind.PLAIN
     # The etcd flag that gets the value, unless that is empty.
     flag: str = ""
-    # The list must not be empty.
+    # Whether the value is a list that must not be empty.
     needs_item: bool = False
-    # The sources of its default. If one of them is invalid, only that is reported.
+    # The variables from which the default is derived. If one of them is invalid, only that one is reported.
     derived_from: tuple[str, ...] = ()
-    # It is the deprecated name of this variable.
+    # The current name, if `name` is deprecated.
     replaced_by: str = ""
-    # It is not parsed, so that no task result contains it.
+    # Set for a secret, which is not parsed, so that no task result contains it.
     secret: Secret | None = None
-    # It concerns only one run or one controller, so the hosts do not record that it was set.
+    # Whether the variable concerns only one run or one controller, so that the hosts do not record that it was set.
     per_run: bool = False
 
 
-def _urls(name: str, check: checks.Check, use: Use, flag: str, *sources: str) -> Variable:
-    """URLs that a member always has. Their default is derived from its address and from `sources`."""
+def _url_list(name: str, check: checks.Check, use: Use, flag: str, *sources: str) -> Variable:
+    """Declares a variable for URLs that every member has. Its default is derived from the address and `sources`."""
     return Variable(
         name, list_of(types.url), check, use, flag=flag, needs_item=True, derived_from=("address", *sources)
     )
@@ -147,10 +152,10 @@ _DECLARED = (
     Variable("members", list_of(types.member_name), checks.member, Use.REBOOT | Use.RESTORE, Kind.NAME, per_run=True),
     Variable("network", optional_text, optional(checks.network), per_run=True),
     Variable("address", types.address, checks.address, Use.QUERY | Use.MONITOR),
-    _urls("peer_urls", checks.member_url, Use.QUERY, "initial-advertise-peer-urls", "peer_port"),
-    _urls("client_urls", checks.member_url, Use.QUERY | Use.MONITOR, "advertise-client-urls", "client_port"),
-    _urls("listen_peer_urls", checks.listen_url, Use.NONE, "listen-peer-urls", "peer_port", "peer_urls"),
-    _urls("listen_client_urls", checks.listen_url, Use.NONE, "listen-client-urls", "client_port", "client_urls"),
+    _url_list("peer_urls", checks.member_url, Use.QUERY, "initial-advertise-peer-urls", "peer_port"),
+    _url_list("client_urls", checks.member_url, Use.QUERY | Use.MONITOR, "advertise-client-urls", "client_port"),
+    _url_list("listen_peer_urls", checks.listen_url, Use.NONE, "listen-peer-urls", "peer_port", "peer_urls"),
+    _url_list("listen_client_urls", checks.listen_url, Use.NONE, "listen-client-urls", "client_port", "client_urls"),
     Variable("metrics_urls", list_of(types.url), checks.listen_url, Use.MONITOR, flag="listen-metrics-urls"),
     Variable("endpoints", list_of(types.url), checks.endpoint, Use.QUERY, per_run=True),
     Variable("program_dir", text, checks.directory, Use.QUERY),
@@ -213,22 +218,33 @@ _DECLARED = (
     # Existing CA keys may be encrypted with a number.
     Variable("ca_passphrase", text, secret=Secret((), ("passphrase", *_PEM_LINES), may_be_number=True), per_run=True),
 )
-VARIABLES: t.Mapping[str, Variable] = {PREFIX + one.name: one for one in _DECLARED}
+VARIABLES: t.Mapping[str, Variable] = {PREFIX + variable.name: variable for variable in _DECLARED}
 
 
 def of_kind(kind: Kind) -> tuple[str, ...]:
-    return tuple(name for name, one in VARIABLES.items() if one.kind is kind)
+    """Returns the full names of the role variables of this kind."""
+    return tuple(name for name, variable in VARIABLES.items() if variable.kind is kind)
 
 
 def flags(*, certificates: bool = False) -> dict[str, str]:
-    """The etcd flags by variable, without the prefix. The role sets those of certificates only with TLS."""
-    return {one.name: one.flag for one in _DECLARED if one.flag and (one.kind is Kind.CERTIFICATE) == certificates}
+    """Maps role variables, without their prefix, to the etcd flags that get their values.
+
+    `certificates` selects the flags for certificates, which the role sets only with TLS, instead of all other flags.
+    """
+    return {
+        variable.name: variable.flag
+        for variable in _DECLARED
+        if variable.flag and (variable.kind is Kind.CERTIFICATE) == certificates
+    }
 
 
 def flag_settings(options: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """The values of `flags()` by flag. Variables that are unset or empty are omitted."""
-    given = {flag: options[name] for name, flag in flags().items() if options.get(name, "") not in ("", [])}
-    return {flag: ",".join(value) if isinstance(value, list) else value for flag, value in given.items()}
+    """Returns the etcd flags that role variables set, with their values, except those for certificates.
+
+    The names in `options` have no prefix. Variables that are unset or empty are omitted.
+    """
+    values_by_flag = {flag: options[name] for name, flag in flags().items() if options.get(name, "") not in ("", [])}
+    return {flag: ",".join(value) if isinstance(value, list) else value for flag, value in values_by_flag.items()}
 
 
 def with_prefix(values: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
