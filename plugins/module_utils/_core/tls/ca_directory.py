@@ -48,7 +48,7 @@ class CaDirectory:
     keys: t.Mapping[str, CaKey] = field(default_factory=dict)
 
     def paths_of(self, protection: str) -> list[str]:
-        """The key files with this protection type."""
+        """Returns the paths of the key files with this protection type."""
         return [key.path for key in self.keys.values() if key.protection == protection]
 
 
@@ -58,23 +58,26 @@ def protection_of(key: str | None) -> str:
         return UNREADABLE
     if is_vault(key):
         return VAULT
-    return PASSPHRASE if any(header in key for header in _ENCRYPTED_HEADERS) else PLAIN
+    if any(header in key for header in _ENCRYPTED_HEADERS):
+        return PASSPHRASE
+    return PLAIN
 
 
 def is_vault(text: str) -> bool:
-    """Whether the contents of a file are encrypted with ansible-vault."""
+    """Returns whether the contents of a file are encrypted with ansible-vault."""
     return text.startswith(_VAULT_HEADER)
 
 
 def warnings_of(directory: CaDirectory, ca: CaState) -> t.Iterator[str]:
-    """Warnings about the location, permissions and encryption of the CAs."""
-    plain, vaulted = directory.paths_of(PLAIN), directory.paths_of(VAULT)
+    """Yields warnings about the location, permissions and encryption of the private CAs."""
+    plain_keys = directory.paths_of(PLAIN)
+    vaulted_keys = directory.paths_of(VAULT)
     if ca.exists and directory.collection:
         yield (
             f"The CAs in {directory.path} are inside the installed collection {directory.collection}, and will be "
             "lost when it is reinstalled. Move them to a persistent directory, and set etcd_cluster_ca_dir to it."
         )
-    if plain and directory.checkout:
+    if plain_keys and directory.checkout:
         yield (
             f"The CA keys in {directory.path} are not encrypted, and git does not ignore them in the checkout "
             f"{directory.checkout}. Add them to its .gitignore, or encrypt them (etcd_cluster_ca_passphrase)."
@@ -89,31 +92,33 @@ def warnings_of(directory: CaDirectory, ca: CaState) -> t.Iterator[str]:
             f"Every user on the host can access {', '.join(directory.foreign)}, which another user owns. Ask the "
             "owner to run chmod o= on it."
         )
-    if plain and vaulted:
+    if plain_keys and vaulted_keys:
         yield (
-            f"Not encrypted: {', '.join(plain)}. The other CA keys are encrypted with ansible-vault. Run "
+            f"Not encrypted: {', '.join(plain_keys)}. The other CA keys are encrypted with ansible-vault. Run "
             "ansible-vault encrypt on these, too."
         )
 
 
 def problems_of(directory: CaDirectory, ca: CaState) -> tuple[str, ...]:
-    """The distinct problems that prevent issuing certificates from this directory."""
-    found = _key_problems(directory, ca) if ca.exists else _location_problems(directory)
-    return tuple(dict.fromkeys(problem for problem in (directory.unable, *found) if problem))
+    """Returns the distinct problems that prevent issuing certificates from this directory."""
+    problems = _key_problems(directory, ca) if ca.exists else _location_problems(directory)
+    return tuple(dict.fromkeys(problem for problem in (directory.unable, *problems) if problem))
 
 
 def creation_problems(directory: CaDirectory) -> list[str]:
-    """The problems that prevent creating CAs in this directory."""
+    """Returns the problems that prevent creating CAs in this directory."""
     return list(filter(None, (directory.unable, *_location_problems(directory))))
 
 
 def usable_cas(directory: CaDirectory, ca: CaState) -> list[str]:
-    """The paths of the CAs that can sign."""
-    tested = {} if directory.unable else directory.keys
-    return [path for path, key in tested.items() if path in ca.certificates and not key.problem]
+    """Returns the paths of the CAs that can sign, relative to the CA directory and without a suffix."""
+    if directory.unable:
+        return []
+    return [path for path, key in directory.keys.items() if path in ca.certificates and not key.problem]
 
 
 def _location_problems(directory: CaDirectory) -> t.Iterator[str]:
+    """Yields a message if new CAs cannot be stored safely in the directory."""
     if directory.collection:
         yield (
             f"{directory.path} is inside the installed collection {directory.collection}. The CAs would be lost when "
@@ -127,6 +132,7 @@ def _location_problems(directory: CaDirectory) -> t.Iterator[str]:
 
 
 def _key_problems(directory: CaDirectory, ca: CaState) -> t.Iterator[str]:
+    """Yields why the key of each signing CA is unusable, or an empty string for a usable key."""
     for name in CAS:
         signer = ca.signers[name]
         key = directory.keys.get(signer)

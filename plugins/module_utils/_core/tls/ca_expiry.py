@@ -29,27 +29,33 @@ class CaExpiry:
 
     @property
     def affected_bundles(self) -> set[str]:
+        """The file names of the CA bundles that have expired, or that verify a certificate only with an expired CA."""
         return {*self.bundles, *(BUNDLE_OF[file] for file in self.certificates)}
 
 
 def has_expired(cas: Chain, now: float) -> bool:
-    """Whether there are CAs, and all of them have expired."""
-    return bool(cas) and all(one.not_after <= now for one in cas)
+    """Returns whether there are CAs, and all of them have expired."""
+    return bool(cas) and all(ca.not_after <= now for ca in cas)
 
 
 def ca_expiry_of(host: TlsFiles, reported: t.Container[str], signing: t.Mapping[str, Chain], now: float) -> CaExpiry:
-    """`signing` has the signing CA of each bundle. `reported` are the bundles that hold an expired CA by the host's own
-    clock: a wrong clock on one host must not restart the others.
+    """Returns the host's CA bundles and certificates that are unusable because a CA has expired.
+
+    `signing` has the signing CA of each bundle. `reported` are the bundles with an expired CA by the host's own clock.
     """
-    bundles, certificates = [], []
+    bundles = []
+    certificates = []
     for bundle, cas in host.bundles.items():
+        # Both clocks must agree, because a wrong clock on one host must not restart the others.
         if bundle not in reported:
             continue
-        if has_expired(tuple(one for one in cas if any(map(one.is_same_ca, signing.get(bundle, ())))), now):
+        signer_copies = tuple(ca for ca in cas if any(map(ca.is_same_ca, signing.get(bundle, ()))))
+        if has_expired(signer_copies, now):
             bundles.append(bundle)
-        certificates += [
-            file
-            for file, chain in host.certificates.items()
-            if BUNDLE_OF[file] == bundle and has_expired(tuple(one for one in cas if is_trusted(chain, [one])), now)
-        ]
+        for file, chain in host.certificates.items():
+            if BUNDLE_OF[file] != bundle:
+                continue
+            issuers = tuple(ca for ca in cas if is_trusted(chain, [ca]))
+            if has_expired(issuers, now):
+                certificates.append(file)
     return CaExpiry(tuple(bundles), tuple(certificates))

@@ -34,7 +34,7 @@ TAKING_OVER = "new_ca_takes_over"
 
 CA_SOURCE = "the private CAs"
 
-# Parses the certificates in PEM text.
+# Parses the certificates in PEM text. Takes the name of a host or another source, a file name, and the text.
 Reader = t.Callable[[str, str, str], Chain]
 
 
@@ -56,17 +56,19 @@ class CaState:
     usable: t.Collection[str] = CA_PATHS
 
     def has_keys(self, folder: str = "") -> bool:
-        """Whether both CAs in this folder of the directory can sign."""
+        """Returns whether both the client CA and the peer CA in this folder of the CA directory can sign."""
         return all(f"{folder}/{name}".lstrip("/") in self.usable for name in CAS)
 
     @property
     def can_sign(self) -> bool:
+        """Whether this run can use the keys of all CAs that currently sign."""
         return all(path in self.usable for path in self.signers.values())
 
     @property
     def can_rotate(self) -> bool:
-        """A rotation that has created its CAs no longer needs the old keys."""
+        """Whether this run has the keys that it needs to start or continue a CA rotation."""
         if self.stage == TRUSTED:
+            # A rotation that has created its CAs no longer needs the old keys.
             return self.has_keys(NEW_TRUSTED) and all(name in self.certificates for name in CAS)
         return self.can_sign
 
@@ -75,50 +77,65 @@ class CaState:
         return all(self.trusted.get(name) for name in CAS)
 
     def bundle(self, name: str) -> str:
-        """The CA bundle for the members. A single CA file is used verbatim."""
+        """Returns the PEM bundle that members must trust for `ca` or `peer-ca`. A single CA file is used verbatim."""
         return "\n".join(self.trusted.get(name, ()))
 
     @property
     def trust_mark(self) -> str:
         """A digest that changes when members need a restart to load new bundles; empty without CAs."""
-        return bundle_digest(self.bundle(name) for name in CAS) if self.exists else ""
+        if not self.exists:
+            return ""
+        return bundle_digest(self.bundle(name) for name in CAS)
 
 
 def private_cas(
-    found: t.Mapping[str, str], elsewhere: t.Mapping[str, str] | None = None, usable: t.Collection[str] = CA_PATHS
+    certificates_by_path: t.Mapping[str, str],
+    elsewhere: t.Mapping[str, str] | None = None,
+    usable: t.Collection[str] = CA_PATHS,
 ) -> CaState:
-    """The state of private CAs, from the PEM certificates that exist at CA_PATHS."""
-    signers = {name: _signer(found, name) for name in CAS}
-    return CaState(
-        stage=_stage(found),
+    """Returns the state of the role's private CAs, from the PEM certificates that exist at CA_PATHS."""
+    signers = {name: _signer_path(certificates_by_path, name) for name in CAS}
+    trusted = {}
+    for name in CAS:
+        distinct = {certificates_by_path[path] for path in ca_paths(name) if path in certificates_by_path}
         # Sorted, so that switching the signer does not change the bundle and force a restart.
-        trusted={name: tuple(sorted({found[path] for path in ca_paths(name) if path in found})) for name in CAS},
+        trusted[name] = tuple(sorted(distinct))
+    return CaState(
+        stage=_rotation_stage(certificates_by_path),
+        trusted=trusted,
         signers=signers,
-        signing={name: found[path] for name, path in signers.items() if path in found},
+        signing={name: certificates_by_path[path] for name, path in signers.items() if path in certificates_by_path},
         elsewhere=elsewhere or {},
-        certificates=found,
+        certificates=certificates_by_path,
         usable=usable,
     )
 
 
 def given_cas(bundles: t.Mapping[str, str]) -> CaState:
-    """The state of externally managed CAs, from their PEM bundles by CA name."""
+    """Returns the state of externally managed CAs, from their PEM bundles by CA name."""
     return CaState(trusted={name: (bundles[name],) for name in CAS if bundles.get(name)})
 
 
 def ca_paths(name: str) -> tuple[str, ...]:
+    """Returns each path in the CA directory at which `ca` or `peer-ca` can be during a rotation, without a suffix."""
     return tuple(path for path in CA_PATHS if path.rpartition("/")[2] == name)
 
 
-def _stage(found: t.Mapping[str, str]) -> str:
+def _rotation_stage(certificates_by_path: t.Mapping[str, str]) -> str:
+    """Returns the stage of the CA rotation, from the folders of the CA directory that hold certificates."""
     # A new CA is in both locations between replacing the old one and being removed from new-signing/.
-    if any(found.get(f"{NEW_SIGNING}/{name}", "") == found.get(name) for name in CAS):
+    if any(certificates_by_path.get(f"{NEW_SIGNING}/{name}", "") == certificates_by_path.get(name) for name in CAS):
         return TAKING_OVER
-    if any(f"{NEW_SIGNING}/{name}" in found for name in CAS):
+    if any(f"{NEW_SIGNING}/{name}" in certificates_by_path for name in CAS):
         return SIGNING
-    return TRUSTED if any(f"{NEW_TRUSTED}/{name}" in found for name in CAS) else SETTLED
+    if any(f"{NEW_TRUSTED}/{name}" in certificates_by_path for name in CAS):
+        return TRUSTED
+    return SETTLED
 
 
-def _signer(found: t.Mapping[str, str], name: str) -> str:
+def _signer_path(certificates_by_path: t.Mapping[str, str], name: str) -> str:
+    """Returns the path of the CA that signs as `name`: in new-signing/ until it has replaced the top-level CA."""
     path = f"{NEW_SIGNING}/{name}"
-    return path if path in found and found[path] != found.get(name) else name
+    if path in certificates_by_path and certificates_by_path[path] != certificates_by_path.get(name):
+        return path
+    return name

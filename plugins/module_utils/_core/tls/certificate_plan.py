@@ -60,25 +60,30 @@ class HostCertificates:
 
     @property
     def serves_unusable(self) -> bool:
-        """Whether its member runs with certificates that peers or clients reject."""
+        """Whether the host's member runs with certificates that peers or clients reject."""
         return self.is_running and not self.missing and bool(self.unusable or self.ca_expiry.certificates)
 
-    def depends_on_expired(self, found: Expiring) -> bool:
-        return found.is_expired_ca and found.file in self.ca_expiry.affected_bundles
+    def depends_on_expired(self, expiring: Expiring) -> bool:
+        """Returns whether the certificate is an expired CA that makes files of this host unusable."""
+        return expiring.is_expired_ca and expiring.file in self.ca_expiry.affected_bundles
 
     @property
     def reasons(self) -> t.Mapping[str, str]:
         """The renewal reason by file name; empty for a host that gets its first certificates."""
         if set(self.missing) >= set(LEAF_FILES):
             return {}
-        missing = dict.fromkeys(self.missing, "it is missing")
-        due = {f"{kind}.crt": why for kind, why in self.due.items()}
-        return {file: why for file in LEAF_FILES for why in (missing.get(file) or due.get(file),) if why}
+        reasons = {f"{kind}.crt": reason for kind, reason in self.due.items()}
+        reasons.update(dict.fromkeys(self.missing, "it is missing"))
+        return {file: reasons[file] for file in LEAF_FILES if reasons.get(file)}
 
 
 @dataclass(frozen=True)
 class Intent:
-    """The renewal scope, and whether to stop before the old CAs are dropped or, with `pause`, before the new sign."""
+    """The certificate renewal that the user asks for. `renew` is DUE, ALL or ROTATE_CA.
+
+    `is_private` means that the role's own CAs sign. A CA rotation stops before the old CAs are dropped with
+    `keep_old_ca`, and before the new CAs sign with `pause`.
+    """
 
     is_private: bool = True
     renew: str = DUE
@@ -88,7 +93,10 @@ class Intent:
 
 @dataclass(frozen=True)
 class HostPlan:
-    """The changes on one host: new CA bundles, and new keys and certificates."""
+    """The changes on one host: new CA bundles, and new keys and certificates.
+
+    `has_arrived` is whether the host has completed the current stage of a CA rotation.
+    """
 
     name: str
     installs_ca: bool
@@ -116,6 +124,7 @@ class CaRecovery:
 
     @property
     def text(self) -> str:
+        """A description of what the recovery from expired CAs would do; empty if none is needed."""
         lines = [f"The expired CA {path}.crt would be extended with the same key.\n" for path in self.extend]
         if self.restart:
             lines.append(
@@ -177,41 +186,41 @@ class CertificatePlan:
 
     @property
     def cut_off(self) -> str:
-        """Describes the files to replace before the cluster can be queried; empty while a quorum is reachable."""
+        """A description of the files to replace before the cluster can be queried; empty if a quorum is reachable."""
         if self.recovery.text:
             return self.recovery.text
-        accepted = sum(1 for host in self.hosts if host.serves_tls)
-        if not self.unusable or Quorum(accepted + len(self.unusable), accepted).holds:
+        serving_count = sum(1 for host in self.hosts if host.serves_tls)
+        if not self.unusable or Quorum(serving_count + len(self.unusable), serving_count).holds:
             return ""
         width = max(map(len, self.unusable))
-        lines = (
-            f"    ~ {host.name:<{width}}  {file:<10}  {reason}\n"
-            for host in self.hosts
-            if host.name in self.unusable
-            for file, reason in host.reasons.items()
-        )
+        lines = []
+        for host in self.hosts:
+            if host.name in self.unusable:
+                for file, reason in host.reasons.items():
+                    lines.append(f"    ~ {host.name:<{width}}  {file:<10}  {reason}\n")
         return f"{_UNREACHABLE_HEADER}\n{''.join(lines)}{_UNREACHABLE_FOOTER}\n"
 
     @property
     def due(self) -> tuple[str, ...]:
+        """The names of the hosts that get new keys and certificates."""
         return tuple(host.name for host in self.hosts if host.renews)
 
     @property
     def has_arrived(self) -> bool:
-        """Whether every host has completed the current stage, so that the next one can begin."""
+        """Whether every host has completed the current stage of the CA rotation, so that the next stage can begin."""
         return all(host.has_arrived for host in self.hosts)
 
     def outdated(self, host: HostCertificates) -> tuple[str, ...]:
-        """The settings that require a restart of this member during a renewal.
-
-        New certificates need no restart, even if other settings are outdated. New CAs require a restart of every
-        member.
-        """
+        """Returns the settings for which this member must be restarted during a certificate renewal."""
         if not self.is_private or (self.renew == ROTATE_CA and not self.restarts_all):
             return host.outdated
         if self.renew == ROTATE_CA:
+            # New CAs require a restart of every member.
             return (TRUST_MARK,)
-        return host.outdated if self.renew == ALL and self.changes_trust else ()
+        if self.renew == ALL and self.changes_trust:
+            return host.outdated
+        # New certificates need no restart, even if other settings are outdated.
+        return ()
 
 
 _UNREACHABLE_HEADER = "The cluster cannot be queried, because the members reject these certificates:"
@@ -219,6 +228,10 @@ _UNREACHABLE_FOOTER = "quorum.etcd.deploy replaces them first. Everything else c
 
 
 def changes_trust(hosts: t.Sequence[HostCertificates], plans: t.Sequence[HostPlan]) -> bool:
+    """Returns whether a running member needs a rolling restart to load a new CA bundle.
+
+    A member with an expired bundle does not count, because a rolling restart cannot replace that bundle.
+    """
     return any(
         plan.installs_ca and TRUST_MARK in host.outdated and not host.ca_expiry.bundles
         for host, plan in zip(hosts, plans)

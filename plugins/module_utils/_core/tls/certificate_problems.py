@@ -34,7 +34,7 @@ class CertificateUse:
 def problems_of(
     use: CertificateUse, chain: t.Sequence[IssuedCertificate], cas: t.Sequence[IssuedCertificate], now: float
 ) -> tuple[str, ...]:
-    """All problems at `now` (seconds since the epoch).
+    """Returns every reason why etcd cannot use a certificate at the time `now` (seconds since the epoch).
 
     `chain` and `cas` are the contents of the certificate file and the CA bundle. Neither may be empty.
     """
@@ -47,6 +47,7 @@ def problems_of(
 
 
 def _leaf_problems(use: CertificateUse, leaf: IssuedCertificate, now: float) -> t.Iterator[str]:
+    """Yields the problems with a certificate's validity, names and usages, as phrases that follow its file name."""
     yield from _validity_problems(leaf, now)
     missing = sorted({name for name in map(comparable, use.names) if not covers(leaf.names, name)})
     if missing:
@@ -54,7 +55,7 @@ def _leaf_problems(use: CertificateUse, leaf: IssuedCertificate, now: float) -> 
             f"is not valid for {', '.join(missing)} (it covers {', '.join(sorted(leaf.names)) or 'nothing'}): it must "
             "cover every host in the member's URLs"
         )
-    missing = [usage for usage in use.usages if not _allows(leaf, usage)]
+    missing = [usage for usage in use.usages if not _allows_usage(leaf, usage)]
     if missing:
         allowed = ", ".join(sorted(leaf.usages or ())) or "neither serverAuth nor clientAuth"
         yield f"does not allow {' and '.join(missing)} (it allows {allowed}): etcd needs {' and '.join(use.usages)}"
@@ -67,30 +68,36 @@ def _leaf_problems(use: CertificateUse, leaf: IssuedCertificate, now: float) -> 
 
 def _validity_problems(leaf: IssuedCertificate, now: float) -> t.Iterator[str]:
     if leaf.not_after <= now:
-        yield f"expired {_days(now - leaf.not_after)} ago: renew it"
+        yield f"expired {_days_text(now - leaf.not_after)} ago: renew it"
     elif leaf.not_before > now:
-        yield (f"is not valid until {_days(leaf.not_before - now)} from now: check the system clock, or reissue it")
+        yield (
+            f"is not valid until {_days_text(leaf.not_before - now)} from now: check the system clock, or reissue it"
+        )
 
 
-def _days(seconds: float) -> str:
+def _days_text(seconds: float) -> str:
     days = int(seconds / SECONDS_PER_DAY)
-    return "less than a day" if days == 0 else "1 day" if days == 1 else f"{days} days"
+    if days == 0:
+        return "less than a day"
+    if days == 1:
+        return "1 day"
+    return f"{days} days"
 
 
 def covers(names: t.Collection[str], name: str) -> bool:
-    """A wildcard matches only the first label."""
+    """Returns whether a certificate with these names is valid for `name`. A wildcard matches only the first label."""
     return name in names or f"*.{name.partition('.')[2]}" in names
 
 
-def _allows(leaf: IssuedCertificate, usage: str) -> bool:
+def _allows_usage(leaf: IssuedCertificate, usage: str) -> bool:
     return leaf.usages is None or bool(leaf.usages & {usage, ANY_USAGE})
 
 
 def _bundle_problems(use: CertificateUse, cas: t.Sequence[IssuedCertificate]) -> t.Iterator[str]:
-    for one in cas:
-        if not one.is_ca:
+    for ca in cas:
+        if not ca.is_ca:
             yield (
-                f"{use.ca_cert} holds a certificate that is not a CA ({one.common_name or 'without a common name'}): "
+                f"{use.ca_cert} holds a certificate that is not a CA ({ca.common_name or 'without a common name'}): "
                 "it must hold only CA certificates"
             )
 
@@ -98,9 +105,10 @@ def _bundle_problems(use: CertificateUse, cas: t.Sequence[IssuedCertificate]) ->
 def _chain_problems(
     use: CertificateUse, chain: t.Sequence[IssuedCertificate], cas: t.Sequence[IssuedCertificate], now: float
 ) -> t.Iterator[str]:
-    signers = [one.signed for one in cas]
-    valid = [one.signed for one in cas if one.not_before <= now < one.not_after]
-    links = tuple(one.signed for one in chain)
+    """Yields a message unless the certificate chain leads to one of the CAs that is valid at the time `now`."""
+    signers = [ca.signed for ca in cas]
+    valid = [ca.signed for ca in cas if ca.not_before <= now < ca.not_after]
+    links = tuple(link.signed for link in chain)
     if not is_trusted(links, signers):
         yield f"{use.certificate} was not signed by a CA in {use.ca_cert}: provide the matching CA bundle"
     elif not is_trusted(links, valid):

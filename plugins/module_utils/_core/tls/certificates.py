@@ -28,70 +28,97 @@ from .keyless import assess
 from .lost_ca import refuse_lost_ca
 from .renewal import CA_REPLACED, SECONDS_PER_DAY
 from .rotation_text import rotation_text
-from .trust import TRUST_MARK, TlsFiles, bundle_digest, check_mutual_trust, is_trusted
+from .trust import TRUST_MARK, Chain, TlsFiles, bundle_digest, check_mutual_trust, have_common_ca, is_trusted
 
 _REPLACE_PRIVATE_CA = "Run quorum.etcd.rotate_certificates -e etcd_cluster_rotate_ca=true."
 ROTATE_FIRST = "Run quorum.etcd.rotate_certificates first."
 _NEEDS_KEYS = "Its renewal needs the CA keys."
 _PROVIDE_NEW = "Provide a new one."
+# The days until expiry that a host reports are rounded down, and come from another clock.
+_EXPIRY_TOLERANCE_DAYS = 2
 
 
 def plan_certificates(
     ca: CaState, hosts: t.Sequence[HostCertificates], intent: Intent, read: Reader, now: float = 0.0
 ) -> CertificatePlan | Refusal:
-    """`read` takes a host name, a file name and the file's contents. `now` is in seconds since the epoch."""
-    refusal = refuse_lost_ca(ca, hosts, read) if intent.is_private else None
-    if refusal is not None:
-        return refusal
+    """Plans the certificates and CA bundles that each host gets, and the restarts that they require.
+
+    `read` parses certificates from a host name, a file name and the file's text. `now` is in seconds since the epoch.
+    """
+    if intent.is_private:
+        refusal = refuse_lost_ca(ca, hosts, read)
+        if refusal is not None:
+            return refusal
     has_keys = ca.can_sign and (intent.renew != ROTATE_CA or ca.can_rotate)
     if has_keys or not any(host.has_bundle for host in hosts):
-        return _plan(ca, hosts, intent, read, now)
+        return _plan_with_keys(ca, hosts, intent, read, now)
     return _plan_without_keys(ca, hosts, intent, read, now)
 
 
 def _plan_without_keys(
     ca: CaState, hosts: t.Sequence[HostCertificates], intent: Intent, read: Reader, now: float
 ) -> CertificatePlan | Refusal:
-    """Nothing is renewed or extended, and only a rotation changes the bundles."""
+    """Plans the certificates for a run that lacks the keys of the CAs that the hosts trust.
+
+    Nothing is renewed or extended, and only a CA rotation changes the bundles.
+    """
     rotates = intent.renew == ROTATE_CA
     only_trusted = replace(ca, signing={}, certificates={})
     hosts = [_with_ca_expiry(only_trusted, host, read, now) for host in hosts]
-    found = assess(ca, hosts, read)
-    if isinstance(found, Refusal):
-        return found
-    if rotates and ca.can_rotate and not (found.cut_off or found.vacant):
+    keyless = assess(ca, hosts, read)
+    if isinstance(keyless, Refusal):
+        return keyless
+    if rotates and ca.can_rotate and not (keyless.cut_off or keyless.vacant):
         # The next stage renews every certificate.
-        return _plan(only_trusted, [replace(host, due={}) for host in hosts], intent, read, now)
+        return _plan_with_keys(only_trusted, [replace(host, due={}) for host in hosts], intent, read, now)
     plans = tuple(HostPlan(host.name, installs_ca=False, renews=False, has_arrived=True) for host in hosts)
-    # A member that is cut off needs a certificate from a CA that no running member trusts yet.
-    restart = tuple(host.name for host in hosts if host.is_member and rotates and found.cut_off)
+    restart: tuple[str, ...] = ()
+    stage = SETTLED
+    if rotates and keyless.cut_off:
+        # A member that is cut off needs a certificate from a CA that no running member trusts yet.
+        restart = tuple(host.name for host in hosts if host.is_member)
+        stage = SIGNING
+    expiring: list[Expiring] = []
+    if not rotates:
+        for host in hosts:
+            expiring += host.expiring
     return CertificatePlan(
         plans,
         restarts_all=rotates,
-        text=rotation_text(SIGNING if restart else SETTLED, hosts, plans, intent),
+        text=rotation_text(stage, hosts, plans, intent),
         renew=intent.renew,
-        warnings=() if rotates else expiry_lines((one for host in hosts for one in host.expiring), _NEEDS_KEYS),
+        warnings=expiry_lines(expiring, _NEEDS_KEYS),
         recovery=CaRecovery(restart=restart, causes=_plan_recovery((), hosts, intent).causes),
-        keyless=found,
+        keyless=keyless,
     )
 
 
-def _plan(
+def _plan_with_keys(
     ca: CaState, hosts: t.Sequence[HostCertificates], intent: Intent, read: Reader, now: float
 ) -> CertificatePlan | Refusal:
-    expired = _expired_cas(ca, read, now)
+    """Plans the certificates for a run that lacks no CA key that it needs.
+
+    Refuses new files with which the members would not trust each other.
+    """
+    expired = _expired_ca_paths(ca, read, now)
     refusal = _refuse_expired_ca(ca, expired, intent)
     if refusal is not None:
         return refusal
     if intent.is_private:
         hosts = [_with_ca_expiry(ca, host, read, now) for host in hosts]
-    behind = {host.name: _bundles_without_signer(ca, host, read) for host in hosts}
-    hosts = [replace(host, ca_expiry=CaExpiry(behind[host.name])) if behind[host.name] else host for host in hosts]
+    stale_bundles = {host.name: _bundles_without_signer(ca, host, read) for host in hosts}
+    # A bundle that lacks the signing CA is handled like an expired one, and is left out of the trust check.
+    hosts = [
+        replace(host, ca_expiry=CaExpiry(stale_bundles[host.name])) if stale_bundles[host.name] else host
+        for host in hosts
+    ]
     plans = tuple(_plan_host(ca, host, intent) for host in hosts)
     installed = [_installed_files(host, read) for host in hosts]
-    installed = [replace(files, bundles={}) if behind[files.name] else files for files in installed]
+    installed = [replace(files, bundles={}) if stale_bundles[files.name] else files for files in installed]
     for host, plan in zip(hosts, plans):
-        refusal = check_mutual_trust(_planned_files(ca, host, plan, intent, read), installed) if plan.is_due else None
+        if not plan.is_due:
+            continue
+        refusal = check_mutual_trust(_planned_files(ca, host, plan, intent, read), installed)
         if refusal is not None:
             return refusal
     has_arrived = all(plan.has_arrived for plan in plans)
@@ -101,7 +128,7 @@ def _plan(
         text=rotation_text(ca.stage, hosts, plans, intent),
         renew=intent.renew,
         is_private=intent.is_private,
-        warnings=_warnings(hosts, plans, intent, _days_of_bundles(ca, read, now)),
+        warnings=_expiry_warnings(hosts, plans, intent, _days_left_by_bundle(ca, read, now)),
         recovery=_plan_recovery(expired, hosts, intent),
         changes_trust=changes_trust(hosts, plans),
         switches_ca=any(_switches_ca(host, read) for host in hosts if host.serves_tls),
@@ -109,24 +136,38 @@ def _plan(
 
 
 def _switches_ca(host: HostCertificates, read: Reader) -> bool:
-    texts = ("ca.crt", host.files), ("server.crt", host.files), ("server.crt", host.given)
-    cas, old, new = (read(host.name, file, files[file]) if files.get(file) else () for file, files in texts)
-    return bool(old and new) and not is_trusted(new, (one for one in cas if is_trusted(old, [one])))
+    """Returns whether the user provides a server certificate from another CA than that of the installed one."""
+
+    def chain_in(files: t.Mapping[str, str], file: str) -> Chain:
+        if not files.get(file):
+            return ()
+        return read(host.name, file, files[file])
+
+    cas = chain_in(host.files, "ca.crt")
+    installed = chain_in(host.files, "server.crt")
+    provided = chain_in(host.given, "server.crt")
+    if not installed or not provided:
+        return False
+    current_issuers = [ca for ca in cas if is_trusted(installed, [ca])]
+    return not is_trusted(provided, current_issuers)
 
 
-def _expired_cas(ca: CaState, read: Reader, now: float) -> tuple[str, ...]:
-    """The paths of the expired CAs that sign now or later. A CA that a rotation has retired stays expired."""
-    return tuple(
-        path
-        for name in CAS
-        for path in ca_paths(name)
-        if path in ca.certificates
-        and (path != name or ca.signers[name] == name)
-        and has_expired(read(CA_SOURCE, f"{name}.crt", ca.certificates[path])[:1], now)
-    )
+def _expired_ca_paths(ca: CaState, read: Reader, now: float) -> tuple[str, ...]:
+    """Returns the paths of the expired private CAs that sign now, or later in a rotation."""
+    expired = []
+    for name in CAS:
+        for path in ca_paths(name):
+            if path not in ca.certificates:
+                continue
+            # A CA that a rotation has retired stays expired.
+            is_retired = path == name and ca.signers[name] != name
+            if not is_retired and has_expired(read(CA_SOURCE, f"{name}.crt", ca.certificates[path])[:1], now):
+                expired.append(path)
+    return tuple(expired)
 
 
 def _refuse_expired_ca(ca: CaState, expired: t.Sequence[str], intent: Intent) -> Refusal | None:
+    """Refuses a run that renews only due certificates if a signing CA is among the `expired` paths."""
     files = [f"{path}.crt" for path in expired if path in ca.signers.values()]
     if not files or intent.renew != DUE:
         return None
@@ -140,7 +181,8 @@ def _refuse_expired_ca(ca: CaState, expired: t.Sequence[str], intent: Intent) ->
 
 
 def _with_ca_expiry(ca: CaState, host: HostCertificates, read: Reader, now: float) -> HostCertificates:
-    reported = {one.file for one in host.expiring if one.is_expired_ca}
+    """Returns the host with `ca_expiry` set to the files that an expired CA makes unusable."""
+    reported = {expiring.file for expiring in host.expiring if expiring.is_expired_ca}
     if not reported:
         return host
     signing = {f"{name}.crt": read(CA_SOURCE, f"{name}.crt", text)[:1] for name, text in ca.signing.items()}
@@ -148,32 +190,39 @@ def _with_ca_expiry(ca: CaState, host: HostCertificates, read: Reader, now: floa
 
 
 def _bundles_without_signer(ca: CaState, host: HostCertificates, read: Reader) -> tuple[str, ...]:
-    """The successors of lost CAs sign at once if a member is cut off. These bundles are then like expired ones."""
+    """Returns the names of a member's CA bundles that lack the signing CA, while lost CAs are being replaced.
+
+    Such bundles exist because the new CAs sign at once if a member cannot connect with its certificates.
+    """
     if ca.stage != SIGNING or ca.has_keys() or not host.is_member:
         return ()
     bundles = _installed_files(host, read).bundles
-    return tuple(
-        file
-        for file, text in ((f"{name}.crt", text) for name, text in ca.signing.items())
-        if not any(one.is_same_ca(other) for one in read(CA_SOURCE, file, text) for other in bundles.get(file, ()))
-    )
+    stale_bundles = []
+    for name, text in ca.signing.items():
+        file = f"{name}.crt"
+        if not have_common_ca(read(CA_SOURCE, file, text), bundles.get(file, ())):
+            stale_bundles.append(file)
+    return tuple(stale_bundles)
 
 
 def _plan_recovery(expired: tuple[str, ...], hosts: t.Sequence[HostCertificates], intent: Intent) -> CaRecovery:
+    """Plans which of the `expired` CAs to extend, and which members to restart together with valid CA bundles."""
     running = [host for host in hosts if host.is_running]
     restart = {host.name for host in running if host.ca_expiry.bundles}
     # Restarted members may need the stopped ones for a quorum. Otherwise deploy leaves those to the cluster plan.
     if restart or (intent.renew != DUE and any(host.ca_expiry.affected_bundles for host in hosts)):
         restart |= {host.name for host in hosts if host.starts_at_boot and not host.is_running}
-    in_use = (one for host in running for one in host.expiring if host.depends_on_expired(one))
+    expired_in_use = []
+    for host in running:
+        expired_in_use += [expiring for expiring in host.expiring if host.depends_on_expired(expiring)]
     return CaRecovery(
         extend=() if intent.renew == DUE else expired,
         restart=tuple(host.name for host in hosts if host.name in restart),
-        causes=expiry_lines(in_use, advice=""),
+        causes=expiry_lines(expired_in_use, advice=""),
     )
 
 
-def _days_of_bundles(ca: CaState, read: Reader, now: float) -> dict[str, float]:
+def _days_left_by_bundle(ca: CaState, read: Reader, now: float) -> dict[str, float]:
     """Returns the days until the first CA expires, for each bundle that the hosts are to get."""
     bundles = {f"{name}.crt": ca.bundle(name) for name in CAS}
     chains = {file: read(CA_SOURCE, file, text) for file, text in bundles.items() if text}
@@ -182,29 +231,32 @@ def _days_of_bundles(ca: CaState, read: Reader, now: float) -> dict[str, float]:
 
 
 def _is_replaced(expiring: Expiring, plan: HostPlan, intent: Intent, new_days: t.Mapping[str, float]) -> bool:
-    """Returns whether the run itself takes this certificate off the host."""
+    """Returns whether this run replaces an expiring certificate or CA on its host.
+
+    `new_days` has the days until expiry for each CA bundle that the host is to get.
+    """
     if not expiring.is_ca:
         return expiring.file in plan.reasons
     if intent.renew == ROTATE_CA and not (intent.keep_old_ca or intent.pause):
         return True
-    # `days` is rounded down, and comes from another clock.
-    return plan.installs_ca and new_days.get(expiring.file, expiring.days) > expiring.days + 2
+    return plan.installs_ca and new_days.get(expiring.file, expiring.days) > expiring.days + _EXPIRY_TOLERANCE_DAYS
 
 
-def _warnings(
+def _expiry_warnings(
     hosts: t.Sequence[HostCertificates], plans: t.Sequence[HostPlan], intent: Intent, new_days: t.Mapping[str, float]
 ) -> tuple[str, ...]:
-    not_renewed = [
-        one
-        for host, plan in zip(hosts, plans)
-        for one in host.expiring
-        if not (_is_replaced(one, plan, intent, new_days) or host.depends_on_expired(one))
-    ]
+    """Returns warnings about expiring certificates and CAs that this run leaves, except expired CAs that are in use."""
+    not_renewed = []
+    for host, plan in zip(hosts, plans):
+        for expiring in host.expiring:
+            if not _is_replaced(expiring, plan, intent, new_days) and not host.depends_on_expired(expiring):
+                not_renewed.append(expiring)
     advice = _REPLACE_PRIVATE_CA if intent.is_private else _PROVIDE_NEW
     return expiry_lines(not_renewed, advice)
 
 
 def _plan_host(ca: CaState, host: HostCertificates, intent: Intent) -> HostPlan:
+    """Decides whether a host gets new CA bundles or certificates, and whether it has completed the rotation stage."""
     installs_ca = any(host.files.get(f"{name}.crt") != ca.bundle(name) for name in CAS)
     renews = bool(host.missing or host.due or (intent.is_private and intent.renew == ALL))
     has_current_signer = not host.missing and CA_REPLACED not in host.due.values()
@@ -212,34 +264,41 @@ def _plan_host(ca: CaState, host: HostCertificates, intent: Intent) -> HostPlan:
     return HostPlan(host.name, installs_ca, renews, has_arrived, host.serves_tls, host.serves_unusable, host.reasons)
 
 
-def _restarts_all(stage: str, has_arrived: bool, intent: Intent) -> bool:
-    """A run that only finishes an earlier rotation creates no CA and restarts only outdated members."""
+def _restarts_all(stage: str, is_stage_complete: bool, intent: Intent) -> bool:
+    """Returns whether a CA rotation that continues from this stage restarts every member."""
     if stage == SETTLED:
-        return has_arrived
-    return stage == TAKING_OVER or not (intent.pause or (stage == SIGNING and intent.keep_old_ca))
+        # A run that only finishes an earlier rotation creates no CA, and restarts only outdated members.
+        return is_stage_complete
+    if stage == TAKING_OVER:
+        return True
+    stops_in_this_stage = intent.pause or (stage == SIGNING and intent.keep_old_ca)
+    return not stops_in_this_stage
 
 
 def _installed_files(host: HostCertificates, read: Reader) -> TlsFiles:
-    """The installed files. The bundles are in effect if the member was started with them or is stopped."""
+    """Returns the parsed certificates and CA bundles that are installed on a host."""
     mark = bundle_digest(host.files.get(f"{name}.crt", "") for name in CAS)
-    return _tls_files(host.name, host.files, read, is_current=not host.is_running or host.mark == mark)
+    # The bundles are in effect if the member was started with them, or is stopped.
+    return _parse_tls_files(host.name, host.files, read, is_current=not host.is_running or host.mark == mark)
 
 
 def _planned_files(ca: CaState, host: HostCertificates, plan: HostPlan, intent: Intent, read: Reader) -> TlsFiles:
-    """The planned files. A certificate that is not issued yet is represented by its signing CA."""
+    """Returns the parsed CA bundles and new certificates that a host is to get."""
     files = {f"{name}.crt": ca.bundle(name) for name in CAS}
     if plan.renews:
+        # A certificate that is not issued yet is represented by its signing CA.
         issued = {f"{kind}.crt": ca.signing.get(name, "") for kind, name in CA_OF.items()}
         files.update(issued if intent.is_private else host.given)
-    return _tls_files(host.name, {file: text for file, text in files.items() if text}, read, is_current=True)
+    return _parse_tls_files(host.name, {file: text for file, text in files.items() if text}, read, is_current=True)
 
 
-def _tls_files(name: str, files: t.Mapping[str, str], read: Reader, is_current: bool) -> TlsFiles:
+def _parse_tls_files(host_name: str, files: t.Mapping[str, str], read: Reader, is_current: bool) -> TlsFiles:
+    """Parses a host's PEM files into certificates and CA bundles. `is_current` is whether etcd uses these bundles."""
     bundles = tuple(f"{ca}.crt" for ca in CAS)
     certificates = tuple(f"{kind}.crt" for kind in CA_OF)
     return TlsFiles(
-        name,
-        certificates={file: read(name, file, files[file]) for file in certificates if files.get(file)},
-        bundles={file: read(name, file, files[file]) for file in bundles if files.get(file)},
+        host_name,
+        certificates={file: read(host_name, file, files[file]) for file in certificates if files.get(file)},
+        bundles={file: read(host_name, file, files[file]) for file in bundles if files.get(file)},
         is_current=is_current,
     )

@@ -30,41 +30,49 @@ class Expiring:
 
 
 def days_left(issued: IssuedCertificate, now: float) -> int:
-    """Whole days from `now` (seconds since the epoch) until a certificate expires, negative once it has."""
+    """Returns the whole days from `now` (seconds since the epoch) until a certificate expires; negative once it has."""
     return math.floor((issued.not_after - now) / SECONDS_PER_DAY)
 
 
-def expiry_lines(found: t.Iterable[Expiring], advice: str | None = None) -> tuple[str, ...]:
-    """One sentence per certificate with all affected hosts, the earliest expiry first.
+def expiry_lines(expiring: t.Iterable[Expiring], advice: str | None = None) -> tuple[str, ...]:
+    """Returns one sentence per expiring certificate with all affected hosts, the earliest expiry first.
 
     `advice` follows each sentence. Without it, only an expired CA gets a next step.
     """
     hosts: dict[tuple[int, str, str], list[str]] = {}
-    for one in found:
+    for certificate in expiring:
         next_step = advice or ""
-        if advice is None and one.is_expired_ca:
+        if advice is None and certificate.is_expired_ca:
             next_step = _RECOVER_CA
-        hosts.setdefault((one.days, _subject(one), next_step), []).append(one.host)
+        hosts.setdefault((certificate.days, _describe_certificate(certificate), next_step), []).append(certificate.host)
     return tuple(
-        f"{subject} on {', '.join(sorted(names))} {_when(days)}. {next_step}".rstrip()
+        f"{subject} on {', '.join(sorted(names))} {_describe_expiry(days)}. {next_step}".rstrip()
         for (days, subject, next_step), names in sorted(hosts.items())
     )
 
 
-def _subject(one: Expiring) -> str:
-    if not one.is_ca:
-        return f"The certificate {one.file}"
-    return f"The CA {one.common_name} in {one.file}" if one.common_name else f"A CA in {one.file}"
+def _describe_certificate(certificate: Expiring) -> str:
+    if not certificate.is_ca:
+        return f"The certificate {certificate.file}"
+    if certificate.common_name:
+        return f"The CA {certificate.common_name} in {certificate.file}"
+    return f"A CA in {certificate.file}"
 
 
-def _when(days: int) -> str:
+def _describe_expiry(days: int) -> str:
     if days < 0:
         return "has expired"
-    return f"expires in {'less than a day' if days == 0 else '1 day' if days == 1 else f'{days} days'}"
+    if days == 0:
+        return "expires in less than a day"
+    if days == 1:
+        return "expires in 1 day"
+    return f"expires in {days} days"
 
 
-def expiring_on(found: t.Mapping[str, t.Any]) -> t.Iterator[Expiring]:
+def expiring_on(host_info: t.Mapping[str, t.Any]) -> t.Iterator[Expiring]:
     """Extracts the expiring certificates from an etcd_host_info result."""
-    for one in found["expiring"]:
-        file = one["path"].rpartition("/")[2]
-        yield Expiring(found["host"]["name"], file, one["days"], one["ca"], one["common_name"])
+    for certificate in host_info["expiring"]:
+        file = certificate["path"].rpartition("/")[2]
+        yield Expiring(
+            host_info["host"]["name"], file, certificate["days"], certificate["ca"], certificate["common_name"]
+        )

@@ -11,6 +11,9 @@ KEY_TYPES = (ECDSA, RSA)
 
 
 def required_key_type(suites: str) -> str:
-    """Empty if both types work. A suite of TLS 1.2 names the type of the server's key, and one of TLS 1.3 does not."""
-    allowed = [one for one in KEY_TYPES if f"_{one}_WITH_" in suites]
-    return allowed[0] if len(allowed) == 1 else ""
+    """Returns the type of server key, ECDSA or RSA, that a list of cipher suites requires; empty if both work."""
+    # A suite of TLS 1.2 names the type of the server's key, and a suite of TLS 1.3 does not.
+    named_types = [key_type for key_type in KEY_TYPES if f"_{key_type}_WITH_" in suites]
+    if len(named_types) == 1:
+        return named_types[0]
+    return ""

@@ -13,11 +13,11 @@ from ..refusals.advice import advise
 from ..refusals.refusal import Refusal
 from .ca_state import CA_SOURCE, CAS, CaState, Reader
 from .certificate_plan import HostCertificates
-from .trust import Chain, Signed
+from .trust import Chain, have_common_ca
 
 
 def refuse_lost_ca(ca: CaState, hosts: t.Sequence[HostCertificates], read: Reader) -> Refusal | None:
-    """A run that is known to lack the keys needs no certificates either, but those that it has must match."""
+    """Refuses if a host has a CA bundle that is damaged, or that has none of the cluster's private CAs."""
     for host in hosts:
         for name in CAS:
             refusal = _refuse_bundle(ca, host, name, read)
@@ -27,6 +27,7 @@ def refuse_lost_ca(ca: CaState, hosts: t.Sequence[HostCertificates], read: Reade
 
 
 def _refuse_bundle(ca: CaState, host: HostCertificates, name: str, read: Reader) -> Refusal | None:
+    """Refuses if the host's bundle for `name` (`ca` or `peer-ca`) is damaged, or has none of the private CAs."""
     file = f"{name}.crt"
     if not host.files.get(file):
         return None
@@ -38,13 +39,15 @@ def _refuse_bundle(ca: CaState, host: HostCertificates, name: str, read: Reader)
             f"Copy {file} from another member, or from etcd_cluster_ca_dir, then run this again.",
         )
 
-    def holds(place: str, text: str, matches: t.Callable[[Signed, Signed], bool]) -> bool:
-        return bool(text) and any(matches(one, other) for one in read(place, file, text) for other in trusted)
-
-    if not (ca.can_sign or ca.bundle(name)) or holds(CA_SOURCE, ca.bundle(name), Signed.is_same_ca):
+    private_bundle = ca.bundle(name)
+    # A run that is known to lack the keys needs no CA certificates either, but those that it has must match.
+    if not ca.can_sign and not private_bundle:
+        return None
+    private_cas = read(CA_SOURCE, file, private_bundle) if private_bundle else ()
+    if have_common_ca(private_cas, trusted):
         return None
     message = f"{host.name} trusts a CA ({file}) that is not among the private CAs of this cluster"
-    if holds(CA_SOURCE, ca.bundle(name), Signed.has_key_of):
+    if _have_common_key(private_cas, trusted):
         return Refusal(
             codes.CA_LOST,
             message,
@@ -62,14 +65,21 @@ def _refuse_bundle(ca: CaState, host: HostCertificates, name: str, read: Reader)
     )
 
 
+def _have_common_key(cas: Chain, other_cas: Chain) -> bool:
+    """Returns whether a public key occurs in both sets of CA certificates."""
+    return any(any(map(ca.has_key_of, other_cas)) for ca in cas)
+
+
 def find_elsewhere(ca: CaState, trusted: Chain, read: Reader) -> str:
-    """Another directory that has one of these CAs, or an empty string."""
-    found = ((place, one) for place, text in ca.elsewhere.items() for one in read(place, "ca.crt", text))
-    return next((place for place, one in found if any(map(one.is_same_ca, trusted))), "")
+    """Returns a directory other than the configured one that has one of the `trusted` CAs; empty if none is known."""
+    for directory, text in ca.elsewhere.items():
+        if have_common_ca(read(directory, "ca.crt", text), trusted):
+            return directory
+    return ""
 
 
 def how_to_locate(place: str) -> str:
-    """Advice on locating the CA that the hosts trust."""
+    """Returns advice on pointing the role to the CA that the hosts trust. `place` is its directory, if known."""
     if place:
         return f"It is in {place}. Move that directory to a persistent location, and set etcd_cluster_ca_dir to it."
     return (

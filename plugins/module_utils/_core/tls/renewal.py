@@ -34,7 +34,10 @@ class IssuedCertificate:
 
 @dataclass(frozen=True)
 class Requirement:
-    """The required names, remaining validity, signing CA and key type. Without the last two, any is accepted."""
+    """The names, remaining validity, signing CA and key type that a certificate must have to need no renewal.
+
+    Without `ca` or `key_type`, any is accepted.
+    """
 
     names: tuple[str, ...] = ()
     renew_before_days: float = 30.0
@@ -46,11 +49,12 @@ CA_REPLACED = "the CA that signed it has been replaced"
 
 
 def reason_to_renew(issued: IssuedCertificate, required: Requirement, now: float) -> str:
-    """The first reason, at the time `now` in seconds since the epoch; empty if there is none."""
-    return next((reason for reason in _reasons(issued, required, now) if reason), "")
+    """Returns the most urgent reason to renew a certificate at `now` (seconds since the epoch); empty without one."""
+    return next(_renewal_reasons(issued, required, now), "")
 
 
-def _reasons(issued: IssuedCertificate, required: Requirement, now: float) -> t.Iterator[str]:
+def _renewal_reasons(issued: IssuedCertificate, required: Requirement, now: float) -> t.Iterator[str]:
+    """Yields each reason to renew a certificate, the most urgent first."""
     days = (issued.not_after - now) / SECONDS_PER_DAY
     if days <= 0:
         yield "it has expired"
@@ -67,16 +71,19 @@ def _reasons(issued: IssuedCertificate, required: Requirement, now: float) -> t.
 
 
 def reason_to_replace(has_given_certificate: bool, has_given_key: bool) -> str:
-    """The reason to install user-provided files; empty if they are installed.
+    """Returns the reason to install the certificate and key that the user provides; empty if the host has both.
 
     Nothing else is checked, not even expiry, because the user is responsible for renewing them.
     """
     if not has_given_certificate:
         return "a different certificate was provided"
-    return "" if has_given_key else "a different key was provided"
+    if not has_given_key:
+        return "a different key was provided"
+    return ""
 
 
 def comparable(name: str) -> str:
+    """Normalizes a name in a certificate: an IP address to its standard form, and a DNS name to lowercase."""
     try:
         return str(ipaddress.ip_address(name))
     except ValueError:

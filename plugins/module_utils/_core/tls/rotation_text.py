@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
-from .ca_state import SETTLED, SIGNING, TAKING_OVER, TRUSTED
+from .ca_state import SETTLED, SIGNING, TRUSTED
 from .certificate_plan import ALL, ROTATE_CA, HostCertificates, HostPlan, Intent, changes_trust
 
 _CREATE = "new CAs would be created"
@@ -21,30 +21,53 @@ _TRUST_GIVEN = "members would be restarted, one at a time, to trust the given CA
 
 
 def rotation_text(stage: str, hosts: t.Sequence[HostCertificates], plans: t.Sequence[HostPlan], intent: Intent) -> str:
-    """The steps of a rotation as one sentence; empty where there is nothing to do."""
-    steps = "; ".join(_steps(stage, hosts, plans, intent))
-    return f"{steps[0].upper()}{steps[1:]}." if steps else ""
+    """Returns the remaining steps of a certificate renewal or CA rotation as one sentence; empty if there are none."""
+    if intent.renew == ROTATE_CA:
+        steps = _ca_rotation_steps(stage, plans, intent)
+    else:
+        steps = _renewal_steps(hosts, plans, intent)
+    if not steps:
+        return ""
+    text = "; ".join(steps)
+    return f"{text[0].upper()}{text[1:]}."
 
 
-def _steps(
-    stage: str, hosts: t.Sequence[HostCertificates], plans: t.Sequence[HostPlan], intent: Intent
-) -> tuple[str, ...]:
-    due = ", ".join(plan.name for plan in plans if plan.renews)
-    leaves = f"the keys and certificates of {due} would be renewed, one host at a time, without a restart"
-    renew_due = (leaves,) if due else ()
+def _renewal_steps(hosts: t.Sequence[HostCertificates], plans: t.Sequence[HostPlan], intent: Intent) -> list[str]:
+    """Returns a clause for each step of a certificate renewal that creates no new CAs."""
+    renew_due = _due_renewal_step(plans)
     if intent.is_private and intent.renew == ALL and changes_trust(hosts, plans):
-        return (*renew_due, _TRUST_CURRENT)
-    if intent.renew != ROTATE_CA:
-        is_outdated = any(host.is_running and host.outdated for host in hosts)
-        return (_TRUST_GIVEN, *renew_due) if is_outdated and not intent.is_private else renew_due
-    drop = () if intent.keep_old_ca or intent.pause else (_TRUST_NEW,)
-    switch = () if intent.pause else (_RENEW_ALL, *drop)
-    has_arrived = all(plan.has_arrived for plan in plans)
-    if stage == SETTLED and has_arrived:
-        return (_CREATE, _TRUST_BOTH, *switch)
-    return {
-        TRUSTED: renew_due if has_arrived and intent.pause else (_TRUST_BOTH, *switch),
-        SIGNING: (*renew_due, *drop),
-        TAKING_OVER: (*renew_due, _TRUST_NEW),
-        SETTLED: (*renew_due, _TRUST_NEW),
-    }[stage]
+        return [*renew_due, _TRUST_CURRENT]
+    if not intent.is_private and any(host.is_running and host.outdated for host in hosts):
+        return [_TRUST_GIVEN, *renew_due]
+    return renew_due
+
+
+def _ca_rotation_steps(stage: str, plans: t.Sequence[HostPlan], intent: Intent) -> list[str]:
+    """Returns a clause for each step that a CA rotation takes from this stage, up to where the user stops it."""
+    renew_due = _due_renewal_step(plans)
+    drop_old_cas = []
+    if not intent.keep_old_ca and not intent.pause:
+        drop_old_cas = [_TRUST_NEW]
+    switch_to_new_cas = []
+    if not intent.pause:
+        switch_to_new_cas = [_RENEW_ALL, *drop_old_cas]
+
+    is_stage_complete = all(plan.has_arrived for plan in plans)
+    if stage == SETTLED and is_stage_complete:
+        return [_CREATE, _TRUST_BOTH, *switch_to_new_cas]
+    if stage == TRUSTED and is_stage_complete and intent.pause:
+        return renew_due
+    if stage == TRUSTED:
+        return [_TRUST_BOTH, *switch_to_new_cas]
+    if stage == SIGNING:
+        return [*renew_due, *drop_old_cas]
+    # The new CAs are replacing the old ones in the CA directory, or have replaced them.
+    return [*renew_due, _TRUST_NEW]
+
+
+def _due_renewal_step(plans: t.Sequence[HostPlan]) -> list[str]:
+    """Returns one clause that names the hosts that get new certificates; no clause if there are none."""
+    names = ", ".join(plan.name for plan in plans if plan.renews)
+    if not names:
+        return []
+    return [f"the keys and certificates of {names} would be renewed, one host at a time, without a restart"]

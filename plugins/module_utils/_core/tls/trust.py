@@ -35,19 +35,22 @@ class Signed:
     public_key: str = field(default="", compare=False)
     not_after: float = field(default=math.inf, compare=False)
 
-    def is_same_ca(self, other: Signed) -> bool:
-        """Whether both verify the same certificates, as a CA does before and after its validity is extended."""
-        if self.fingerprint == other.fingerprint:
+    def is_same_ca(self, other_ca: Signed) -> bool:
+        """Returns whether two CAs verify the same certificates, as a CA does before and after it is extended."""
+        if self.fingerprint == other_ca.fingerprint:
             return True
-        identifiers_agree = not (self.key and other.key) or self.key == other.key
-        is_alike = (self.subject, self.declares_ca) == (other.subject, other.declares_ca)
-        return self.has_key_of(other) and is_alike and identifiers_agree
+        identifiers_agree = not (self.key and other_ca.key) or self.key == other_ca.key
+        is_alike = (self.subject, self.declares_ca) == (other_ca.subject, other_ca.declares_ca)
+        return self.has_key_of(other_ca) and is_alike and identifiers_agree
 
-    def has_key_of(self, other: Signed) -> bool:
-        return bool(self.public_key) and self.public_key == other.public_key
+    def has_key_of(self, other_ca: Signed) -> bool:
+        return bool(self.public_key) and self.public_key == other_ca.public_key
 
     def is_signed_by(self, ca: Signed) -> bool:
-        """Compares issuer fields, not signatures. A self-signed certificate matches only itself."""
+        """Returns whether `ca` has issued this certificate, judging by issuer fields and not by the signature.
+
+        A self-signed certificate matches only itself.
+        """
         # A leaf may have the subject of its CA, so equal names alone only identify a root.
         uses_own_key = self.signing_key == self.key if self.signing_key else self.declares_ca
         if self.subject == self.issuer and uses_own_key:
@@ -81,22 +84,27 @@ class TlsFiles:
     is_current: bool = True
 
 
+def have_common_ca(cas: t.Iterable[Signed], other_cas: t.Collection[Signed]) -> bool:
+    """Returns whether a CA is in both sets of certificates, even if its validity was extended in one of them."""
+    return any(any(map(ca.is_same_ca, other_cas)) for ca in cas)
+
+
 def is_trusted(chain: Chain, cas: t.Iterable[Signed]) -> bool:
-    """Whether a chain leads to one of the CAs."""
+    """Returns whether a certificate leads to one of the CAs, directly or through the intermediates in its chain."""
     trusted = tuple(cas)
-    rest = list(chain[1:])
-    link: Signed | None = chain[0]
-    while link is not None:
-        if any(link == ca or link.is_signed_by(ca) for ca in trusted):
-            return True
-        link = next((one for one in rest if link.is_signed_by(one)), None)
-        if link is not None:
-            rest.remove(link)
-    return False
+    certificate = chain[0]
+    intermediates = list(chain[1:])
+    while not any(certificate == ca or certificate.is_signed_by(ca) for ca in trusted):
+        issuers = [intermediate for intermediate in intermediates if certificate.is_signed_by(intermediate)]
+        if not issuers:
+            return False
+        certificate = issuers[0]
+        intermediates.remove(certificate)
+    return True
 
 
 def check_mutual_trust(wanted: TlsFiles, hosts: t.Sequence[TlsFiles]) -> Refusal | None:
-    """Refuses the `wanted` files if they are incompatible with the files installed on `hosts`."""
+    """Refuses a host's `wanted` certificates and CA bundles if they are incompatible with the files on `hosts`."""
     installed = next((host for host in hosts if host.name == wanted.name), TlsFiles(wanted.name))
     new = {file: chain for file, chain in wanted.certificates.items() if installed.certificates.get(file) != chain}
     return (
@@ -107,10 +115,11 @@ def check_mutual_trust(wanted: TlsFiles, hosts: t.Sequence[TlsFiles]) -> Refusal
 
 
 def _refuse_mismatch(wanted: TlsFiles) -> Refusal | None:
+    """Refuses a host's new certificate if the host's own new CA bundle does not verify it."""
     for file, chain in wanted.certificates.items():
         bundle = BUNDLE_OF[file]
         if bundle in wanted.bundles and not is_trusted(chain, wanted.bundles[bundle]):
-            return _untrusted(
+            return _refuse_untrusted(
                 f"the new {file} of {wanted.name} was not signed by a CA in its new {bundle}",
                 "Provide a matching certificate and CA bundle.",
             )
@@ -118,10 +127,11 @@ def _refuse_mismatch(wanted: TlsFiles) -> Refusal | None:
 
 
 def _refuse_certificates(name: str, new: t.Mapping[str, Chain], hosts: t.Sequence[TlsFiles]) -> Refusal | None:
+    """Refuses the new certificates of the host `name` if a running member may not trust their issuer."""
     for file, chain in new.items():
         for host in hosts:
-            if not _accepts(host, file, chain):
-                return _untrusted(
+            if not _accepts_certificate(host, file, chain):
+                return _refuse_untrusted(
                     f"{host.name} would not accept the new {file} of {name}: its running etcd may not trust the issuer",
                     f"First run with the old certificates and both the old and the new CA in {BUNDLE_OF[file]}, which "
                     "restarts the members. Then provide the new certificates.",
@@ -129,28 +139,31 @@ def _refuse_certificates(name: str, new: t.Mapping[str, Chain], hosts: t.Sequenc
     return None
 
 
-def _accepts(host: TlsFiles, file: str, chain: Chain) -> bool:
-    """Whether a running member trusts a certificate, through its bundle or because the issuer is already in use."""
+def _accepts_certificate(host: TlsFiles, file: str, chain: Chain) -> bool:
+    """Returns whether a running member trusts a certificate, through its bundle or because the issuer is in use."""
     bundle = BUNDLE_OF[file]
     if bundle not in host.bundles:
         return True
     if host.is_current and is_trusted(chain, host.bundles[bundle]):
         return True
-    in_use = [used[0] for other, used in host.certificates.items() if BUNDLE_OF[other] == bundle]
-    return any(
-        used.is_signed_by(chain[0]) or (used.issuer, used.signing_key) == (chain[0].issuer, chain[0].signing_key)
-        for used in in_use
-    )
+    in_use = [own_chain[0] for own_file, own_chain in host.certificates.items() if BUNDLE_OF[own_file] == bundle]
+    for certificate in in_use:
+        has_same_issuer = (certificate.issuer, certificate.signing_key) == (chain[0].issuer, chain[0].signing_key)
+        # A certificate that is not issued yet is represented by its signing CA.
+        if has_same_issuer or certificate.is_signed_by(chain[0]):
+            return True
+    return False
 
 
 def _refuse_bundles(wanted: TlsFiles, installed: TlsFiles, hosts: t.Sequence[TlsFiles]) -> Refusal | None:
+    """Refuses to replace a CA bundle with one that lacks the CA of a certificate that any host uses."""
     for bundle, cas in wanted.bundles.items():
         if installed.bundles.get(bundle, cas) == cas:
             continue
         for host in hosts:
             for file, chain in host.certificates.items():
                 if BUNDLE_OF[file] == bundle and not is_trusted(chain, cas):
-                    return _untrusted(
+                    return _refuse_untrusted(
                         f"the new {bundle} of {wanted.name} lacks the CA that signed {file} of {host.name}, "
                         "which is in use",
                         "Keep that CA in the bundle until every host has a certificate from another CA.",
@@ -158,10 +171,10 @@ def _refuse_bundles(wanted: TlsFiles, installed: TlsFiles, hosts: t.Sequence[Tls
     return None
 
 
-def _untrusted(message: str, next_step: str) -> Refusal:
+def _refuse_untrusted(message: str, next_step: str) -> Refusal:
     return Refusal(codes.UNTRUSTED_CERTIFICATE, message, next_step)
 
 
 def bundle_digest(bundles: t.Iterable[str]) -> str:
-    """The digest of the bundle for clients and that for peers, in this order."""
+    """Returns a short digest of a member's CA bundles, which must be that for clients and then that for peers."""
     return hashlib.sha256("".join(bundles).encode()).hexdigest()[:_MARK_LENGTH]
