@@ -18,7 +18,7 @@ from ..state.quorum import Quorum
 from ..state.steps import ADD_LEARNER, ADD_VOTER, ENABLE_DOWNGRADE, MOVE_LEADER, PROMOTE, REMOVE, UPDATE_PEER_URLS
 from .report import cluster_text
 
-_SIGNS: t.Mapping[str, tuple[str, str]] = {
+_SIGNS_AND_TEXTS: t.Mapping[str, tuple[str, str]] = {
     ADD_LEARNER: ("+", "add as a learner"),
     ADD_VOTER: ("+", "add"),
     BOOTSTRAP: ("+", "bootstrap"),
@@ -35,8 +35,9 @@ _SIGNS: t.Mapping[str, tuple[str, str]] = {
     REMOVE: ("-", "remove"),
     WIPE: ("-", "WIPE its stale data"),
 }
-_MARKS = {"QUORUM_ETCD_UNIT": "unit", "QUORUM_ETCD_TRUST": "CAs"}
+_REASON_LABELS = {"QUORUM_ETCD_UNIT": "unit", "QUORUM_ETCD_TRUST": "CAs"}
 _UNSET = "(not set)"
+_MAX_NAMED_SETTINGS = 2
 
 
 class DueCertificate(t.NamedTuple):
@@ -50,128 +51,158 @@ class DueCertificate(t.NamedTuple):
 def plan_text(
     cluster: Cluster | None, hosts: t.Sequence[Host], deployment: Deployment, due: t.Sequence[DueCertificate] = ()
 ) -> str:
-    """The current cluster, the planned moves, certificate renewals, checks and the expected result."""
-    lines = _current_state(cluster, hosts)
-    lines += [
-        f"Not in the group, left unchanged: {member.label} ({' '.join(member.peer_urls)})"
-        for member in deployment.unlisted
-    ]
-    moves = [] if due and not deployment.moves else ["", *_moves(cluster, deployment, hosts)]
-    lines += [
-        *moves,
-        *_settings(deployment, hosts),
-        *_certificates(due),
-        *_checks(deployment),
-        "",
-        *_expected_result(cluster, deployment, hosts),
-    ]
+    """Returns a plan as text: the current cluster, the moves, certificate renewals, checks and the expected result."""
+    lines = _current_state_lines(cluster, hosts)
+    for member in deployment.unlisted:
+        lines.append(f"Not in the group, left unchanged: {member.label} ({' '.join(member.peer_urls)})")
+    if deployment.moves or not due:
+        lines += ["", *_move_lines(cluster, deployment, hosts)]
+    lines += _change_lines(deployment, hosts)
+    lines += _certificate_lines(due)
+    if deployment.findings:
+        lines += ["", checks_text(deployment.findings)]
+    lines += ["", _expected_result(cluster, deployment, hosts)]
     return "\n".join(lines) + "\n"
 
 
-def _checks(deployment: Deployment) -> list[str]:
-    return ["", checks_text(deployment.findings)] if deployment.findings else []
-
-
-def _current_state(cluster: Cluster | None, hosts: t.Sequence[Host]) -> list[str]:
+def _current_state_lines(cluster: Cluster | None, hosts: t.Sequence[Host]) -> list[str]:
+    """Returns the lines that describe the members or, if `cluster` is None, the data on the hosts."""
     if cluster is not None:
         return [
             f"The etcd cluster {hex_id(cluster.cluster_id)}:",
             *(f"    {line}" for line in cluster_text(cluster).splitlines()),
         ]
-    found = [host for host in hosts if not host.data_dir.is_vacant]
-    if not found:
+    with_data = [host for host in hosts if not host.data_dir.is_vacant]
+    if not with_data:
         return ["No member responds, and no host has etcd data."]
-    held = ", ".join(host.name for host in found)
-    running = ", ".join(host.name for host in found if host.is_running)
+    names = ", ".join(host.name for host in with_data)
+    running = ", ".join(host.name for host in with_data if host.is_running)
     state = f"etcd runs on {running}, but cannot be queried" if running else "No member responds"
-    return [f"{state}. Hosts with data of cluster {hex_id(found[0].data_dir.cluster_id)}: {held}"]
+    return [f"{state}. Hosts with data of cluster {hex_id(with_data[0].data_dir.cluster_id)}: {names}"]
 
 
-def _moves(cluster: Cluster | None, deployment: Deployment, hosts: t.Sequence[Host]) -> list[str]:
+def _move_lines(cluster: Cluster | None, deployment: Deployment, hosts: t.Sequence[Host]) -> list[str]:
+    """Returns a heading, and one aligned line for each planned move."""
     if not deployment.moves:
         return ["The plan has no moves."]
-    reasons = {host.name: _reasons(host) for host in hosts}
-    width = max(len(_name(move)) for move in deployment.moves)
+    reasons = {host.name: _restart_reasons(host) for host in hosts}
+    width = max(len(_member_label(move)) for move in deployment.moves)
     count = len(deployment.moves)
-    head = "The plan has one move:" if count == 1 else f"The plan has {count} moves:"
-    lines = (
-        f"    {_SIGNS[move.action][0]} {_name(move):<{width}}  {_action_text(cluster, deployment, move):<20}  "
-        f"{_detail(move, reasons.get(move.name, ''))}"
-        for move in deployment.moves
-    )
-    return [head, *(line.rstrip() for line in lines)]
+    heading = "The plan has one move:" if count == 1 else f"The plan has {count} moves:"
+    lines = [heading]
+    for move in deployment.moves:
+        sign, _text = _SIGNS_AND_TEXTS[move.action]
+        action = _action_text(cluster, deployment, move)
+        detail = _move_detail(move, reasons.get(move.name, ""))
+        lines.append(f"    {sign} {_member_label(move):<{width}}  {action:<20}  {detail}".rstrip())
+    return lines
 
 
-def _settings(deployment: Deployment, hosts: t.Sequence[Host]) -> list[str]:
-    """Everything that changes when a member starts. Hosts with the same change share a line."""
-    started = {move.name for move in deployment.moves if move.action in (START, RESTART, RESTORE, UPGRADE, DOWNGRADE)}
-    affected = [host for host in hosts if host.name in started]
-    changes = sorted(((one, host.name) for host in affected for one in host.changes), key=lambda pair: pair[0].flag)
-    settings = ((f"~ {one.flag}: {one.old or _UNSET} -> {one.new or _UNSET}", name) for one, name in changes)
-    started |= {move.name for move in deployment.moves if move.action in (BOOTSTRAP, TAKE_SNAPSHOT)}
-    notes = ((note, host.name) for host in hosts if host.name in started for note in host.notes)
-    return [*_section("Settings that change:", settings, hosts), *_section("On the hosts:", notes, hosts)]
+def _change_lines(deployment: Deployment, hosts: t.Sequence[Host]) -> list[str]:
+    """Returns the lines that list the settings, and anything else on the hosts, that change when members start."""
+    reconfigured = {
+        move.name for move in deployment.moves if move.action in (START, RESTART, RESTORE, UPGRADE, DOWNGRADE)
+    }
+    started = reconfigured | {move.name for move in deployment.moves if move.action in (BOOTSTRAP, TAKE_SNAPSHOT)}
+    changes = []
+    notes = []
+    for host in hosts:
+        if host.name in reconfigured:
+            changes += [(change, host.name) for change in host.changes]
+        if host.name in started:
+            notes += [(note, host.name) for note in host.notes]
+    changes.sort(key=lambda pair: pair[0].flag)
+    settings = [(f"~ {flag}: {old or _UNSET} -> {new or _UNSET}", name) for (flag, old, new), name in changes]
+    return [*_section_lines("Settings that change:", settings, hosts), *_section_lines("On the hosts:", notes, hosts)]
 
 
-def _section(title: str, lines: t.Iterable[tuple[str, str]], hosts: t.Sequence[Host]) -> list[str]:
-    """`lines` are pairs of a text and the name of a host."""
-    names: dict[str, list[str]] = {}
-    for text, name in lines:
-        names.setdefault(text, []).append(name)
-    shown = [
-        f"    {text}" + ("" if len(some) >= len(hosts) else f"  ({', '.join(some)})") for text, some in names.items()
-    ]
-    return ["", title, *shown] if shown else []
+def _section_lines(title: str, entries: t.Iterable[tuple[str, str]], hosts: t.Sequence[Host]) -> list[str]:
+    """Returns a titled section for pairs of a text and a host name; empty if there are no entries.
+
+    Hosts with the same text share a line, which names them unless it applies to all hosts.
+    """
+    names_by_text: dict[str, list[str]] = {}
+    for text, name in entries:
+        names_by_text.setdefault(text, []).append(name)
+    if not names_by_text:
+        return []
+    lines = ["", title]
+    for text, names in names_by_text.items():
+        if len(names) >= len(hosts):
+            lines.append(f"    {text}")
+        else:
+            lines.append(f"    {text}  ({', '.join(names)})")
+    return lines
 
 
-def _certificates(due: t.Sequence[DueCertificate]) -> list[str]:
+def _certificate_lines(due: t.Sequence[DueCertificate]) -> list[str]:
     if not due:
         return []
-    name, file = max(len(one.name) for one in due), max(len(one.file) for one in due)
-    lines = (f"    ~ {one.name:<{name}}  {one.file:<{file}}  {one.reason}" for one in due)
+    name_width = max(len(certificate.name) for certificate in due)
+    file_width = max(len(certificate.file) for certificate in due)
+    lines = [f"    ~ {name:<{name_width}}  {file:<{file_width}}  {reason}" for name, file, reason in due]
     return ["", "Certificates to renew, without a restart:", *lines]
 
 
-def _name(move: Move) -> str:
-    return "(all)" if move.action == ENABLE_DOWNGRADE else move.name or "(no name)"
+def _member_label(move: Move) -> str:
+    if move.action == ENABLE_DOWNGRADE:
+        return "(all)"
+    return move.name or "(no name)"
 
 
 def _action_text(cluster: Cluster | None, deployment: Deployment, move: Move) -> str:
-    text = _SIGNS[move.action][1]
-    status = cluster.status_of(move.member_id) if cluster and move.action in (UPGRADE, DOWNGRADE) else None
-    return f"{text} {status.version} -> {deployment.release}" if status else text
+    """Returns a move's action in words, with the old and new version for an upgrade or a downgrade."""
+    _sign, text = _SIGNS_AND_TEXTS[move.action]
+    status = None
+    if cluster and move.action in (UPGRADE, DOWNGRADE):
+        status = cluster.status_of(move.member_id)
+    if status:
+        return f"{text} {status.version} -> {deployment.release}"
+    return text
 
 
-def _detail(move: Move, reasons: str) -> str:
+def _move_detail(move: Move, reasons: str) -> str:
+    """Returns the last column of a move's line: the peer URLs, the reasons for a restart, or nothing."""
     if move.action in (ADD_LEARNER, ADD_VOTER, BOOTSTRAP, RESTORE, UPDATE_PEER_URLS) or not move.name:
         return " ".join(move.peer_urls)
-    return reasons if move.action == RESTART else ""
+    if move.action == RESTART:
+        return reasons
+    return ""
 
 
-def _reasons(host: Host) -> str:
-    """Many settings are not named here, because the next section lists them."""
-    others = [name for name in host.outdated if not name.startswith("ETCD_")]
-    is_long = host.changes and len(host.outdated) - len(others) > 2
-    return f"({', '.join(_MARKS.get(name, name) for name in (['settings', *others] if is_long else host.outdated))})"
+def _restart_reasons(host: Host) -> str:
+    """Returns what is outdated on the host, such as `(ETCD_LOG_LEVEL, unit)`."""
+    reasons = host.outdated
+    non_settings = [name for name in reasons if not name.startswith("ETCD_")]
+    setting_count = len(reasons) - len(non_settings)
+    if host.changes and setting_count > _MAX_NAMED_SETTINGS:
+        # The next section of the plan lists the settings.
+        reasons = ("settings", *non_settings)
+    labels = [_REASON_LABELS.get(name, name) for name in reasons]
+    return f"({', '.join(labels)})"
 
 
-def _expected_result(cluster: Cluster | None, deployment: Deployment, hosts: t.Sequence[Host]) -> list[str]:
+def _expected_result(cluster: Cluster | None, deployment: Deployment, hosts: t.Sequence[Host]) -> str:
+    """Returns the last line of a plan: the state of the cluster afterwards, or what the plan leaves open."""
     if not deployment.is_complete:
-        return ["Further moves are planned once the members respond."]
+        return "Further moves are planned once the members respond."
     if deployment.deferred:
-        return [f"Outside the limit, left unchanged: {', '.join(deployment.deferred)}"]
+        return f"Outside the limit, left unchanged: {', '.join(deployment.deferred)}"
+    if deployment.release and deployment.moves:
+        return f"Afterwards: every member runs etcd {deployment.release}"
     if deployment.release:
-        return [f"{'Afterwards: every' if deployment.moves else 'Every'} member runs etcd {deployment.release}"]
+        return f"Every member runs etcd {deployment.release}"
     voters = len(hosts) + sum(1 for member in deployment.unlisted if member.is_voter)
     quorum = Quorum(voters, voters)
     noun = "voter" if voters == 1 else "voters"
-    tolerance = f"tolerates {quorum.fault_tolerance}{_unless_disconnected(cluster, deployment)}"
-    return [f"Afterwards: {voters} {noun}, quorum {quorum.size}, {tolerance}"]
+    tolerance = f"tolerates {quorum.fault_tolerance}{_connectivity_caveat(cluster, deployment)}"
+    return f"Afterwards: {voters} {noun}, quorum {quorum.size}, {tolerance}"
 
 
-def _unless_disconnected(cluster: Cluster | None, deployment: Deployment) -> str:
-    """A restart with other settings or certificates may repair a link, so the plan cannot predict it."""
+def _connectivity_caveat(cluster: Cluster | None, deployment: Deployment) -> str:
+    """Returns a caveat on the fault tolerance if members may still be disconnected after the plan; otherwise empty."""
     moved = {move.member_id for move in deployment.moves if move.action in (REMOVE, UPDATE_PEER_URLS)}
     if cluster is None or all(moved.intersection(pair) for pair in cluster.disconnected_pairs):
         return ""
+    # A restart with other settings or certificates may repair a link, which the plan cannot predict.
     return f" only if all can reach each other. Now {'; '.join(describe_disconnected(cluster))}"

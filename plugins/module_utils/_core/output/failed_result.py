@@ -14,23 +14,29 @@ Result = t.Mapping[str, t.Any]
 
 
 def kind_of(result: Result) -> str:
-    """Returns the key of the reason: `refusal` or `error`. Empty if the failure has no code."""
-    return next((kind for kind in ("refusal", "error") if isinstance(result.get(kind), dict)), "")
+    """Returns the key under which a failed result has its reason: `refusal` or `error`. Empty if it has neither."""
+    for kind in ("refusal", "error"):
+        if isinstance(result.get(kind), dict):
+            return kind
+    return ""
 
 
 def cause_in(result: Result) -> str:
-    """Returns the sentence that states the reason."""
+    """Returns the sentence that states why a task failed, from the refusal or the error in its result."""
     kind = kind_of(result)
     return cause_text(kind, result[kind]["code"], result[kind]["message"])
 
 
 def standard_message(result: Result, context: str) -> str:
-    """Returns the `msg` that follows from the reason. A task may add to it, such as where a backup was saved."""
+    """Returns the `msg` that follows from a result's refusal or error: the cause, and then the next step.
+
+    A task's actual `msg` may say more, such as where a backup was saved.
+    """
     return f"{cause_in(result)} {wording(result[kind_of(result)]['next_step'], context)}"
 
 
 def with_next_step(result: Result, step: Text, context: str, message: str = "") -> dict[str, t.Any]:
-    """Replaces the next step, and optionally the message, in both the reason and `msg`."""
+    """Returns a failed result with another next step, and optionally message, in its refusal or error and in `msg`."""
     kind = kind_of(result)
     reason = {key: value for key, value in result[kind].items() if key != REMEDIES}
     reason.update(next_step=step, message=message or reason["message"])

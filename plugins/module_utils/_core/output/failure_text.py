@@ -18,17 +18,17 @@ _PREFIX = " " * len("[ERROR]: Task failed: ")
 
 
 def failure_text(result: Result) -> str:
-    """The cause, the quorum arithmetic and the next step."""
+    """Returns a failed task's result as text: the cause, the quorum before and after the change, and the next step."""
     if _has_own_message(result):
-        return _paragraphs(str(result.get("msg", "")))
+        return _wrap_message(str(result.get("msg", "")))
     reason = result[kind_of(result)]
     arithmetic = reason.get("arithmetic") or {}
     sections = {
-        "Now": _quorum(arithmetic.get("before")),
-        "After": _quorum(arithmetic.get("after")),
+        "Now": _quorum_lines(arithmetic.get("before")),
+        "After": _quorum_lines(arithmetic.get("after")),
         "Next": [wording(reason["next_step"], PLAYBOOK)],
     }
-    return "\n".join([_paragraphs(cause_in(result)), *labeled(sections)])
+    return "\n".join([_wrap_message(cause_in(result)), *labeled(sections)])
 
 
 def _has_own_message(result: Result) -> bool:
@@ -36,23 +36,27 @@ def _has_own_message(result: Result) -> bool:
     return not kind_of(result) or result.get("msg") != standard_message(result, PLAYBOOK)
 
 
-def _paragraphs(text: str) -> str:
-    first, *others = text.split("\n")
-    return "\n".join(
-        [*wrap(first, _PREFIX), *(line for other in others for line in wrap(other, rest=_indent(other)))]
-    ).lstrip()
+def _wrap_message(text: str) -> str:
+    """Wraps each line of an error message, leaving room for Ansible's prefix before the first."""
+    first_line, *later_lines = text.split("\n")
+    wrapped = wrap(first_line, _PREFIX)
+    for line in later_lines:
+        wrapped += wrap(line, rest=_indentation_of(line))
+    return "\n".join(wrapped).lstrip()
 
 
-def _indent(line: str) -> str:
+def _indentation_of(line: str) -> str:
     return line[: len(line) - len(line.lstrip())]
 
 
-def _quorum(quorum: Result | None) -> list[str]:
-    return [f"{quorum['healthy']} of {quorum['voters']} voters healthy, {quorum['size']} needed"] if quorum else []
+def _quorum_lines(quorum: Result | None) -> list[str]:
+    if not quorum:
+        return []
+    return [f"{quorum['healthy']} of {quorum['voters']} voters healthy, {quorum['size']} needed"]
 
 
 def brief_result(result: Result) -> dict[str, t.Any]:
-    """What remains of the result once its text is shown: the cause, without the next step."""
+    """Returns a short form of a failed result whose full text was already shown: the cause, without the next step."""
     cause = str(result.get("msg", "")) if _has_own_message(result) else cause_in(result)
     codes = {kind: {"code": result[kind]["code"]} for kind in ("refusal", "error") if result.get(kind)}
     kept = {name: result[name] for name in ("changed", "ran_on", "warnings", "deprecations") if name in result}

@@ -62,25 +62,21 @@ class InventoryHost:
 
 
 def hosts_of(cluster: Data, naming: Naming) -> tuple[InventoryHost, ...]:
-    """One uniquely named host per member, in member order."""
+    """Returns one uniquely named inventory host per member, in member order."""
     names = _host_names(cluster["members"], naming)
-    shared = {
+    cluster_variables = {
         "etcd_cluster_id": cluster["cluster_id"],
         "etcd_has_quorum": cluster["has_quorum"],
         "etcd_quorum": cluster["quorum"],
     }
-    return tuple(
-        InventoryHost(
-            name=names[member["id"]],
-            groups=tuple(naming.group + suffix for suffix, is_in in _GROUP_FILTERS.items() if is_in(member)),
-            variables={
-                **{f"etcd_{key}": value for key, value in member.items()},
-                **shared,
-                **_ansible_host(member, naming),
-            },
-        )
-        for member in cluster["members"]
-    )
+    hosts = []
+    for member in cluster["members"]:
+        groups = tuple(naming.group + suffix for suffix, includes in _GROUP_FILTERS.items() if includes(member))
+        variables = {f"etcd_{key}": value for key, value in member.items()}
+        variables.update(cluster_variables)
+        variables.update(_ansible_host(member, naming))
+        hosts.append(InventoryHost(names[member["id"]], groups, variables))
+    return tuple(hosts)
 
 
 def _host_names(members: list[Data], naming: Naming) -> dict[str, str]:
@@ -92,50 +88,66 @@ def _host_names(members: list[Data], naming: Naming) -> dict[str, str]:
     taken = {*_RESERVED_NAMES, *naming.groups}
     names: dict[str, str] = {}
     for started in (True, False):
-        labels = {member["id"]: _label(member, naming) for member in members if member["started"] is started}
-        wanted = list(labels.values())
-        unique = {number: label for number, label in labels.items() if wanted.count(label) == 1 and label not in taken}
+        labels = {member["id"]: _preferred_name(member, naming) for member in members if member["started"] is started}
+        all_labels = list(labels.values())
+        unique = {
+            member_id: label
+            for member_id, label in labels.items()
+            if all_labels.count(label) == 1 and label not in taken
+        }
         names.update(unique)
         taken.update(unique.values())
-        for number, label in sorted(labels.items()):
-            if number not in unique:
-                names[number] = _first_free(label, number, taken)
-                taken.add(names[number])
+        for member_id, label in sorted(labels.items()):
+            if member_id not in unique:
+                names[member_id] = _unique_name(label, member_id, taken)
+                taken.add(names[member_id])
     return names
 
 
-def _first_free(label: str, member_id: str, taken: set[str]) -> str:
+def _unique_name(label: str, member_id: str, taken: set[str]) -> str:
+    """Returns the label with the member ID as a suffix, which is repeated until the name is not taken."""
     while label in taken or not label.endswith(member_id):
         label = f"{label}-{member_id}"
     return label
 
 
-def _label(member: Data, naming: Naming) -> str:
-    """The preferred host name: the member's name or address, or its ID if it has neither."""
+def _preferred_name(member: Data, naming: Naming) -> str:
+    """Returns the preferred host name: the member's name or address, or its ID if it has neither."""
     if naming.hostname_from == NAME and member["name"]:
         return _UNSAFE_NAME_CHARS.sub("_", member["name"])
-    return _UNSAFE_ADDRESS_CHARS.sub("_", _address(member, naming.hostname_from)) or member["id"]
+    return _UNSAFE_ADDRESS_CHARS.sub("_", _member_address(member, naming.hostname_from)) or member["id"]
 
 
 def _ansible_host(member: Data, naming: Naming) -> Data:
-    address = "" if naming.ansible_host_from == NONE else _address(member, naming.ansible_host_from)
-    return {"ansible_host": address} if address else {}
+    """Returns the `ansible_host` variable as a dict; empty if it is turned off, or the member has no address."""
+    if naming.ansible_host_from == NONE:
+        return {}
+    address = _member_address(member, naming.ansible_host_from)
+    if not address:
+        return {}
+    return {"ansible_host": address}
 
 
-def _address(member: Data, source: str) -> str:
-    """The host in the member's first usable URL, preferring the URL type `source`; empty if there is none."""
-    urls = (
-        [*member["client_urls"], *member["peer_urls"]]
-        if source == CLIENT_URL
-        else [*member["peer_urls"], *member["client_urls"]]
-    )
-    return next((host for host in map(_host_in, urls) if host), "")
+def _member_address(member: Data, source: str) -> str:
+    """Returns the host in the member's first usable URL, preferring the URL type `source`; empty if there is none."""
+    if source == CLIENT_URL:
+        urls = [*member["client_urls"], *member["peer_urls"]]
+    else:
+        urls = [*member["peer_urls"], *member["client_urls"]]
+    for url in urls:
+        host = _host_in(url)
+        if host:
+            return host
+    return ""
 
 
 def _host_in(url: str) -> str:
-    """The host part of a URL; empty for an invalid URL or a wildcard address."""
+    """Returns the host part of a URL; empty for an invalid URL or a wildcard address."""
     try:
         address = normalise_one(url)
     except InvalidPeerURLError:
         return ""
-    return address.split("://", 1)[1].rpartition(":")[0].strip("[]").replace("%25", "%")
+    host_and_port = address.split("://", 1)[1]
+    host = host_and_port.rpartition(":")[0]
+    # In a URL, an IPv6 address has brackets, and the % before its zone is escaped.
+    return host.strip("[]").replace("%25", "%")

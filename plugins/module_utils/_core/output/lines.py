@@ -11,33 +11,42 @@ import typing as t
 
 WIDTH = 79
 _COMMAND = re.compile(r"(quorum\.etcd\.\w+ )?-e etcd_cluster_\S+( -e etcd_cluster_\S+)*")
-_GLUE = "\0"
+_UNBREAKABLE_SPACE = "\0"
 _TABLE_ROW = re.compile(r"    \S.*  \S")
 
 
 def wrap(text: str, first: str = "", rest: str = "") -> list[str]:
-    """`first` and `rest` precede the lines. URLs, paths, commands and the rows of a `table` stay whole."""
+    """Returns the text as lines that fit the terminal. URLs, paths, commands and the rows of a `table` stay whole.
+
+    `first` is the prefix of the first line, and `rest` that of the other lines.
+    """
     if _TABLE_ROW.match(text):
         return [first + text]
-    glued = _COMMAND.sub(lambda command: command[0].replace(" ", _GLUE), text)
+    glued = _COMMAND.sub(lambda command: command[0].replace(" ", _UNBREAKABLE_SPACE), text)
     lines = textwrap.wrap(
         glued, WIDTH, initial_indent=first, subsequent_indent=rest, break_long_words=False, break_on_hyphens=False
     )
-    return [line.replace(_GLUE, " ") for line in lines]
+    return [line.replace(_UNBREAKABLE_SPACE, " ") for line in lines]
 
 
 def labeled(sections: t.Mapping[str, t.Sequence[str]]) -> list[str]:
-    """Each label beside its paragraphs. A label without paragraphs is omitted."""
-    width = max((len(label) for label, paragraphs in sections.items() if paragraphs), default=0) + len(": ")
-    return [
-        line
-        for label, paragraphs in sections.items()
-        for index, paragraph in enumerate(paragraphs)
-        for line in wrap(paragraph, ("" if index else f"{label}:").ljust(width), " " * width)
-    ]
+    """Returns lines with each label to the left of its wrapped paragraphs. A label without paragraphs is omitted."""
+    labels = [label for label, paragraphs in sections.items() if paragraphs]
+    width = max(map(len, labels), default=0) + len(": ")
+    indent = " " * width
+    lines = []
+    for label, paragraphs in sections.items():
+        prefix = f"{label}:".ljust(width)
+        for paragraph in paragraphs:
+            lines += wrap(paragraph, prefix, indent)
+            prefix = indent
+    return lines
 
 
 def table(rows: t.Iterable[t.Sequence[str]]) -> list[str]:
-    """Indented lines with aligned columns."""
-    columns = ([cell.ljust(max(map(len, column))) for cell in column] for column in zip(*rows))
-    return [f"    {'  '.join(cells)}".rstrip() for cells in zip(*columns)]
+    """Returns the rows as indented lines with aligned columns."""
+    padded_columns = []
+    for column in zip(*rows):
+        width = max(map(len, column))
+        padded_columns.append([cell.ljust(width) for cell in column])
+    return [f"    {'  '.join(cells)}".rstrip() for cells in zip(*padded_columns)]

@@ -25,31 +25,29 @@ class ScrapedMember:
 
 
 def scrape_targets(cluster: str, members: t.Iterable[ScrapedMember]) -> list[dict[str, t.Any]]:
-    """The content of a Prometheus file_sd_configs file, with the labels that the alert rules use.
-
-    `__scheme__` overrides the scheme in the scrape configuration (prometheus scrape/target.go PopulateLabels).
-    """
-    return [
-        {
-            "targets": [address],
-            "labels": {"__scheme__": scheme, "cluster": cluster, "member": member.name},
-        }
-        for member in members
-        for scheme, address in [_scraped_url(member)]
-    ]
+    """Returns the content of a Prometheus file_sd_configs file, with the labels that the alert rules use."""
+    targets = []
+    for member in members:
+        scheme, address = _scraped_url(member)
+        # `__scheme__` overrides the scheme in the scrape configuration (prometheus scrape/target.go PopulateLabels).
+        labels = {"__scheme__": scheme, "cluster": cluster, "member": member.name}
+        targets.append({"targets": [address], "labels": labels})
+    return targets
 
 
 def _scraped_url(member: ScrapedMember) -> tuple[str, str]:
-    """The scheme and address of the first non-loopback URL, preferring metrics URLs to client URLs.
+    """Returns the scheme and `host:port` to scrape: of the first non-loopback metrics URL, or else client URL."""
+    urls = [_split_url(url) for url in (*member.metrics_urls, *member.client_urls)]
+    external_urls = [(scheme, host, port) for scheme, host, port in urls if not _LOOPBACK.match(host)]
+    # If all are loopback URLs, Prometheus is assumed to run on the member's host.
+    scheme, host, port = (external_urls or urls)[0]
+    if host in WILDCARD_ADDRESSES:
+        host = member.address
+    return scheme, f"{host}:{port}"
 
-    If all are loopback URLs, Prometheus is assumed to run on the member's host.
-    """
-    split = [_parts(url) for url in (*member.metrics_urls, *member.client_urls)]
-    scheme, host, port = next((parts for parts in split if not _LOOPBACK.match(parts[1])), split[0])
-    return scheme, f"{member.address if host in WILDCARD_ADDRESSES else host}:{port}"
 
-
-def _parts(url: str) -> tuple[str, str, str]:
+def _split_url(url: str) -> tuple[str, str, str]:
+    """Returns the scheme, the host and the port of a URL. The first two are in lowercase."""
     scheme, _separator, rest = url.strip().rstrip("/").partition("://")
     host, _colon, port = rest.rpartition(":")
     return scheme.lower(), host.lower(), port

@@ -19,25 +19,49 @@ _UNKNOWN = "-"
 
 
 def recovery_text(hosts: t.Sequence[SurvivingData], unreachable: t.Sequence[str], survivor: str = "") -> str:
-    """The surviving data on each host, the most up-to-date host, and the writes that may be lost."""
-    rows = [_HEAD, *map(_row, hosts), *((name, "unreachable", *[_UNKNOWN] * 5) for name in unreachable)]
-    widths = [max(map(len, column)) for column in zip(*rows)]
-    lines = [_GAP.join(cell.ljust(width) for cell, width in zip(row, widths)).rstrip() for row in rows]
-    damage = [f"{host.name}: {why}" for host in hosts if not host.is_vacant for why in host.directory.damaged]
-    damage += [
-        f"{host.name}: the last write to its WAL is incomplete and is ignored: {host.directory.torn}"
-        for host in hosts
-        if host.has_data and host.directory.torn
-    ]
-    damage += [_replay(host.name, host.directory.replay) for host in hosts if host.has_data and host.directory.replay]
-    found = assess(hosts, survivor)
-    outcome = [] if isinstance(found, Refusal) else [*_outcome(found, hosts, survivor), *_known_loss(found.best, hosts)]
-    for paragraph in (*damage, *outcome):
+    """Returns a report of the surviving data on each host, the most up-to-date host, and the writes that may be lost.
+
+    `survivor` is the host that the user chose to recover from, if any.
+    """
+    lines = _host_table(hosts, unreachable)
+    paragraphs = list(_describe_damage(hosts))
+    assessment = assess(hosts, survivor)
+    if not isinstance(assessment, Refusal):
+        paragraphs += _describe_outcome(assessment, hosts, survivor)
+        paragraphs += _describe_known_losses(assessment.best, hosts)
+    for paragraph in paragraphs:
         lines += ["", *textwrap.wrap(paragraph, _COLUMNS, break_long_words=False, break_on_hyphens=False)]
     return "\n".join(lines) + "\n"
 
 
-def _replay(name: str, replay: Replay) -> str:
+def _host_table(hosts: t.Sequence[SurvivingData], unreachable: t.Sequence[str]) -> list[str]:
+    """Returns the lines of a table with the state and the raft position of each host."""
+    rows = [_HEAD, *map(_host_row, hosts)]
+    unknown_cells = [_UNKNOWN for _heading in _HEAD[2:]]
+    rows += [(name, "unreachable", *unknown_cells) for name in unreachable]
+    widths = [max(map(len, column)) for column in zip(*rows)]
+    lines = []
+    for row in rows:
+        cells = [cell.ljust(width) for cell, width in zip(row, widths)]
+        lines.append(_GAP.join(cells).rstrip())
+    return lines
+
+
+def _describe_damage(hosts: t.Sequence[SurvivingData]) -> t.Iterator[str]:
+    """Yields a paragraph for each damage to the hosts' data, each incomplete WAL write, and each WAL to replay."""
+    for host in hosts:
+        if not host.is_vacant:
+            for damage in host.directory.damaged:
+                yield f"{host.name}: {damage}"
+    for host in hosts:
+        if host.has_data and host.directory.torn:
+            yield f"{host.name}: the last write to its WAL is incomplete and is ignored: {host.directory.torn}"
+    for host in hosts:
+        if host.has_data and host.directory.replay:
+            yield _describe_replay(host.name, host.directory.replay)
+
+
+def _describe_replay(name: str, replay: Replay) -> str:
     target = f"a copy of {replay.database}" if replay.database else "an empty database"
     return (
         f"{name}: its whole log can be recovered. etcd replays {replay.last_index - replay.start_index} "
@@ -45,60 +69,77 @@ def _replay(name: str, replay: Replay) -> str:
     )
 
 
-def _row(host: SurvivingData) -> tuple[str, ...]:
-    found = host.directory
-    known = found.members_at_last_index or ()
-    role = next(
-        ("learner" if member.is_learner else "voter" for member in known if member.member_id == found.member_id),
-        _UNKNOWN,
-    )
-    figures = (found.last_term, found.last_index, found.known_commit, found.revision)
-    return (
-        host.name,
-        "running" if host.is_running else "stopped",
-        "no data" if host.is_vacant else role,
-        *(_UNKNOWN if figure is None else str(figure) for figure in figures),
-    )
+def _host_row(host: SurvivingData) -> tuple[str, ...]:
+    """Returns the table cells for a host, in the order of `_HEAD`."""
+    directory = host.directory
+    state = "running" if host.is_running else "stopped"
+    numbers = (directory.last_term, directory.last_index, directory.known_commit, directory.revision)
+    number_cells = [_UNKNOWN if number is None else str(number) for number in numbers]
+    return (host.name, state, _role_text(host), *number_cells)
 
 
-def _outcome(found: Assessment, hosts: t.Sequence[SurvivingData], survivor: str) -> list[str]:
-    chosen = next((host for host in found.candidates if host.name == survivor), found.best)
-    keys = sorted({key for host in found.candidates for key in host.directory.v2_keys or ()})
-    v2 = [f"The new cluster has none of the v2 keys, such as {', '.join(keys)}."] if keys else []
-    for host in (chosen, found.best):
-        if host.has_database_only:
-            loss = database_loss(next(one.directory for one in hosts if one.name == host.name))
-            return [f"The WAL of {host.name} cannot be replayed to its end. {loss}", *v2]
-    if chosen.position < found.best.position:
-        return [_choice(found), f"The writes that are not in the log of {chosen.name} are lost.", *v2]
-    outcome = "only the writes to v2 keys are lost" if keys else "no acknowledged write is lost"
-    return [_choice(found), _loss(found.loss, found.best.name, outcome), *v2]
+def _role_text(host: SurvivingData) -> str:
+    """Returns the role of the host's member according to its own log, for a table cell."""
+    if host.is_vacant:
+        return "no data"
+    for member in host.directory.members_at_last_index or ():
+        if member.member_id == host.directory.member_id:
+            return "learner" if member.is_learner else "voter"
+    return _UNKNOWN
 
 
-def _known_loss(best: SurvivingData, hosts: t.Sequence[SurvivingData]) -> t.Iterator[str]:
-    """Damaged data may still show how far the cluster had come."""
+def _describe_outcome(assessment: Assessment, hosts: t.Sequence[SurvivingData], survivor: str) -> list[str]:
+    """Returns paragraphs on what is lost in a recovery from the host `survivor`, or else from the best host."""
+    best = assessment.best
+    chosen = next((host for host in assessment.candidates if host.name == survivor), best)
+    v2_keys: set[str] = set()
+    for host in assessment.candidates:
+        v2_keys.update(host.directory.v2_keys or ())
+    v2_notes = []
+    best_case = "no acknowledged write is lost"
+    if v2_keys:
+        v2_notes.append(f"The new cluster has none of the v2 keys, such as {', '.join(sorted(v2_keys))}.")
+        best_case = "only the writes to v2 keys are lost"
+
+    for candidate in (chosen, best):
+        if candidate.has_database_only:
+            directory = next(host.directory for host in hosts if host.name == candidate.name)
+            return [f"The WAL of {candidate.name} cannot be replayed to its end. {database_loss(directory)}", *v2_notes]
+    if chosen.position < best.position:
+        loss = f"The writes that are not in the log of {chosen.name} are lost."
+    else:
+        loss = _describe_possible_loss(assessment.loss, best.name, best_case)
+    return [_describe_newest_log(assessment), loss, *v2_notes]
+
+
+def _describe_known_losses(best: SurvivingData, hosts: t.Sequence[SurvivingData]) -> t.Iterator[str]:
+    """Yields a paragraph for each host whose damaged data shows committed entries that the best host lacks."""
     for host in hosts:
         missing = (host.directory.known_commit or 0) - best.position[1]
         if missing > 0 and host.name != best.name and host.directory.cluster_id == best.directory.cluster_id:
             yield f"The unusable data of {host.name} has {missing} more committed entries. Their writes are lost."
 
 
-def _choice(found: Assessment) -> str:
-    term, index = found.best.position
-    tied = [host.name for host in found.candidates if host.has_data and host.position == found.best.position]
+def _describe_newest_log(assessment: Assessment) -> str:
+    term, index = assessment.best.position
+    tied = [host.name for host in assessment.candidates if host.has_data and host.position == assessment.best.position]
     subject = f"{tied[0]} has" if len(tied) == 1 else f"{', '.join(tied)} have"
     return f"{subject} the most recent log: entry {index} of term {term}."
 
 
-def _loss(loss: Loss, survivor: str, outcome: str) -> str:
+def _describe_possible_loss(loss: Loss, survivor: str, best_case: str) -> str:
+    """Returns a paragraph on whether acknowledged writes may exist only in logs that cannot be read.
+
+    `best_case` is the clause that concludes the paragraph if enough logs are readable.
+    """
     quorum = loss.quorum
     rule = f"A write was acknowledged once {quorum.size} of {quorum.voters} voters had it in their logs."
     if not loss.unread:
-        return f"{rule} All of these logs are readable, so {outcome}."
+        return f"{rule} All of these logs are readable, so {best_case}."
     unread = ", ".join(voter.label for voter in loss.unread)
     if loss.is_possible:
         return (
             f"{rule} The logs of {unread} cannot be read. Writes stored only there are lost: usually just the latest "
             f"ones, but more if {survivor} was disconnected or stopped earlier."
         )
-    return f"{rule} Only {len(loss.unread)} of these logs cannot be read ({unread}), so {outcome}."
+    return f"{rule} Only {len(loss.unread)} of these logs cannot be read ({unread}), so {best_case}."

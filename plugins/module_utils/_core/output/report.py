@@ -23,7 +23,9 @@ Data = t.Dict[str, t.Any]
 def role_of(cluster: Cluster, member: Member) -> str:
     if member.is_learner:
         return "learner"
-    return "leader" if member.member_id == cluster.leader_id else "voter"
+    if member.member_id == cluster.leader_id:
+        return "leader"
+    return "voter"
 
 
 def quorum_data(quorum: Quorum) -> Data:
@@ -36,9 +38,9 @@ def quorum_data(quorum: Quorum) -> Data:
 
 
 def member_data(cluster: Cluster, member: Member) -> Data:
-    """A member's record and health."""
+    """Returns a member's identity, role and health, for a module result."""
     return {
-        "id": hex_id(member.member_id) if member.member_id else None,
+        "id": _hex_id_or_none(member.member_id),
         "name": member.name,
         "peer_urls": list(member.peer_urls),
         "client_urls": list(member.client_urls),
@@ -51,40 +53,64 @@ def member_data(cluster: Cluster, member: Member) -> Data:
 
 
 def member_status_data(cluster: Cluster, member: Member) -> Data:
-    """A member's record, health and status. The status fields are None if it did not respond."""
+    """Returns a member's identity, health and status. The status fields are None if the member did not respond."""
     data = member_data(cluster, member)
     status = cluster.status_of(member.member_id)
-    error = cluster.status_error_of(member.member_id)
     data.update(
         reachable=status is not None,
-        error={"code": error.code, "message": error.message} if error else None,
-        version=status.version if status else None,
-        storage_version=status.storage_version or None if status else None,
-        leader=hex_id(status.leader_id) if status and status.leader_id else None,
-        raft_term=status.raft_term if status else None,
-        raft_index=status.raft_index if status else None,
-        raft_applied_index=status.raft_applied_index if status else None,
-        raft_lag=lag_of(cluster, status) if status else None,
-        progress=progress_of(cluster, member).percent if member.is_learner else None,
+        error=None,
+        version=None,
+        storage_version=None,
+        leader=None,
+        raft_term=None,
+        raft_index=None,
+        raft_applied_index=None,
+        raft_lag=None,
+        progress=None,
         receiving_snapshot=cluster.is_receiving_snapshot(member.member_id),
-        revision=status.revision if status else None,
-        db_size=status.db_size if status else None,
-        db_size_in_use=status.db_size_in_use if status else None,
-        db_size_quota=status.db_size_quota if status and status.db_size_quota > 0 else None,
-        db_quota_used=_quota_used(status) if status else None,
-        feature_gates=_names(cluster.feature_gates_of(member.member_id)),
+        revision=None,
+        db_size=None,
+        db_size_in_use=None,
+        db_size_quota=None,
+        db_quota_used=None,
+        feature_gates=None,
         alarms=[alarm.kind for alarm in alarms_of(cluster) if alarm.member_id == member.member_id],
     )
+    if status:
+        data.update(_status_data(cluster, status))
+    error = cluster.status_error_of(member.member_id)
+    if error:
+        data["error"] = {"code": error.code, "message": error.message}
+    if member.is_learner:
+        data["progress"] = progress_of(cluster, member).percent
+    feature_gates = cluster.feature_gates_of(member.member_id)
+    if feature_gates is not None:
+        data["feature_gates"] = list(feature_gates)
     return data
 
 
-def _quota_used(status: Status) -> int | None:
-    """Quota usage as a percentage; None if the quota is unknown or disabled."""
-    return 100 * status.db_size // status.db_size_quota if status.db_size_quota > 0 else None
+def _status_data(cluster: Cluster, status: Status) -> Data:
+    """Returns the result fields from a member's status. The quota is left out if it is unknown or disabled."""
+    data: Data = {
+        "version": status.version,
+        "storage_version": status.storage_version or None,
+        "leader": _hex_id_or_none(status.leader_id),
+        "raft_term": status.raft_term,
+        "raft_index": status.raft_index,
+        "raft_applied_index": status.raft_applied_index,
+        "raft_lag": lag_of(cluster, status),
+        "revision": status.revision,
+        "db_size": status.db_size,
+        "db_size_in_use": status.db_size_in_use,
+    }
+    if status.db_size_quota > 0:
+        data["db_size_quota"] = status.db_size_quota
+        data["db_quota_used"] = 100 * status.db_size // status.db_size_quota
+    return data
 
 
-def _names(gates: tuple[str, ...] | None) -> list[str] | None:
-    return None if gates is None else list(gates)
+def _hex_id_or_none(member_id: int) -> str | None:
+    return hex_id(member_id) if member_id else None
 
 
 def health_data(health: EndpointHealth) -> Data:
@@ -103,7 +129,7 @@ def step_data(step: Step) -> Data:
     return {
         "action": step.action,
         "member": {
-            "id": hex_id(step.member_id) if step.member_id else None,
+            "id": _hex_id_or_none(step.member_id),
             "name": step.name or None,
             "peer_urls": list(step.peer_urls),
         },
@@ -111,7 +137,7 @@ def step_data(step: Step) -> Data:
 
 
 def move_data(move: Move) -> Data:
-    """A deployment move, in the same format as a step."""
+    """Returns a move of a deployment for a module result, in the same format as `step_data`."""
     return step_data(Step(move.action, move.member_id, move.name, move.peer_urls))
 
 
@@ -125,12 +151,14 @@ def finding_data(finding: CheckResult) -> Data:
 
 
 def cause_text(kind: str, code: str, message: str) -> str:
-    """Returns the part of `msg` before the next step. `kind` is `refusal` or `error`."""
-    return f"Refused ({code}): {sentence(message)}" if kind == "refusal" else f"{message}."
+    """Returns the part of a failed task's `msg` that states the cause. `kind` is `refusal` or `error`."""
+    if kind == "refusal":
+        return f"Refused ({code}): {sentence(message)}"
+    return f"{message}."
 
 
 def refusal_result(refusal: Refusal) -> dict[str, t.Any]:
-    """The keys of a failed task."""
+    """Returns the `msg` and `refusal` keys for the result of a task that was refused."""
     return {
         "msg": cause_text("refusal", refusal.code, refusal.message) + " " + refusal.next_step,
         "refusal": refusal_data(refusal),
@@ -138,8 +166,8 @@ def refusal_result(refusal: Refusal) -> dict[str, t.Any]:
 
 
 def refusal_data(refusal: Refusal) -> Data:
-    progress = refusal.progress
-    return {
+    """Returns a refusal for a module result. `arithmetic` has the quorum before and after the refused change."""
+    data: Data = {
         "code": refusal.code,
         "message": refusal.message,
         "arithmetic": {
@@ -147,8 +175,10 @@ def refusal_data(refusal: Refusal) -> Data:
             "after": quorum_data(refusal.after) if refusal.after else None,
         },
         "next_step": refusal.next_step,
-        **({"progress": _progress_data(progress)} if progress else {}),
     }
+    if refusal.progress:
+        data["progress"] = _progress_data(refusal.progress)
+    return data
 
 
 def _progress_data(progress: Progress) -> Data:
@@ -170,7 +200,7 @@ def cluster_data(cluster: Cluster) -> Data:
 
 
 def joining_data(cluster: Cluster, joiner: Member | None, joiner_name: str) -> Data:
-    """The settings for a member's first start. Without a joining member, `environment` is empty."""
+    """Returns the settings for a member's first start. Without a joining member, `environment` is empty."""
     return {
         "initial_cluster": initial_cluster(cluster, initial_cluster_names(cluster, joiner, joiner_name)),
         "initial_cluster_state": EXISTING,
@@ -183,19 +213,23 @@ def diff_data(before: Cluster, after: Cluster) -> Data:
 
 
 def cluster_text(cluster: Cluster) -> str:
-    """The members and the quorum as text, for diffs and plans."""
-    lines = [_line(cluster, member) for member in sorted_members(cluster)]
+    """Returns the members and the quorum as text, for diffs and plans."""
+    lines = [_member_line(cluster, member) for member in sorted_members(cluster)]
     return "\n".join([*lines, f"quorum: {quorum_of(cluster)}", ""])
 
 
-def _line(cluster: Cluster, member: Member) -> str:
-    reason = unhealthy_reason(cluster, member)
-    state = "healthy" if not reason else "unhealthy" if member.is_started else "not started"
+def _member_line(cluster: Cluster, member: Member) -> str:
+    if not unhealthy_reason(cluster, member):
+        state = "healthy"
+    elif member.is_started:
+        state = "unhealthy"
+    else:
+        state = "not started"
     return f"{member.name or '(no name)'}: {role_of(cluster, member)}, {state}, {' '.join(member.peer_urls)}"
 
 
 def sorted_members(cluster: Cluster) -> list[Member]:
-    """Display order: voting members, then learners, each sorted by name with unstarted members last."""
+    """Returns the members in display order: voters, then learners, each by name with unstarted members last."""
     return sorted(
         cluster.members, key=lambda member: (member.is_learner, not member.is_started, member.name, member.member_id)
     )

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The reports of `status` and `check`."""
+"""The text reports of the `status` and `check` playbooks."""
 
 from __future__ import annotations
 
@@ -21,9 +21,9 @@ COLUMNS = 80
 HEAD = ("MEMBER", "ROLE", "VERSION", "STORAGE", "DB SIZE", "IN USE", "QUOTA", "LAG", "STATE")
 ENDPOINTS_HEAD = ("ENDPOINT", "VERSION", "STORAGE", "STATE")
 # Numeric columns are right-aligned.
-RIGHT = frozenset(("DB SIZE", "IN USE", "QUOTA", "LAG"))
+RIGHT_ALIGNED = frozenset(("DB SIZE", "IN USE", "QUOTA", "LAG"))
 # Omitted when empty: older etcd versions and unresponsive members do not report these.
-OPTIONAL = frozenset(("STORAGE", "QUOTA"))
+OPTIONAL_COLUMNS = frozenset(("STORAGE", "QUOTA"))
 UNKNOWN = "-"
 GAP = "  "
 # These findings say that the run's variables do not describe the cluster, and nothing about its health.
@@ -31,85 +31,122 @@ _ABOUT_VARIABLES = frozenset(
     (codes.VARIABLES_NOT_LOADED, codes.CLUSTER_NAME_MISMATCH, codes.DATA_DIR_CHANGED, codes.WAL_DIR_CHANGED)
 )
 
-Found = t.Mapping[str, t.Any]
+Data = t.Mapping[str, t.Any]
 Row = t.Tuple[str, ...]
 
 
-def status_text(seen: Observation, findings: t.Sequence[Finding]) -> str:
-    cluster = seen.cluster
-    if "endpoints" in cluster:
-        state = list(_endpoints(cluster))
-    elif "msg" in cluster and "members" not in cluster:
-        state = ["etcd cluster: CANNOT BE QUERIED"]
-    else:
-        state = [*_head(cluster), "", *_table([HEAD, *map(_row, cluster["members"])]), *_figures(cluster["members"])]
-        # etcd can serve requests with a full disk, or with data that differs.
-        failures = {finding.code for finding in findings if finding.severity == FAILURE}
-        if seen.hosts and cluster["healthy"] and failures - _ABOUT_VARIABLES:
-            state[0] += ", but NEEDS ATTENTION"
-    backups = backup_summary(seen.backups, seen.wals) + archive_summary(seen.results)
-    problems = [line for one in findings for line in _finding(one, seen.context)]
-    return "\n\n".join("\n".join(part) for part in (state, backups, problems) if part) + "\n"
+def status_text(observation: Observation, findings: t.Sequence[Finding]) -> str:
+    """Returns the report of the `status` playbook: the cluster's state, its backups and its problems."""
+    state = _cluster_lines(observation, findings)
+    backups = backup_summary(observation.backups, observation.wals) + archive_summary(observation.results)
+    problems = []
+    for finding in findings:
+        problems += _finding_lines(finding, observation.context)
+    sections = ["\n".join(lines) for lines in (state, backups, problems) if lines]
+    return "\n\n".join(sections) + "\n"
 
 
-def check_text(seen: Observation, findings: t.Iterable[Finding]) -> str:
+def check_text(observation: Observation, findings: t.Iterable[Finding]) -> str:
+    """Returns the report of the `check` playbook: each finding with its evidence, and a summary of the backups."""
     lines = []
-    for one in findings:
-        lines.append(f"{one.severity.upper()}: {one.text(seen.context)}")
-        lines += [f"  {one.code}: {'; '.join(one.evidence)}"] if one.evidence else []
-    return "\n".join([*(lines or ["All is well."]), *backup_summary(seen.backups), *archive_summary(seen.results)])
+    for finding in findings:
+        lines.append(f"{finding.severity.upper()}: {finding.text(observation.context)}")
+        if finding.evidence:
+            lines.append(f"  {finding.code}: {'; '.join(finding.evidence)}")
+    if not lines:
+        lines.append("All is well.")
+    return "\n".join([*lines, *backup_summary(observation.backups), *archive_summary(observation.results)])
 
 
-def _finding(one: Finding, context: str) -> list[str]:
-    step = wording(one.next_step, context)
-    details = labeled({"  Evidence": one.evidence, "  Next": [step] if step else []})
-    return [*wrap(f"{one.message} [{one.code}]" if details else one.message, "! ", "  "), *details]
+def _cluster_lines(observation: Observation, findings: t.Sequence[Finding]) -> list[str]:
+    """Returns the cluster's health and a table of its members, or what is known if the query failed."""
+    cluster = observation.cluster
+    if "endpoints" in cluster:
+        return list(_endpoint_lines(cluster))
+    if "msg" in cluster and "members" not in cluster:
+        return ["etcd cluster: CANNOT BE QUERIED"]
+    lines = [*_summary_lines(cluster), ""]
+    lines += _table_lines([HEAD, *map(_member_row, cluster["members"])])
+    lines += _quota_and_gate_lines(cluster["members"])
+    # etcd can serve requests with a full disk, or with data that differs.
+    failures = {finding.code for finding in findings if finding.severity == FAILURE}
+    if observation.hosts and cluster["healthy"] and failures - _ABOUT_VARIABLES:
+        lines[0] += ", but NEEDS ATTENTION"
+    return lines
 
 
-def _head(cluster: Found) -> list[str]:
+def _finding_lines(finding: Finding, context: str) -> list[str]:
+    """Returns a finding's message, evidence and next step as lines. `context` selects the wording of the next step."""
+    sections: dict[str, t.Sequence[str]] = {"  Evidence": finding.evidence}
+    next_step = wording(finding.next_step, context)
+    if next_step:
+        sections["  Next"] = [next_step]
+    details = labeled(sections)
+    headline = finding.message
+    if details:
+        headline = f"{finding.message} [{finding.code}]"
+    return [*wrap(headline, "! ", "  "), *details]
+
+
+def _summary_lines(cluster: Data) -> list[str]:
     quorum = cluster["quorum"]
-    health = "healthy" if cluster["healthy"] else "NOT HEALTHY" if cluster["has_quorum"] else "WITHOUT QUORUM"
+    if cluster["healthy"]:
+        health = "healthy"
+    elif cluster["has_quorum"]:
+        health = "NOT HEALTHY"
+    else:
+        health = "WITHOUT QUORUM"
     failures = "1 more failure" if quorum["fault_tolerance"] == 1 else f"{quorum['fault_tolerance']} more failures"
     return [
         "etcd cluster {}: {}".format(cluster["cluster_id"], health),
         "{healthy} of {voters} voters healthy, quorum {size}, tolerates {failures}".format(failures=failures, **quorum),
-        *_versions(cluster),
+        *_version_lines(cluster),
     ]
 
 
-def _versions(cluster: Found) -> t.Iterator[str]:
-    version, downgrade = cluster.get("cluster_version"), cluster.get("downgrade") or {}
-    details = [f"cluster version {_minor(version)}"] if version else []
+def _version_lines(cluster: Data) -> t.Iterator[str]:
+    """Yields a line with the cluster version and a downgrade in progress, if the cluster reports either."""
+    details = []
+    version = cluster.get("cluster_version")
+    if version:
+        details.append(f"cluster version {_minor_text(version)}")
+    downgrade = cluster.get("downgrade") or {}
     if downgrade.get("enabled"):
-        details.append(f"a downgrade to {_minor(downgrade['target_version'])} is in progress")
+        details.append(f"a downgrade to {_minor_text(downgrade['target_version'])} is in progress")
     if details:
         yield ", ".join(details)
 
 
-def _minor(version: str | None) -> str:
-    """Shorten `3.6.0` to `3.6`: cluster and storage versions have no meaningful patch number."""
-    return ".".join(version.split(".")[:2]) if version else UNKNOWN
+def _minor_text(version: str | None) -> str:
+    """Shortens `3.6.0` to `3.6`: cluster and storage versions have no meaningful patch number."""
+    if not version:
+        return UNKNOWN
+    return ".".join(version.split(".")[:2])
 
 
-def _endpoints(failed: Found) -> t.Iterator[str]:
-    """The status of a cluster that cannot process logins."""
-    is_lost = failed["refusal"]["code"] == "no_quorum"
-    yield f"etcd cluster: {'WITHOUT QUORUM' if is_lost else 'TOO BUSY TO PROCESS LOGINS'}"
+def _endpoint_lines(failed_result: Data) -> t.Iterator[str]:
+    """Yields the status lines of a cluster that cannot process logins, with a table of its endpoints."""
+    if failed_result["refusal"]["code"] == "no_quorum":
+        yield "etcd cluster: WITHOUT QUORUM"
+    else:
+        yield "etcd cluster: TOO BUSY TO PROCESS LOGINS"
     yield "login is unavailable, so only the unauthenticated status is shown"
     yield ""
-    yield from _table([ENDPOINTS_HEAD, *map(_endpoint_row, failed["endpoints"])])
+    yield from _table_lines([ENDPOINTS_HEAD, *map(_endpoint_row, failed_result["endpoints"])])
 
 
-def _endpoint_row(found: Found) -> Row:
-    state = (found["reason"] or "healthy") if found["answers"] else "DOWN"
-    state += "".join(f", {check} failed" for check in found["failed_checks"])
-    return (found["endpoint"], found["version"] or UNKNOWN, _minor(found["storage_version"]), state)
+def _endpoint_row(health: Data) -> Row:
+    state = "DOWN"
+    if health["answers"]:
+        state = health["reason"] or "healthy"
+    state += "".join(f", {check} failed" for check in health["failed_checks"])
+    return (health["endpoint"], health["version"] or UNKNOWN, _minor_text(health["storage_version"]), state)
 
 
-def _figures(members: t.Sequence[Found]) -> t.Iterator[str]:
-    """Quotas and feature gates, each with the members that have it."""
-    quotas = _by_value(members, lambda member: _bytes(member["db_size_quota"]) if member.get("db_size_quota") else "")
-    gates = _by_value(members, lambda member: ", ".join(member.get("feature_gates") or ()))
+def _quota_and_gate_lines(members: t.Sequence[Data]) -> t.Iterator[str]:
+    """Yields lines that list each quota and each set of feature gates, with the members that have it."""
+    quotas = _names_by_value(members, _quota_text)
+    gates = _names_by_value(members, lambda member: ", ".join(member.get("feature_gates") or ()))
     lines = [f"quota {value}: {', '.join(names)}" for value, names in quotas.items()]
     lines += [f"feature gates {value}: {', '.join(names)}" for value, names in gates.items()]
     if lines:
@@ -118,29 +155,37 @@ def _figures(members: t.Sequence[Found]) -> t.Iterator[str]:
         yield from textwrap.wrap(line, COLUMNS, subsequent_indent="  ")
 
 
-def _by_value(members: t.Sequence[Found], value_of: t.Callable[[Found], str]) -> dict[str, list[str]]:
-    found: dict[str, list[str]] = {}
+def _quota_text(member: Data) -> str:
+    if not member.get("db_size_quota"):
+        return ""
+    return size_text(member["db_size_quota"])
+
+
+def _names_by_value(members: t.Sequence[Data], value_of: t.Callable[[Data], str]) -> dict[str, list[str]]:
+    """Groups the members' names by `value_of(member)`. Members with an empty value are left out."""
+    names: dict[str, list[str]] = {}
     for member in members:
-        if value_of(member):
-            found.setdefault(value_of(member), []).append(member["name"] or member["id"])
-    return found
+        value = value_of(member)
+        if value:
+            names.setdefault(value, []).append(member["name"] or member["id"])
+    return names
 
 
-def _row(member: Found) -> Row:
+def _member_row(member: Data) -> Row:
     return (
         member["name"] or member["id"],
         member["role"],
         member["version"] or UNKNOWN,
-        _minor(member.get("storage_version")),
-        _bytes(member["db_size"]),
-        _bytes(member["db_size_in_use"]),
+        _minor_text(member.get("storage_version")),
+        _size_cell(member["db_size"]),
+        _size_cell(member["db_size_in_use"]),
         UNKNOWN if member.get("db_quota_used") is None else f"{member['db_quota_used']} %",
         UNKNOWN if member["raft_lag"] is None else str(member["raft_lag"]),
-        _state(member),
+        _member_state(member),
     )
 
 
-def _state(member: Found) -> str:
+def _member_state(member: Data) -> str:
     if member.get("receiving_snapshot"):
         return "receiving snapshot"
     if not member["started"]:
@@ -151,19 +196,28 @@ def _state(member: Found) -> str:
         return "ALARM " + " ".join(member["alarms"])
     if not member["healthy"]:
         return "unhealthy"
-    return "healthy" if member["progress"] is None else f"{int(member['progress'])} % caught up"
+    if member["progress"] is None:
+        return "healthy"
+    return f"{int(member['progress'])} % caught up"
 
 
-def _bytes(number: int | None) -> str:
+def _size_cell(number: int | None) -> str:
     return UNKNOWN if number is None else size_text(number)
 
 
-def _table(rows: list[Row]) -> list[str]:
-    columns = [column for column in zip(*rows) if column[0] not in OPTIONAL or set(column[1:]) != {UNKNOWN}]
-    lines = zip(*(_column(column) for column in columns))
-    return [GAP.join(cells).rstrip() for cells in lines]
+def _table_lines(rows: list[Row]) -> list[str]:
+    """Returns aligned lines for rows that start with the headings. An optional column without values is omitted."""
+    columns = []
+    for column in zip(*rows):
+        heading, *values = column
+        if heading not in OPTIONAL_COLUMNS or set(values) != {UNKNOWN}:
+            columns.append(_pad_column(column))
+    return [GAP.join(cells).rstrip() for cells in zip(*columns)]
 
 
-def _column(cells: t.Sequence[str]) -> list[str]:
+def _pad_column(cells: t.Sequence[str]) -> list[str]:
+    """Pads the cells to the same width. The first cell is the heading, which determines the alignment."""
     width = max(map(len, cells))
-    return [cell.rjust(width) if cells[0] in RIGHT else cell.ljust(width) for cell in cells]
+    if cells[0] in RIGHT_ALIGNED:
+        return [cell.rjust(width) for cell in cells]
+    return [cell.ljust(width) for cell in cells]

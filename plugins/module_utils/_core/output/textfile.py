@@ -27,11 +27,16 @@ HELP = {
     "alarms_known": "Whether the cluster could be queried for its alarms.",
     "alarm": "Whether an alarm is active in the cluster.",
 }
+_SECONDS_PER_DAY = 86400
+# A metric's name without the prefix, its labels and its value.
 Sample = t.Tuple[str, t.Mapping[str, str], float]
 
 
 class HostState(t.NamedTuple):
-    """Times are seconds since the epoch. `alarms` is None if the cluster could not be queried."""
+    """The state of a host's certificates, scheduled jobs and cluster alarms, from which its metrics are derived.
+
+    Times are seconds since the epoch. `alarms` is None if the cluster could not be queried.
+    """
 
     now: float
     renew_before_days: int
@@ -43,17 +48,22 @@ class HostState(t.NamedTuple):
 
 
 def textfile_text(state: HostState, labels: t.Mapping[str, str]) -> str:
-    lines: dict[str, list[str]] = {}
-    for name, own, value in _samples(state):
-        pairs = ",".join(f'{label}="{_escaped(text)}"' for label, text in {**labels, **own}.items())
-        header = [f"# HELP {PREFIX}{name} {HELP[name]}", f"# TYPE {PREFIX}{name} gauge"]
-        lines.setdefault(name, header).append(f"{PREFIX}{name}{{{pairs}}} {int(value)}")
-    return "".join(f"{line}\n" for family in lines.values() for line in family)
+    """Returns the host's metrics in the Prometheus text format. `labels` are added to every sample."""
+    families: dict[str, str] = {}
+    for name, sample_labels, value in _samples(state):
+        if name not in families:
+            families[name] = f"# HELP {PREFIX}{name} {HELP[name]}\n# TYPE {PREFIX}{name} gauge\n"
+        all_labels = {**labels, **sample_labels}
+        pairs = ",".join(f'{label}="{_escape_label_value(text)}"' for label, text in all_labels.items())
+        families[name] += f"{PREFIX}{name}{{{pairs}}} {int(value)}\n"
+    return "".join(families.values())
 
 
 def _samples(state: HostState) -> t.Iterator[Sample]:
+    """Yields the name, the labels and the value of each of the host's metric samples."""
     yield "export_timestamp_seconds", {}, state.now
-    yield "certificate_renewal_seconds", {}, state.renew_before_days * 86400
+    yield "certificate_renewal_seconds", {}, state.renew_before_days * _SECONDS_PER_DAY
+    # In descending order, the earliest expiry in a file overwrites the later ones.
     earliest = {(path, is_ca): expiry for path, is_ca, expiry in sorted(state.certificates, reverse=True)}
     for (path, is_ca), expiry in sorted(earliest.items()):
         yield "certificate_expiry_timestamp_seconds", {"path": path, "kind": "ca" if is_ca else "leaf"}, expiry
@@ -63,7 +73,8 @@ def _samples(state: HostState) -> t.Iterator[Sample]:
         yield "task_failed", {"task": task}, bool(status["error"])
         yield "task_overdue", {"task": task}, is_overdue(status) or not status["active"]
         if task == BACKUP:
-            yield from (("task_failed", {"task": one}, f"{one}_error" in status) for one in ("rehearsal", "offsite"))
+            for subtask in ("rehearsal", "offsite"):
+                yield "task_failed", {"task": subtask}, f"{subtask}_error" in status
             yield "damaged_members", {}, len(status.get("damaged_members", ()))
         if task == ARCHIVE:
             yield "archive_timestamp_seconds", {}, complete_until(status)
@@ -71,8 +82,9 @@ def _samples(state: HostState) -> t.Iterator[Sample]:
             yield "archive_gap", {}, "gap" in status
     yield "alarms_known", {}, state.alarms is not None
     if state.alarms is not None:
-        yield from (("alarm", {"alarm": kind}, kind in state.alarms) for kind in (NOSPACE, CORRUPT))
+        for kind in (NOSPACE, CORRUPT):
+            yield "alarm", {"alarm": kind}, kind in state.alarms
 
 
-def _escaped(text: str) -> str:
+def _escape_label_value(text: str) -> str:
     return text.replace("\\", "\\\\").replace('"', '\\"').replace("\n", "\\n")
