@@ -35,9 +35,9 @@ MEMBER_HELP = "etcd1, ..., or leader, follower, learner"
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
-    given = list(sys.argv[1:] if arguments is None else arguments)
-    args = _parser().parse_args(given)
-    args.given = given
+    command_line = list(sys.argv[1:] if arguments is None else arguments)
+    args = _parser().parse_args(command_line)
+    args.given = command_line
     try:
         return int(args.run(args) or 0)
     except (KeyboardInterrupt, BrokenPipeError):
@@ -50,32 +50,34 @@ def main(arguments: Sequence[str] | None = None) -> int:
 
 
 def _up(args: argparse.Namespace) -> None:
+    """Starts a cluster, and runs it in this process until Ctrl-C or, with --detach, in the background."""
     if args.detach:
         record = holding.hold_in_background([*args.given, "--foreground"])
-        _show(record, args.json, is_held_here=False)
+        _print_cluster(record, args.json, is_held_here=False)
         return
     with registry.claimed(args.name) as name:
-        cluster = holding.cluster_of(_state(args), args.version, args.backend, args.keep, args.port)
-        holding.hold(cluster, name, args.backend, lambda record: _show(record, args.json, is_held_here=True))
+        cluster = holding.cluster_of(_state_options(args), args.version, args.backend, args.keep, args.port)
+        holding.hold(cluster, name, args.backend, lambda record: _print_cluster(record, args.json, is_held_here=True))
         if not args.json:
             print(f"\n{name} is gone")
 
 
-def _state(args: argparse.Namespace) -> dict[str, Any]:
+def _state_options(args: argparse.Namespace) -> dict[str, Any]:
     """Returns the state options from the command line. The cluster is always partitionable."""
     options = {option: value for option, value in vars(args).items() if option in STATE_OPTIONS}
     implied = {"auth": True} if "user" in options else {}
     return {"timing": "default", "partitionable": True, **implied, **options}
 
 
-def _user(text: str) -> list[str]:
+def _parse_user(text: str) -> list[str]:
     name, colon, password = text.partition(":")
     if not (name and colon and password):
         raise argparse.ArgumentTypeError(f"{text!r} is not NAME:PASSWORD")
     return [name, password]
 
 
-def _show(record: registry.Record, as_json: bool, is_held_here: bool) -> None:
+def _print_cluster(record: registry.Record, as_json: bool, is_held_here: bool) -> None:
+    """Prints the cluster's status. ``is_held_here`` means that this process runs it, so Ctrl-C stops it."""
     if as_json:
         print(json.dumps(pictures.described(record)), flush=True)
     else:
@@ -91,7 +93,7 @@ def _down(args: argparse.Namespace) -> None:
 
 def _list(args: argparse.Namespace) -> None:
     if args.name:
-        _show(registry.find(args.name), args.json, is_held_here=False)
+        _print_cluster(registry.find(args.name), args.json, is_held_here=False)
         return
     records = registry.all_records()
     if args.json:
@@ -103,21 +105,22 @@ def _list(args: argparse.Namespace) -> None:
         print(pictures.table(rows, indent=""))
 
 
-def _act(args: argparse.Namespace) -> None:
+def _run_member_action(args: argparse.Namespace) -> None:
+    """Has the process that manages the cluster run an action on members, and prints the result."""
     action = control.ACTIONS[args.action]
     options = {option: value for option, value in vars(args).items() if option in action.options}
-    done = control.ask(registry.find(args.cluster).socket, args.action, args.member, options)
-    print(f"{action.done} {', '.join(done)}")
+    member_names = control.ask(registry.find(args.cluster).socket, args.action, args.member, options)
+    print(f"{action.done} {', '.join(member_names)}")
 
 
 def _logs(args: argparse.Namespace) -> None:
     record = registry.find(args.cluster)
     paths = {member.name: Path(member.log) for member in pictures.members(record, args.member)}
-    followed = logs.Logs(lambda: paths)
-    for line in followed.last_lines(args.lines):
+    member_logs = logs.Logs(lambda: paths)
+    for line in member_logs.last_lines(args.lines):
         print(line)
     while args.follow and record.is_held():
-        for line in followed.new_lines():
+        for line in member_logs.new_lines():
             print(line, flush=True)
         time.sleep(logs.POLL_INTERVAL)
 
@@ -142,6 +145,7 @@ def _images(args: argparse.Namespace) -> int:
 
 @contextlib.contextmanager
 def _requiring_docker_packages() -> Iterator[None]:
+    """Converts a failed import to a BackendUnavailable that says what to install."""
     try:
         yield
     except ModuleNotFoundError as missing:
@@ -151,6 +155,7 @@ def _requiring_docker_packages() -> Iterator[None]:
 
 
 def _releases(args: argparse.Namespace) -> int:
+    """Lists, locates or downloads etcd versions, and returns the exit code."""
     if args.which is not None:
         selected = releases.find(args.which or None)
         print(f"{selected.etcd}\n{selected.etcdctl}")
@@ -161,23 +166,23 @@ def _releases(args: argparse.Namespace) -> int:
             release = fetching.fetch_maintained()
             print(f"Fetched etcd {release.version} ({release.source}).")
         return 0
-    missing = dict.fromkeys(_missing(args.fetch or ()), "--fetch gets them")
+    missing = dict.fromkeys(_missing_versions(args.fetch or ()), "--fetch gets them")
     if args.fetch is not None:
         missing = _fetch(list(missing))
-    found = list(releases.available().values())
-    if not found:
+    installed = list(releases.available().values())
+    if not installed:
         print(f"no etcd on this machine; set {releases.OVERRIDE} to an etcd binary")
     elif not args.brief:
-        print(pictures.release_rows(found))
+        print(pictures.release_rows(installed))
     for reason in dict.fromkeys(missing.values()):
-        alike = [version for version, why in missing.items() if why == reason]
-        versions = ", ".join(sorted(alike, key=releases.numbers))
+        affected_versions = [version for version, cause in missing.items() if cause == reason]
+        versions = ", ".join(sorted(affected_versions, key=releases.numbers))
         consequence = "" if args.fetch else ", whose tests are skipped (on CI they fail)"
         print(f"missing: etcd {versions}{consequence}; {reason}", file=sys.stderr)
-    return 1 if not found or (missing and (args.fetch or os.environ.get("CI"))) else 0
+    return 1 if not installed or (missing and (args.fetch or os.environ.get("CI"))) else 0
 
 
-def _missing(wanted: Sequence[str]) -> list[str]:
+def _missing_versions(wanted: Sequence[str]) -> list[str]:
     try:
         return fetching.missing(wanted)
     except LookupError as unknown:
@@ -226,25 +231,25 @@ def _parser() -> argparse.ArgumentParser:
     listing.set_defaults(run=_list)
 
     for name, action in control.ACTIONS.items():
-        acting = commands.add_parser(name, help=action.meaning, description=action.meaning)
+        action_parser = commands.add_parser(name, help=action.meaning, description=action.meaning)
         if not action.is_for_newcomer:
-            acting.add_argument("member", nargs="*" if action.can_be_for_all else "+", help=MEMBER_HELP)
-        for option, described in action.options.items():
-            acting.add_argument(f"--{option}", default=argparse.SUPPRESS, **described)
-        acting.set_defaults(run=_act, action=name, member=[])
+            action_parser.add_argument("member", nargs="*" if action.can_be_for_all else "+", help=MEMBER_HELP)
+        for option, settings in action.options.items():
+            action_parser.add_argument(f"--{option}", default=argparse.SUPPRESS, **settings)
+        action_parser.set_defaults(run=_run_member_action, action=name, member=[])
 
-    shown = commands.add_parser("logs", help="show member logs")
-    shown.add_argument("member", nargs="*", help=f"{MEMBER_HELP} (all)")
-    shown.add_argument("-f", "--follow", action="store_true", help="follow the logs")
-    shown.add_argument("-n", "--lines", type=int, default=20, metavar="N", help="lines per member (default: 20)")
-    shown.set_defaults(run=_logs)
+    logs_parser = commands.add_parser("logs", help="show member logs")
+    logs_parser.add_argument("member", nargs="*", help=f"{MEMBER_HELP} (all)")
+    logs_parser.add_argument("-f", "--follow", action="store_true", help="follow the logs")
+    logs_parser.add_argument("-n", "--lines", type=int, default=20, metavar="N", help="lines per member (default: 20)")
+    logs_parser.set_defaults(run=_logs)
 
     _add_passthrough(commands, "etcdctl", "run the matching etcdctl version against the cluster", _etcdctl)
     _add_passthrough(commands, "lab", "hosts in containers, with an inventory for Ansible: up, down", _lab)
     _add_passthrough(commands, "images", "manage the images for --backend docker: build, list, remove", _images)
 
-    found = commands.add_parser("releases", help="list or download etcd versions")
-    fetch = found.add_mutually_exclusive_group()
+    releases_parser = commands.add_parser("releases", help="list or download etcd versions")
+    fetch = releases_parser.add_mutually_exclusive_group()
     fetch.add_argument(
         "--fetch-maintained", action="store_true", help="download a maintained version, unless one is installed"
     )
@@ -257,8 +262,8 @@ def _parser() -> argparse.ArgumentParser:
     fetch.add_argument(
         "--which", nargs="?", const="", metavar="VERSION", help="print the paths of an installed etcd and its etcdctl"
     )
-    found.add_argument("--brief", action="store_true", help="report only downloaded and missing versions")
-    found.set_defaults(run=_releases)
+    releases_parser.add_argument("--brief", action="store_true", help="report only downloaded and missing versions")
+    releases_parser.set_defaults(run=_releases)
 
     bench = commands.add_parser("bench", help="measure the startup time of each cluster state")
     bench.add_argument("--rounds", type=int, default=10, metavar="N")
@@ -279,7 +284,10 @@ def _add_up_arguments(up: argparse.ArgumentParser) -> None:
     state.add_argument("--tls", action="store_true", help="TLS with client certificates, also between peers")
     state.add_argument("--auth", action="store_true", help="enable authentication with the user root")
     state.add_argument(
-        "--user", type=_user, metavar="NAME:PASSWORD", help="enable authentication with this user, who gets full access"
+        "--user",
+        type=_parse_user,
+        metavar="NAME:PASSWORD",
+        help="enable authentication with this user, who gets full access",
     )
     state.add_argument(
         "--partitioned", action="append", metavar="NAMES", type=lambda names: names.split(","),

@@ -161,7 +161,7 @@ class Host(ABC):
         """Sets whether all of etcd's disk writes fail. Persists across restarts."""
         raise NotOnThisBackend(f"the disk of {self.name} cannot be filled{NEEDS_PROCESSES}")
 
-    def exchange_addresses(self, other: Host) -> None:
+    def exchange_addresses(self, other_host: Host) -> None:
         """Swaps the addresses of two hosts. etcd must be stopped on both."""
         raise NotOnThisBackend(f"the address of {self.name} cannot be changed{NEEDS_PROCESSES}")
 

@@ -33,12 +33,13 @@ def measure(rounds: int, version: str | None) -> Iterator[str]:
     session.current()
     yield f"{'STATE':24}{'MEDIAN':>8}{'MIN':>8}{'MAX':>8}{'REMOVED IN':>14}   (ms, {rounds} rounds)"
     for name, state in STATES.items():
-        built, removed = zip(*(_once(version, state) for _ in range(rounds)), strict=True)
-        up, down = statistics.median(built), statistics.median(removed)
-        yield f"{name:24}{up:8.0f}{min(built):8.0f}{max(built):8.0f}{down:14.0f}"
+        setup_times, teardown_times = zip(*(_time_cluster(version, state) for _ in range(rounds)), strict=True)
+        median_setup, median_teardown = statistics.median(setup_times), statistics.median(teardown_times)
+        yield f"{name:24}{median_setup:8.0f}{min(setup_times):8.0f}{max(setup_times):8.0f}{median_teardown:14.0f}"
 
 
-def _once(version: str | None, state: dict[str, Any]) -> tuple[float, float]:
+def _time_cluster(version: str | None, state: dict[str, Any]) -> tuple[float, float]:
+    """Builds and removes one cluster, and returns the setup and teardown times in milliseconds."""
     began = time.monotonic()
     with Cluster(version=version, **state):
         ready = time.monotonic()

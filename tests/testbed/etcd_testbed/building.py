@@ -34,7 +34,7 @@ def build(cluster: Cluster) -> None:
         cluster.enable_auth()
     if cluster.state.changes_membership:
         _change_membership(cluster, voters[-1])
-    _kill(cluster)
+    _kill_voters(cluster)
     _partition(cluster)
 
 
@@ -47,7 +47,7 @@ def _start_voters(cluster: Cluster) -> list[Member]:
         "ETCD_INITIAL_CLUSTER_TOKEN": TOKEN,
     }
     for member in voters:
-        strict = cluster.state.strict and not (_is_built_leniently(cluster) and member is voters[-1])
+        strict = cluster.state.strict and not (_needs_lenient_member(cluster) and member is voters[-1])
         member.start({"ETCD_NAME": member.name, **identity}, wait=False, strict_reconfig_check=strict)
         if member is voters[0] is not voters[-1]:
             member.wait_peer(SECONDS)
@@ -56,11 +56,13 @@ def _start_voters(cluster: Cluster) -> list[Member]:
     return voters
 
 
-def _is_built_leniently(cluster: Cluster) -> bool:
+def _needs_lenient_member(cluster: Cluster) -> bool:
+    """Returns whether one member must run without the strict check while the state is built."""
     return cluster.state.strict and cluster.state.changes_membership and cluster.state.size > 1
 
 
 def _unnamed(cluster: Cluster) -> str | None:
+    """Describes the first member list in which a name or client URL is missing, or returns ``None``."""
     for member in cluster.live:
         records = member.gateway.member_list(linearizable=False)
         if not all(record["name"] and record["clientURLs"] for record in records):
@@ -69,19 +71,20 @@ def _unnamed(cluster: Cluster) -> str | None:
 
 
 def _change_membership(cluster: Cluster, via: Member) -> None:
+    """Registers the learners and unstarted voters through the member ``via``, and starts ``state.learners``."""
     state = cluster.state
-    learners = [_register(cluster, via, learner=True) for _ in range(state.learners)]
+    learners = [_register_new_member(cluster, via, learner=True) for _ in range(state.learners)]
     for _ in range(state.unstarted_learners):
-        _register(cluster, via, learner=True)
+        _register_new_member(cluster, via, learner=True)
     if state.loses_quorum_when_registering:
         # Start the learners while there is still a quorum.
-        _start(cluster, learners)
+        _start_learners(cluster, learners)
     for _ in range(state.unstarted):
-        _register(cluster, via, learner=False)
+        _register_new_member(cluster, via, learner=False)
     for learner in learners:
         if not learner.was_started:
             learner.start(wait=False)
-    if _is_built_leniently(cluster):
+    if _needs_lenient_member(cluster):
         # A starting member queries its peers in URL order, and hangs on one that is also starting. The restarted member
         # sorts last, so it is not queried.
         via.restart(wait=False, strict_reconfig_check=True)
@@ -91,19 +94,20 @@ def _change_membership(cluster: Cluster, via: Member) -> None:
     _wait_settled_leadership(cluster)
 
 
-def _register(cluster: Cluster, via: Member, learner: bool) -> Member:
+def _register_new_member(cluster: Cluster, via: Member, learner: bool) -> Member:
     member = cluster.spare()
     via.gateway.member_add([member.peer_url], learner=learner)
     return member
 
 
-def _start(cluster: Cluster, learners: list[Member]) -> None:
+def _start_learners(cluster: Cluster, learners: list[Member]) -> None:
     for learner in learners:
         learner.start(timeout=SECONDS)
         _wait_in_sync(cluster, learner)
 
 
 def _wait_in_sync(cluster: Cluster, learner: Member) -> None:
+    """Waits until the learner is ready and has reached the leader's Raft index."""
     learner.wait_ready(SECONDS)
     goal = cluster.leader.status()["index"]
 
@@ -117,7 +121,8 @@ def _wait_in_sync(cluster: Cluster, learner: Member) -> None:
     waiting.until(f"{learner.name} to catch up", check, SECONDS)
 
 
-def _kill(cluster: Cluster) -> None:
+def _kill_voters(cluster: Cluster) -> None:
+    """Kills the voters that are dead in the requested state, and waits for the leadership to settle."""
     state = cluster.state
     if not state.killed:
         return
@@ -169,7 +174,7 @@ def _wait_settled_leadership(cluster: Cluster) -> None:
         }
         for member in cluster.live:
             try:
-                if reason := _undecided(cluster, member, leaders):
+                if reason := _why_leader_unsettled(cluster, member, leaders):
                     return f"{member.name}: {reason}"
             except (OSError, GatewayError) as problem:
                 return f"{member.name}: {problem}"
@@ -178,9 +183,13 @@ def _wait_settled_leadership(cluster: Cluster) -> None:
     waiting.until("the members to agree on a leader", check, SECONDS)
 
 
-def _undecided(cluster: Cluster, member: Member, leaders: set[int]) -> str | None:
+def _why_leader_unsettled(cluster: Cluster, member: Member, leaders: set[int]) -> str | None:
+    """Returns why the member's view of the leader has not settled, or ``None`` if it has.
+
+    ``leaders`` holds the IDs of the live members that report themselves as the leader.
+    """
     if cluster.has_quorum_around(member) is False:
-        if not _serves(member):
+        if not _responds_to_status(member):
             return None
         status = member.status()
         # A learner never calls an election, so it never forgets its leader.
@@ -190,7 +199,7 @@ def _undecided(cluster: Cluster, member: Member, leaders: set[int]) -> str | Non
     return member.not_ready_because()
 
 
-def _serves(member: Member) -> bool:
+def _responds_to_status(member: Member) -> bool:
     try:
         member.gateway.status(timeout=0.2)
     except OSError:

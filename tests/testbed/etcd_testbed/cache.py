@@ -25,9 +25,9 @@ class CacheUnusable(Exception):
 
 def folder() -> Path:
     """Returns the cache directory, which may not exist yet."""
-    chosen = os.environ.get(OVERRIDE)
-    if chosen:
-        return Path(chosen).expanduser().absolute()
+    override = os.environ.get(OVERRIDE)
+    if override:
+        return Path(override).expanduser().absolute()
     return Path(os.environ.get("XDG_CACHE_HOME") or "~/.cache").expanduser().absolute() / "quorum-etcd"
 
 
@@ -43,11 +43,11 @@ def locked(name: str, seconds: float) -> Iterator[None]:
             f"cannot write to {folder()}: {problem.strerror}; set {OVERRIDE} to another directory"
         ) from problem
     with lock:
-        _take(lock.fileno(), path, time.monotonic() + seconds)
+        _acquire_lock(lock.fileno(), path, time.monotonic() + seconds)
         yield
 
 
-def _take(lock: int, path: Path, deadline: float) -> None:
+def _acquire_lock(lock: int, path: Path, deadline: float) -> None:
     while True:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)

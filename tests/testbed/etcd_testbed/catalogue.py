@@ -27,20 +27,22 @@ def minor(version: str) -> str:
 
 
 def is_next(later: str, version: str) -> bool:
-    """Whether the minor release of ``later`` comes right after that of ``version``."""
+    """Returns whether the minor release of ``later`` comes right after that of ``version``."""
     major, number = numbers(version)[:2]
     return numbers(later)[:2] == (major, number + 1)
 
 
 def load(file: Path = FILE) -> dict[str, tuple[str, ...]]:
-    """The sources of each release, by its version."""
+    """Returns the sources of each release, by version."""
     return {version: tuple(sources) for version, sources in tomllib.loads(file.read_text()).items()}
 
 
 def tested_minors() -> tuple[str, ...]:
     """Returns the minor versions on which every behavior test must pass, oldest first."""
-    known = (minor(version) for version in load())
-    return tuple(dict.fromkeys(each for each in known if numbers(each) >= OLDEST_TESTED_MINOR))
+    minors = (minor(version) for version in load())
+    return tuple(
+        dict.fromkeys(minor_version for minor_version in minors if numbers(minor_version) >= OLDEST_TESTED_MINOR)
+    )
 
 
 def exact(wanted: str) -> str:

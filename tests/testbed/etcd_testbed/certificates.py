@@ -42,12 +42,12 @@ def ca_of_testbed() -> trustme.CA:
 
 
 @functools.cache
-def _server(names: tuple[str, ...]) -> trustme.LeafCert:
+def _server_certificate(names: tuple[str, ...]) -> trustme.LeafCert:
     return ca_of_testbed().issue_cert(*names)
 
 
 @functools.cache
-def _client() -> trustme.LeafCert:
+def _client_certificate() -> trustme.LeafCert:
     return ca_of_testbed().issue_cert("client@testbed.example")
 
 
@@ -63,8 +63,8 @@ def write(folder: Path, names: tuple[str, ...] = ("127.0.0.1", "::1", "localhost
     )
     ca_of_testbed().cert_pem.write_to_path(files.ca)
     for leaf, certificate, key in (
-        (_server(names), files.server, files.server_key),
-        (_client(), files.client, files.client_key),
+        (_server_certificate(names), files.server, files.server_key),
+        (_client_certificate(), files.client, files.client_key),
     ):
         leaf.cert_chain_pems[0].write_to_path(certificate)
         leaf.private_key_pem.write_to_path(key)

@@ -39,8 +39,8 @@ def set_clock(pid: int, ahead: int) -> bool:
     """
     if platform.machine() != PROCESSOR:
         raise ClockFixed(f"setting a process clock requires {PROCESSOR}, but this machine is {platform.machine()}")
-    function = _vdso(pid) + _offset_of_function()
-    if any(function < at < function + CODE.size for at in _next_instructions(pid)):
+    function = _vdso_address(pid) + _offset_of_function()
+    if any(function < pointer < function + CODE.size for pointer in _instruction_pointers(pid)):
         return False
     with Path(f"/proc/{pid}/mem").open("r+b", buffering=0) as memory:
         memory.seek(function)
@@ -48,19 +48,19 @@ def set_clock(pid: int, ahead: int) -> bool:
     return True
 
 
-def _vdso(pid: int | str) -> int:
+def _vdso_address(pid: int | str) -> int:
     """Returns the base address of the vDSO."""
-    mapped = Path(f"/proc/{pid}/maps").read_text().splitlines()
-    return next(int(line.partition("-")[0], 16) for line in mapped if line.endswith("[vdso]"))
+    mappings = Path(f"/proc/{pid}/maps").read_text().splitlines()
+    return next(int(line.partition("-")[0], 16) for line in mappings if line.endswith("[vdso]"))
 
 
 def _offset_of_function() -> int:
-    """Returns the function's offset in the vDSO, which is the same in all processes."""
-    here = ctypes.cast(ctypes.CDLL("linux-vdso.so.1")[FUNCTION], ctypes.c_void_p).value
-    assert here is not None
-    return here - _vdso("self")
+    """Returns the offset of clock_gettime in the vDSO, which is the same in all processes."""
+    address = ctypes.cast(ctypes.CDLL("linux-vdso.so.1")[FUNCTION], ctypes.c_void_p).value
+    assert address is not None
+    return address - _vdso_address("self")
 
 
-def _next_instructions(pid: int) -> list[int]:
+def _instruction_pointers(pid: int) -> list[int]:
     """Returns the instruction pointer of each thread."""
     return [int(path.read_text().split()[-1], 16) for path in Path(f"/proc/{pid}/task").glob("*/syscall")]

@@ -34,14 +34,14 @@ STREAMS_AFTER_READY = 0.4
 """Seconds that a ready member may still need to open its streams to the other followers."""
 REQUEST_SECONDS = 3.0
 QUORUM_REQUEST_SECONDS = 15.0
-"""Longer than etcd's own request timeout, so that etcd decides whether a read or write has failed."""
+"""Timeout of a read or write. It exceeds etcd's own, so that etcd decides whether the request has failed."""
 LEADERLESS = ("proposal dropped", "no leader", "leader changed")
 """etcd's errors for a request that was not executed because there was no leader."""
 SECONDS_TO_ELECT = 15.0
 NEWCOMER = "*"
 """Wildcard for hosts created later, which inherit the current network faults."""
 ELECTION_SECONDS = 30.0
-"""Several elections at etcd's default timing; split votes happen."""
+"""How long to wait for a leader: several elections at etcd's default timing, because votes can be split."""
 
 
 class NoSuchMember(LookupError):
@@ -101,7 +101,7 @@ class Cluster:
             strict=strict,
             timing=timing,
         )
-        make_backend = _backend(backend) if isinstance(backend, str) else backend
+        make_backend = _backend_class(backend) if isinstance(backend, str) else backend
         self._backend = make_backend(version, partitionable=self.state.needs_network)
         try:
             self.state.check(self._backend.version)
@@ -117,7 +117,7 @@ class Cluster:
         self._user: tuple[str, str] | None = None
         self.settings = dict(flags or {})
         self._links: dict[Link, Conditions] = {}
-        """Only the links with faults."""
+        """The conditions of each link that has a fault."""
         self._rejected: set[Link] = set()
         """The (caller, called) pairs of the blocked peer ports."""
 
@@ -172,12 +172,12 @@ class Cluster:
 
         Raises :class:`NoSuchMember`.
         """
-        found = [member for member in self.members if member.name == name] or self._of_role(name)
-        if not found:
+        matches = [member for member in self.members if member.name == name] or self._members_with_role(name)
+        if not matches:
             raise no_such_member(name, [member.name for member in self.members])
-        return found[0]
+        return matches[0]
 
-    def _of_role(self, role: str) -> list[Member]:
+    def _members_with_role(self, role: str) -> list[Member]:
         if role == "leader":
             return [self.leader]
         return {"follower": lambda: self.followers, "learner": lambda: self.learners}.get(role, list)()
@@ -190,22 +190,22 @@ class Cluster:
     @property
     def leader(self) -> Member:
         """The leader, as reported by the members. Waits for an election; raises ``NotInTime`` on timeout."""
-        found: list[Member] = []
+        leaders: list[Member] = []
 
         def check() -> str | None:
             statuses = self.statuses()
-            leading = [
+            terms_and_names = [
                 (status["term"], name)
                 for name, status in statuses.items()
                 if status["leader"] == status["member_id"] != 0
             ]
-            if not leading:
+            if not terms_and_names:
                 return f"{ {name: status['leader'] for name, status in statuses.items()} }"
-            found.append(self[max(leading)[1]])
+            leaders.append(self[max(terms_and_names)[1]])
             return None
 
         waiting.until("a leader", check, ELECTION_SECONDS)
-        return found[0]
+        return leaders[0]
 
     @property
     def followers(self) -> list[Member]:
@@ -222,13 +222,13 @@ class Cluster:
 
     def statuses(self) -> dict[str, dict[str, Any]]:
         """Returns the status of each responding member, by name."""
-        answers = {}
+        statuses = {}
         for member in self.live:
             try:
-                answers[member.name] = member.status()
+                statuses[member.name] = member.status()
             except (OSError, GatewayError):
                 continue
-        return answers
+        return statuses
 
     def spare(self, name: str | None = None) -> Member:
         """Creates a host with an empty disk and reserved addresses, without registering or starting it."""
@@ -236,10 +236,11 @@ class Cluster:
 
     def spares(self, count: int) -> list[Member]:
         """Creates several spare hosts in parallel."""
-        taken = len(self.members)
-        return self._new_members([member_name(taken + number) for number in range(1, count + 1)])
+        existing_count = len(self.members)
+        return self._new_members([member_name(existing_count + number) for number in range(1, count + 1)])
 
     def _new_members(self, names: Sequence[str]) -> list[Member]:
+        """Creates a spare host for each name. The new hosts inherit the current network faults."""
         # Request all hosts before using any, because containers are created in the background.
         hosts = [self._backend.host(name) for name in names]
         members = [Member(self, host) for host in hosts]
@@ -323,9 +324,9 @@ class Cluster:
         gateway = self.leader.gateway
         name, password = self._first_user
         # etcd requires a `root` user before authentication can be enabled.
-        for each in dict.fromkeys(("root", name)):
-            gateway.call("/auth/user/add", {"name": each, "password": password})
-            gateway.call("/auth/user/grant", {"user": each, "role": "root"})
+        for username in dict.fromkeys(("root", name)):
+            gateway.call("/auth/user/add", {"name": username, "password": password})
+            gateway.call("/auth/user/grant", {"user": username, "role": "root"})
         gateway.call("/auth/enable")
         self._user = self._first_user
 
@@ -337,8 +338,8 @@ class Cluster:
 
     def get(self, key: str) -> str | None:
         """Reads a key linearizably. Returns ``None`` if it does not exist."""
-        _, found = self._request(lambda gateway: gateway.range(key, timeout=QUORUM_REQUEST_SECONDS))
-        return found[key][0] if key in found else None
+        _, entries = self._request(lambda gateway: gateway.range(key, timeout=QUORUM_REQUEST_SECONDS))
+        return entries[key][0] if key in entries else None
 
     def revision(self) -> int:
         """Reads the store revision linearizably. Only writes increase it."""
@@ -373,6 +374,7 @@ class Cluster:
             time.sleep(0.05)
 
     def _request_once(self, request: Callable[[Gateway], T]) -> T:
+        """Tries a request on each responding voter, leader first. Raises the last error if all fail."""
         statuses = self.statuses()
         voters = [name for name, status in statuses.items() if not status["is_learner"]]
         voters.sort(key=lambda name: statuses[name]["leader"] != statuses[name]["member_id"])
@@ -388,34 +390,34 @@ class Cluster:
 
     def wait_healthy(self, timeout: float = waiting.DEADLINE_SECONDS) -> None:
         """Waits until every live member is ready."""
-        end = time.monotonic() + timeout
+        deadline = time.monotonic() + timeout
         for member in self.live:
-            waiting.until(f"{member.name} to be ready", member.not_ready_because, max(0.0, end - time.monotonic()))
+            waiting.until(f"{member.name} to be ready", member.not_ready_because, max(0.0, deadline - time.monotonic()))
 
     def wait_settled(self) -> None:
         """Waits until etcd's strict reconfiguration check considers all live peer connections healthy."""
         self.wait_healthy()
-        youngest = max(member.ready_at or 0.0 for member in self.live)
+        last_ready_at = max(member.ready_at or 0.0 for member in self.live)
         # etcd does not expose the age of a stream, and the interval is not configurable.
-        time.sleep(max(0.0, youngest + STREAMS_AFTER_READY + HEALTH_INTERVAL - time.monotonic()))
+        time.sleep(max(0.0, last_ready_at + STREAMS_AFTER_READY + HEALTH_INTERVAL - time.monotonic()))
 
     def has_quorum_around(self, member: Member) -> bool | None:
         """Returns whether a quorum of running voters can reach the member, or ``None`` if the voters are unknown."""
-        reached = [other for other in self.live if not self._is_cut(other, member)]
-        records = self._best_member_list(reached)
+        reachable = [peer for peer in self.live if not self._is_cut(peer, member)]
+        records = self._best_member_list(reachable)
         if not records:
             return None
         voters = [record["peerURLs"] for record in records if not record.get("isLearner")]
-        urls = {other.peer_url for other in reached}
+        urls = {peer.peer_url for peer in reachable}
         return sum(any(url in urls for url in peer_urls) for peer_urls in voters) > len(voters) // 2
 
-    def _best_member_list(self, reached: Iterable[Member]) -> list[dict[str, Any]]:
+    def _best_member_list(self, reachable: Iterable[Member]) -> list[dict[str, Any]]:
         """Returns the member list of a member that has a leader, or else the longest list.
 
         A starting member may not have loaded its full list yet.
         """
         lists: list[list[dict[str, Any]]] = []
-        for member in reached:
+        for member in reachable:
             records = member.own_list()
             if records and member.ready_at is not None and member.follows_a_leader():
                 return records
@@ -431,7 +433,11 @@ class Cluster:
         """
         group_of = {member.name: number for number, group in enumerate(groups, 1) for member in group}
         self._set_link_faults(
-            {(a, b): CUT for a, b in self._links_between() if group_of.get(a, 0) != group_of.get(b, 0)}
+            {
+                (sender, receiver): CUT
+                for sender, receiver in self._peer_links()
+                if group_of.get(sender, 0) != group_of.get(receiver, 0)
+            }
         )
 
     def cut_off(self, member: Member, way: Way = "both") -> None:
@@ -461,7 +467,7 @@ class Cluster:
 
         Blocked links stay blocked.
         """
-        links = self._links_between() if member is None else self._links_of(member, "both")
+        links = self._peer_links() if member is None else self._links_of(member, "both")
         self._set_link_faults({**self._links, **{link: conditions for link in links if self._links.get(link) != CUT}})
 
     def heal(self, member: Member | None = None) -> None:
@@ -475,26 +481,30 @@ class Cluster:
 
         The first two apply only if the links to all other members are affected.
         """
-        others = [other for other in self.members if other is not member]
-        if others and all(self._is_cut(member, other) for other in others):
+        peers = [peer for peer in self.members if peer is not member]
+        if peers and all(self._is_cut(member, peer) for peer in peers):
             return "cut off"
         if (CLIENTS, member.name) in self._links:
             return "no clients"
-        is_degraded = others and all((member.name, other.name) in self._links for other in others)
+        is_degraded = peers and all((member.name, peer.name) in self._links for peer in peers)
         return "degraded" if is_degraded else ""
 
-    def _links_between(self) -> list[Link]:
+    def _peer_links(self) -> list[Link]:
         """Returns all peer links, including those of future hosts."""
         names = [*(member.name for member in self.members), NEWCOMER]
-        return [(a, b) for a in names for b in names if a != b or a == NEWCOMER]
+        return [
+            (sender, receiver) for sender in names for receiver in names if sender != receiver or sender == NEWCOMER
+        ]
 
     def _links_of(self, member: Member, way: Way) -> list[Link]:
-        end = {"to": (1,), "from": (0,), "both": (0, 1)}[way]
-        return [link for link in self._links_between() if any(link[index] == member.name for index in end)]
+        """Returns the peer links to the member, from it, or both."""
+        positions = {"to": (1,), "from": (0,), "both": (0, 1)}[way]
+        return [link for link in self._peer_links() if any(link[index] == member.name for index in positions)]
 
-    def _is_cut(self, one: Member, other: Member) -> bool:
-        """etcd exchanges Raft messages in both directions as long as one of two members can connect to the other."""
-        links = {(one.name, other.name), (other.name, one.name)}
+    def _is_cut(self, member: Member, peer: Member) -> bool:
+        """Returns whether a network fault blocks Raft messages between two members, in either direction."""
+        # etcd exchanges Raft messages in both directions as long as one of two members can connect to the other.
+        links = {(member.name, peer.name), (peer.name, member.name)}
         return links <= self._rejected or any(self._links.get(link) == CUT for link in links)
 
     def _set_rejected(self, links: set[Link]) -> None:
@@ -502,6 +512,7 @@ class Cluster:
         self._rejected = links
 
     def _set_link_faults(self, links: dict[Link, Conditions]) -> None:
+        """Replaces all link faults, and resets ``ready_at`` of the members whose links change."""
         self._backend.disturb({link: fault for link, fault in links.items() if NEWCOMER not in link})
         for link in links.keys() | self._links.keys():
             if links.get(link) != self._links.get(link):
@@ -516,10 +527,10 @@ class Cluster:
             warnings.warn(
                 "environment_of(member, host) is deprecated. Pass only the host.", FutureWarning, stacklevel=2
             )
-        given = member if host is None else host
-        if given is None or isinstance(given, Member):
+        target = member if host is None else host
+        if target is None or isinstance(target, Member):
             raise TypeError("environment_of() needs a host")
-        return startup.environment_of(self, given)
+        return startup.environment_of(self, target)
 
 
 def _links_with_new_hosts(names: Iterable[str], links: Mapping[Link, Conditions]) -> dict[Link, Conditions]:
@@ -535,7 +546,7 @@ def _links_with_new_hosts(names: Iterable[str], links: Mapping[Link, Conditions]
 
 
 @functools.cache
-def _backend(name: str) -> type[Backend]:
+def _backend_class(name: str) -> type[Backend]:
     if name == "processes":
         from .processes import ProcessBackend
 

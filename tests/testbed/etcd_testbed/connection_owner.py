@@ -41,14 +41,14 @@ def inode_of(near: Address, far: Address) -> int:
 
 def holder(inode: int, pids: Mapping[str, int]) -> str:
     """Returns the name of the process that owns the socket, or an empty string."""
-    return next((name for name, pid in pids.items() if _holds(pid, inode)), "") if inode else ""
+    return next((name for name, pid in pids.items() if _has_socket_open(pid, inode)), "") if inode else ""
 
 
 def _inode_from_kernel(near: Address, far: Address) -> int:
     sockid = (
         struct.pack(">HH", far.port, near.port)
-        + _padded(far.host)
-        + _padded(near.host)
+        + _padded_address(far.host)
+        + _padded_address(near.host)
         + struct.pack("=I", 0)
         + NO_COOKIE
     )
@@ -61,7 +61,7 @@ def _inode_from_kernel(near: Address, far: Address) -> int:
     return int(struct.unpack_from("=I", response, INODE_OFFSET)[0])
 
 
-def _padded(host: str) -> bytes:
+def _padded_address(host: str) -> bytes:
     return socket.inet_aton(host).ljust(16, b"\0")
 
 
@@ -74,7 +74,7 @@ def _inode_from_table(near: Address, far: Address) -> int:
     return 0
 
 
-def _holds(pid: int, inode: int) -> bool:
+def _has_socket_open(pid: int, inode: int) -> bool:
     wanted = f"socket:[{inode}]"
     try:
         descriptors = os.listdir(f"/proc/{pid}/fd")

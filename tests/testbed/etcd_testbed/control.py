@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from .cluster import Cluster, Way
 
 ANSWER_SECONDS = 90.0
-"""A restart waits until the member is ready, and several members may be named."""
+"""Timeout of a control request. A restart waits until the member is ready, and several members may be named."""
 REQUEST_SECONDS = 5.0
 SIGNAL_CHECK_SECONDS = 0.5
 
@@ -43,16 +43,17 @@ class Action:
     """A CLI action on a member."""
 
     do: Callable[..., object]
-    """Takes the member, and the options as keyword arguments."""
+    """The function that runs the action. It takes the member, and the options as keyword arguments."""
     done: str
     """The verb of the result message, as in ``killed etcd2``."""
     meaning: str
+    """The help text of the command."""
     options: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
     """The keyword arguments of :meth:`argparse.ArgumentParser.add_argument` for each option."""
     can_be_for_all: bool = False
-    """Applies to all members if none is given."""
+    """Whether the action applies to all members if none is given."""
     is_for_newcomer: bool = False
-    """Applies to an unregistered host, and takes no member argument."""
+    """Whether the action applies to an unregistered host, and takes no member argument."""
 
 
 def _cut_off(member: Member, way: Way = "both", clients: bool = False) -> None:
@@ -169,6 +170,7 @@ def ask(path: Path, do: str, members: Sequence[str], options: Mapping[str, Any])
 
 
 def _answer(cluster: Cluster, request: str) -> dict[str, object]:
+    """Runs a JSON request, and returns the reply: the names of the affected members, or the problem."""
     try:
         parsed = json.loads(request)
         action, names, options = ACTIONS[parsed["do"]], parsed["members"], parsed["options"]

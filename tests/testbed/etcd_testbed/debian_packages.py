@@ -35,11 +35,12 @@ def fetch(suite: str, version: str) -> str:
 
 
 def _fetch_suite(suite: str) -> str:
-    *others, last = _configured_mirrors()
-    for mirror in others:
+    """Caches the suite's etcd from the first mirror that works, and returns its version."""
+    *earlier_mirrors, last_mirror = _configured_mirrors()
+    for mirror in earlier_mirrors:
         with suppress(FetchFailed):
             return _fetch_from(mirror, suite)
-    return _fetch_from(last, suite)
+    return _fetch_from(last_mirror, suite)
 
 
 def _fetch_from(mirror: str, suite: str) -> str:
@@ -59,14 +60,15 @@ def _configured_mirrors() -> list[str]:
     if not shutil.which("apt-get") or not shutil.which("dpkg"):
         raise FetchFailed("apt-get and dpkg are needed, and this machine has none")
     # --print-uris supports both source file formats, and needs neither downloaded lists nor root.
-    wanted = _run(["apt-get", "update", "--print-uris"])
-    mirrors = re.findall(r"^'(\S+?)dists/[a-z]+/main/binary-", wanted, re.MULTILINE)
+    output = _run(["apt-get", "update", "--print-uris"])
+    mirrors = re.findall(r"^'(\S+?)dists/[a-z]+/main/binary-", output, re.MULTILINE)
     if not mirrors:
         raise FetchFailed("apt has no source of Debian's main archive configured")
     return list(dict.fromkeys(mirrors))
 
 
 def _update(folder: Path, suite: str, mirror: str) -> None:
+    """Sets up a private apt state in ``folder``, and downloads the suite's package lists into it."""
     key = f"[signed-by={KEYRING}] " if KEYRING.exists() else ""
     (folder / "sources.list").write_text(f"deb {key}{mirror} {suite} main\n")
     (folder / "status").touch()
@@ -81,6 +83,7 @@ def _update(folder: Path, suite: str, mirror: str) -> None:
 
 
 def _apt(folder: Path, *command: str, cwd: Path | None = None) -> str:
+    """Runs apt-get with the private state in ``folder``, and returns its output."""
     options = {
         "Dir::State": folder,
         "Dir::State::lists": folder / "lists",

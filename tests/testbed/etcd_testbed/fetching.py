@@ -22,7 +22,7 @@ from .release_cache import FetchFailed
 LOCK_TIMEOUT = 1800
 """Timeout for another process that is fetching the same release."""
 PARALLEL_BUILDS = 2
-"""Builds overlap well, because each has serial and parallel phases."""
+"""The maximum number of concurrent Go builds. They overlap well, because each has serial and parallel phases."""
 DEFAULT_SOURCES = (go_modules.SOURCE, official_archive.SOURCE)
 
 _builds = threading.Semaphore(PARALLEL_BUILDS)
@@ -43,9 +43,9 @@ def missing(wanted: Iterable[str] = ()) -> list[str]:
 
     Raises LookupError for a minor version that is not in the catalogue.
     """
-    here = releases.available()
-    versions = [catalogue.exact(each) for each in wanted] or list(catalogue.load())
-    return [version for version in dict.fromkeys(versions) if version not in here]
+    installed = releases.available()
+    versions = [catalogue.exact(version) for version in wanted] or list(catalogue.load())
+    return [version for version in dict.fromkeys(versions) if version not in installed]
 
 
 def fetch(versions: Sequence[str], tell: Callable[[Fetched], None]) -> None:
@@ -57,7 +57,7 @@ def fetch(versions: Sequence[str], tell: Callable[[Fetched], None]) -> None:
 
 
 def maintained() -> releases.Release | None:
-    """The default release of this machine, if it is maintained or the user selected it."""
+    """Returns this machine's default release if it is maintained or the user selected it, or else ``None``."""
     if not releases.available():
         return None
     default = releases.find()
@@ -89,6 +89,7 @@ def fetch_maintained() -> releases.Release:
 
 
 def _sources(version: str, known: Mapping[str, Sequence[str]]) -> Iterable[str]:
+    """Returns the sources to try for a version, in order. They always include the official archive."""
     return dict.fromkeys((*known.get(version, DEFAULT_SOURCES), official_archive.SOURCE))
 
 
@@ -103,6 +104,7 @@ def _try_fetch(version: str, sources: Iterable[str]) -> Fetched:
 
 
 def _try_sources(sources: Iterable[str], version: str) -> tuple[str | None, str]:
+    """Fetches the version unless it is cached. Returns (its source, ""), or (None, the errors of all sources)."""
     if cached := releases.cached().get(version):
         return cached.source, ""
     problems = []

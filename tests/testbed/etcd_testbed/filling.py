@@ -53,13 +53,13 @@ def fragment(cluster: Cluster, mebibytes: int = 4) -> None:
     revision = [put_mebibyte(gateway, "keys") for _ in range(mebibytes)][-1]
     gateway.call("/kv/compaction", {"revision": str(revision), "physical": True})
 
-    def not_yet() -> str | None:
+    def why_not_compacted() -> str | None:
         # Members compact independently, and pages count as free only after the next write.
         cluster.put("probe", "1")
-        shares = {member.name: _free_percent(member.gateway) for member in cluster.members}
-        return None if min(shares.values()) > 50 else str(shares)
+        free_percentages = {member.name: _free_percent(member.gateway) for member in cluster.members}
+        return None if min(free_percentages.values()) > 50 else str(free_percentages)
 
-    waiting.until("all members to compact", not_yet, 10)
+    waiting.until("all members to compact", why_not_compacted, 10)
 
 
 def _free_percent(gateway: Gateway) -> int:

@@ -131,7 +131,7 @@ class Gateway:
         response = self.call(
             "/cluster/member/list", {"linearizable": linearizable} if self._has_linearizable_lists else {}, timeout
         )
-        return [_member(record) for record in response.get("members", [])]
+        return [_parse_member(record) for record in response.get("members", [])]
 
     def member_add(self, peer_urls: list[str], learner: bool = False, timeout: float = 5.0) -> int:
         """Registers a member and returns its id."""
@@ -165,13 +165,14 @@ class Gateway:
         if prefix:
             body["range_end"] = encoded(key[:-1] + chr(ord(key[-1]) + 1))
         response = self.call("/kv/range", body, timeout)
-        found = {
-            decoded(item["key"]): (decoded(item.get("value", "")), int(item["mod_revision"]))
-            for item in response.get("kvs", [])
+        entries = {
+            decoded(entry["key"]): (decoded(entry.get("value", "")), int(entry["mod_revision"]))
+            for entry in response.get("kvs", [])
         }
-        return int(response["header"]["revision"]), found
+        return int(response["header"]["revision"]), entries
 
     def _renew_token(self) -> bool:
+        """Logs in again, and returns whether there is a token. There is none if authentication is disabled."""
         self._token = self._login(self._token)
         return self._token is not None
 
@@ -215,6 +216,7 @@ class Gateway:
     def _request(
         self, method: str, path: str, body: str | None, headers: dict[str, str], timeout: float
     ) -> tuple[int, str]:
+        """Sends an HTTP request, and returns the status and body of the response."""
         connection = self._connection or self._connect()
         connection.timeout = timeout
         if connection.sock is not None:
@@ -249,7 +251,7 @@ def _parse_error(http_status: int, response: dict[str, Any]) -> GatewayError:
     return GatewayError(http_status, int(code), details.get("message") or details.get("error") or str(details)[:200])
 
 
-def _member(record: dict[str, Any]) -> dict[str, Any]:
+def _parse_member(record: dict[str, Any]) -> dict[str, Any]:
     return {
         "ID": int(record["ID"]),
         "name": record.get("name", ""),

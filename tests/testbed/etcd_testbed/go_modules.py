@@ -19,22 +19,25 @@ from .release_cache import PROGRAMS, FetchFailed, keep, run, working_folder
 
 SOURCE = "Go modules"
 OLDEST = (3, 5)
-"""Older versions are a single, invalid Go module."""
+"""The oldest etcd version that can be built. Older versions are a single, invalid Go module."""
 SECONDS = 900
 """Timeout per step, sized for a busy machine. A whole build usually takes a minute."""
 MODULE = {"etcd": "server", "etcdctl": "etcdctl", "etcdutl": "etcdutl"}
 ENVIRONMENT = {"CGO_ENABLED": "0", "GOFLAGS": "-buildvcs=false", "GOWORK": "off"}
 TOOLCHAIN = "GOTOOLCHAIN"
-"""Defaults to `auto` here, so that Go downloads a newer toolchain if etcd needs one. Debian's Go would not."""
+"""The variable that selects Go's toolchain.
+
+It defaults to `auto` here, so that Go downloads a newer toolchain if etcd needs one. Debian's Go would not.
+"""
 OLDEST_GO = (1, 21)
-"""The first version that can download toolchains."""
+"""The first Go version that can download toolchains."""
 GO_INSTALL_DIR = "/usr/local/go/bin"
 LINKER = "-ldflags=-s -w"
-"""Strips debug symbols, which make the binaries a third larger."""
+"""Linker flags that strip debug symbols, which make the binaries a third larger."""
 
 
 def fetch(version: str) -> str:
-    """Builds the version. Raises FetchFailed. Takes no lock."""
+    """Builds an etcd version into the cache, and returns the version. Raises FetchFailed. Takes no lock."""
     if catalogue.numbers(version)[:2] < OLDEST:
         raise FetchFailed("only etcd 3.5 and newer can be built from their modules")
     go = find_go()
@@ -43,13 +46,14 @@ def fetch(version: str) -> str:
 
 
 def find_go() -> str:
+    """Returns the path of the go command. Raises FetchFailed if it is missing or too old."""
     go = shutil.which("go") or shutil.which("go", path=GO_INSTALL_DIR)
     oldest = ".".join(map(str, OLDEST_GO))
     if go is None:
         raise FetchFailed(f"Go {oldest} or newer is needed, and this machine has none (apt-get install golang-go)")
-    found = re.search(r"go(\d+)\.(\d+)", run("go version", [go, "version"], SECONDS))
-    if found is None or (int(found[1]), int(found[2])) < OLDEST_GO:
-        raise FetchFailed(f"Go {oldest} or newer is needed, and {go} is {found[0] if found else 'something else'}")
+    match = re.search(r"go(\d+)\.(\d+)", run("go version", [go, "version"], SECONDS))
+    if match is None or (int(match[1]), int(match[2])) < OLDEST_GO:
+        raise FetchFailed(f"Go {oldest} or newer is needed, and {go} is {match[0] if match else 'something else'}")
     return go
 
 

@@ -46,7 +46,7 @@ def cluster_of(
 def hold(cluster: Cluster, name: str, backend: str, show: Callable[[registry.Record], object]) -> None:
     """Starts the cluster, shows it, and runs it until Ctrl-C or a termination signal."""
     for number in (signal.SIGTERM, signal.SIGHUP):
-        signal.signal(number, _stop)
+        signal.signal(number, _raise_stopped)
     registration = registry.Registration(cluster, name, backend)
     try:
         with cluster, control.listening(registry.socket_of(name)) as listener, registration:
@@ -56,7 +56,7 @@ def hold(cluster: Cluster, name: str, backend: str, show: Callable[[registry.Rec
         return
 
 
-def _stop(number: int, frame: object) -> NoReturn:
+def _raise_stopped(number: int, frame: object) -> NoReturn:
     raise Stopped
 
 
@@ -71,15 +71,15 @@ def hold_in_background(arguments: Sequence[str]) -> registry.Record:
             stderr=errors,
             start_new_session=True,
         )
-        found: list[registry.Record] = []
+        records: list[registry.Record] = []
 
         def check() -> str | None:
             if holder.poll() is not None:
                 errors.seek(0)
                 last_lines = errors.read().strip().splitlines() or [f"it exited with code {holder.returncode}"]
                 raise ImpossibleState(last_lines[-1].removeprefix(programs.ERROR_PREFIX))
-            found.extend(record for record in registry.all_records() if record.pid == holder.pid)
-            return None if found else "it is not registered yet"
+            records.extend(record for record in registry.all_records() if record.pid == holder.pid)
+            return None if records else "it is not registered yet"
 
         waiting.until("the cluster to start", check, UP_SECONDS)
-    return found[0]
+    return records[0]

@@ -24,21 +24,21 @@ def crash(joiner: Member, term: int, index: int, recorded: bool, timeout: float)
     """Starts and crashes the member. ``term`` and ``index`` identify the leader's last applied entry."""
     folder = joiner.data_dir / "member" / "snap"
     folder.mkdir(parents=True)
-    names = [folder / f"{term:016x}-{index + more:016x}.snap" for more in range(ENTRIES_MEANWHILE)]
+    fifos = [folder / f"{term:016x}-{index + offset:016x}.snap" for offset in range(ENTRIES_MEANWHILE)]
     # etcd records a snapshot in a file named after its last entry. A FIFO with that name and no reader blocks the
     # open().
-    for name in names:
-        os.mkfifo(name)
+    for fifo in fifos:
+        os.mkfifo(fifo)
     joiner.start(wait=False)
     waiting.until(
         f"{joiner.name} to receive a snapshot", lambda: None if any(folder.glob("*.snap.db")) else "none", timeout
     )
     if not recorded:
         joiner.kill()
-    for name in names:
-        name.unlink()
+    for fifo in fifos:
+        fifo.unlink()
     if recorded:
-        with _unusable(folder / "db", joiner.data_dir.with_name("db")):
+        with _database_path_blocked(folder / "db", joiner.data_dir.with_name("db")):
             # The kernel restarts the open(), and the FIFO is now gone.
             joiner.pause()
             joiner.resume()
@@ -46,10 +46,10 @@ def crash(joiner: Member, term: int, index: int, recorded: bool, timeout: float)
 
 
 @contextmanager
-def _unusable(database: Path, in_use: Path) -> Iterator[None]:
+def _database_path_blocked(database: Path, moved_to: Path) -> Iterator[None]:
     """Puts a directory at the database path, so that etcd fails to rename the snapshot to it."""
-    database.rename(in_use)
+    database.rename(moved_to)
     database.mkdir()
     yield
     database.rmdir()
-    in_use.rename(database)
+    moved_to.rename(database)

@@ -37,7 +37,7 @@ class PlacedBackend(ProcessBackend):
         """Ports by member name. A new host reuses an existing entry."""
 
     def ports_of(self, name: str) -> list[int]:
-        """Raises PortTaken."""
+        """Returns the member's saved ports, or allocates new ones. Raises PortTaken if any is in use."""
         if name not in self.ports:
             self.ports[name] = super().ports_of(name)
             if self._client_ports is not None:
@@ -88,7 +88,7 @@ class KeptCluster(Cluster):
         self._place.keeps_data = self._is_up = True
 
     def close(self) -> None:
-        """See Cluster. Saves the layout, including members that joined since the start."""
+        """Saves the layout, including members that joined since the start, and kills all members."""
         if self._is_up:
             self._write_layout()
         super().close()

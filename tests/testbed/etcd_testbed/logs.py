@@ -28,7 +28,7 @@ class Logs:
         """Yields the last lines of each log in turn."""
         self._open_new()
         for name, log in self._open.items():
-            yield from (_named(name, line) for line in deque(log, count))
+            yield from (_with_member_prefix(name, line) for line in deque(log, count))
 
     def new_lines(self) -> Iterator[str]:
         """Yields the lines written since the last call. Partial lines are buffered."""
@@ -37,7 +37,7 @@ class Logs:
             for line in log:
                 text = self._partial_lines.pop(name, "") + line
                 if text.endswith("\n"):
-                    yield _named(name, text)
+                    yield _with_member_prefix(name, text)
                 else:
                     self._partial_lines[name] = text
 
@@ -52,17 +52,17 @@ class Logs:
             log.close()
 
 
-def _named(name: str, line: str) -> str:
+def _with_member_prefix(name: str, line: str) -> str:
     return f"{name} | {line.rstrip()}"
 
 
 @contextmanager
 def shown_live(paths: Callable[[], Mapping[str, Path]], show: Callable[[str], object]) -> Iterator[None]:
     """Passes each new line to ``show`` until the context exits."""
-    logs, over = Logs(paths), threading.Event()
+    logs, stopping = Logs(paths), threading.Event()
 
     def follow() -> None:
-        while not over.wait(POLL_INTERVAL):
+        while not stopping.wait(POLL_INTERVAL):
             for line in logs.new_lines():
                 show(line)
 
@@ -71,7 +71,7 @@ def shown_live(paths: Callable[[], Mapping[str, Path]], show: Callable[[str], ob
     try:
         yield
     finally:
-        over.set()
+        stopping.set()
         follower.join()
         for line in logs.new_lines():
             show(line)

@@ -26,7 +26,7 @@ STOPPED = {"T", "t"}
 """The /proc state codes of a stopped thread."""
 REQUEST_SECONDS = 2.0
 HEALTH_SECONDS = 0.3
-"""Short, because a linearizable read that was sent to a dead leader never completes and must be retried."""
+"""Timeout of a health check. Short, because a linearizable read sent to a dead leader hangs and must be retried."""
 PEER_SECONDS = 0.5
 ALONE_SECONDS = 0.1
 """How long a quorum must be missing. A member that is replaying its WAL finds more voters within milliseconds."""
@@ -116,7 +116,7 @@ class Member:
         return self._member_id
 
     def status(self) -> dict[str, Any]:
-        """See :meth:`Gateway.status`. Raises ``OSError`` if the member does not respond."""
+        """Returns the member's status (see :meth:`Gateway.status`). Raises ``OSError`` if it does not respond."""
         return self.gateway.status(timeout=REQUEST_SECONDS)
 
     def follows_a_leader(self) -> bool:
@@ -273,10 +273,11 @@ class Member:
             raise WrongFault(f"{self.name} is not running and cannot be paused")
         self._host.signal(signal.SIGSTOP)
         # Threads stop asynchronously, and may respond to requests until then.
-        waiting.until(f"{self.name} to pause", self._running_threads, STOP_SECONDS)
+        waiting.until(f"{self.name} to pause", self._why_not_paused, STOP_SECONDS)
         self._paused = True
 
-    def _running_threads(self) -> str | None:
+    def _why_not_paused(self) -> str | None:
+        """Returns ``None`` if all of etcd's threads are stopped, or else a description of their states."""
         states = self._host.thread_states()
         return None if states and states <= STOPPED else f"threads in the states {' '.join(sorted(states))}"
 

@@ -49,6 +49,7 @@ class Network:
         self.pids: dict[str, int] = {}
         """PIDs by member name. Faults do not apply to peer traffic from other processes."""
         self.is_perfect = True
+        """Whether no link has a fault."""
         self._links: dict[Link, _FaultyLink] = {}
         self._rejected: frozenset[Link] = frozenset()
         self._ends: set[_End] = set()
@@ -79,10 +80,12 @@ class Network:
         """Applies the conditions to these links, and heals all others."""
 
         async def change() -> None:
-            known = self._links
+            previous = self._links
             # An unchanged link continues its random sequence.
             self._links = {
-                link: known[link] if link in known and known[link].conditions == wanted else _FaultyLink(link, wanted)
+                link: previous[link]
+                if link in previous and previous[link].conditions == wanted
+                else _FaultyLink(link, wanted)
                 for link, wanted in links.items()
             }
             self.is_perfect = not self._links
@@ -103,6 +106,7 @@ class Network:
         self._run(change())
 
     def rejects(self, end: _End) -> bool:
+        """Returns whether the connection goes to a peer port that is blocked for its caller."""
         return bool(self._rejected) and end.opened_as in self._rejected
 
     def close(self) -> None:
@@ -136,7 +140,8 @@ class Network:
         )
 
     async def _close(self, servers: list[asyncio.Server]) -> None:
-        """asyncio leaks a connection that it has accepted but not yet attached when its server closes."""
+        """Stops accepting connections, and then closes the servers."""
+        # asyncio leaks a connection that it has accepted but not yet attached when its server closes.
         for server in servers:
             for listener in server.sockets:
                 self.loop.remove_reader(listener.fileno())
@@ -145,12 +150,13 @@ class Network:
             server.close()
 
     async def _hang_up(self) -> None:
+        """Closes all servers, aborts all connections, and waits for the remaining tasks."""
         await self._close([server for servers in self._servers.values() for server in servers])
         self._links = {}
         for end in list(self._ends):
             end.abort()
-        others = asyncio.all_tasks() - {asyncio.current_task()}
-        await asyncio.gather(*others, return_exceptions=True)
+        remaining_tasks = asyncio.all_tasks() - {asyncio.current_task()}
+        await asyncio.gather(*remaining_tasks, return_exceptions=True)
 
 
 class _FaultyLink:
@@ -192,7 +198,7 @@ class _End(asyncio.Protocol):
         self._caller = caller
         self._called = called
         self._listening = listening
-        """Set only on the caller's end."""
+        """The listen address of the called member. Set only on the caller's end."""
         self._other: _End | None = None
         self._in_flight: deque[tuple[float, int, Callable[[], None]]] = deque()
         """Tuples of delivery time, size and callback."""
@@ -212,6 +218,7 @@ class _End(asyncio.Protocol):
 
     @property
     def _link(self) -> Link:
+        """The (from, to) link of the data that this end receives."""
         caller, called = self.opened_as
         return (caller, called) if self._listening else (called, caller)
 
@@ -278,6 +285,7 @@ class _End(asyncio.Protocol):
         self._forget_if_done()
 
     def _send(self, size: int, arrive: Callable[[], None]) -> None:
+        """Calls ``arrive`` once ``size`` bytes have crossed the link, or aborts if the connection is reset."""
         if self._network.rejects(self):
             self.abort()
             return
@@ -309,6 +317,7 @@ class _End(asyncio.Protocol):
             self._network.closed(self)
 
     def _read_or_wait(self) -> None:
+        """Pauses reading while the other end or the window is full, and resumes it otherwise."""
         if self._other is None or self.transport.is_closing():
             return
         if self._other_is_full or self._bytes > WINDOW:
@@ -317,15 +326,16 @@ class _End(asyncio.Protocol):
             self.transport.resume_reading()
 
     def _call(self) -> None:
+        """Starts connecting to the called member in the background."""
         self._calling = self._network.loop.create_task(self._connect())
 
     async def _connect(self) -> None:
         assert self._listening is not None
-        far = _End(self._network, self._caller, self._called)
-        far._other = self
+        upstream = _End(self._network, self._caller, self._called)
+        upstream._other = self
         try:
-            await self._network.loop.create_connection(lambda: far, self._listening.host, self._listening.port)
-            self._other = far
+            await self._network.loop.create_connection(lambda: upstream, self._listening.host, self._listening.port)
+            self._other = upstream
         except OSError:
             # The member is not listening.
             self.abort()

@@ -23,7 +23,7 @@ SECONDS = 30
 
 
 def fetch(version: str) -> str:
-    """Fetches the version. Raises FetchFailed. Takes no lock."""
+    """Downloads an etcd version into the cache, and returns the version. Raises FetchFailed. Takes no lock."""
     architecture = ARCHITECTURES.get(platform.machine())
     if platform.system() != "Linux" or architecture is None:
         raise FetchFailed(f"there is no archive for {platform.system()} on {platform.machine()}")
@@ -33,9 +33,9 @@ def fetch(version: str) -> str:
             _download(f"{SITE}/v{version}/SHA256SUMS", folder / "SHA256SUMS")
             _download(f"{SITE}/v{version}/{name}", folder / name)
         except (OSError, http.client.HTTPException) as problem:
-            raise FetchFailed(f"download from {SITE.split('/')[2]} failed: {_reason(problem)}") from None
-        _verify(folder / name, folder / "SHA256SUMS")
-        _unpack(folder / name, folder / "programs")
+            raise FetchFailed(f"download from {SITE.split('/')[2]} failed: {_one_line_message(problem)}") from None
+        _verify_checksum(folder / name, folder / "SHA256SUMS")
+        _unpack_programs(folder / name, folder / "programs")
         return keep(folder / "programs", SOURCE)
 
 
@@ -44,24 +44,24 @@ def _download(url: str, target: Path) -> None:
         shutil.copyfileobj(response, file)
 
 
-def _reason(problem: Exception) -> str:
+def _one_line_message(problem: Exception) -> str:
     return " ".join(str(problem).split())
 
 
-def _verify(archive: Path, sums: Path) -> None:
+def _verify_checksum(archive: Path, sums: Path) -> None:
     expected = {name: value for value, _, name in (line.partition("  ") for line in sums.read_text().splitlines())}
     with archive.open("rb") as file:
-        found = hashlib.file_digest(file, "sha256").hexdigest()
-    if expected.get(archive.name) != found:
-        raise FetchFailed(f"the checksum of {archive.name} is {found}, and not the published one")
+        checksum = hashlib.file_digest(file, "sha256").hexdigest()
+    if expected.get(archive.name) != checksum:
+        raise FetchFailed(f"the checksum of {archive.name} is {checksum}, and not the published one")
 
 
-def _unpack(archive: Path, folder: Path) -> None:
+def _unpack_programs(archive: Path, folder: Path) -> None:
     folder.mkdir()
     with tarfile.open(archive) as packed:
-        for each in packed:
-            if each.isfile() and each.name.count("/") == 1 and (name := Path(each.name).name) in PROGRAMS:
-                content = packed.extractfile(each)
+        for entry in packed:
+            if entry.isfile() and entry.name.count("/") == 1 and (name := Path(entry.name).name) in PROGRAMS:
+                content = packed.extractfile(entry)
                 assert content
                 with (folder / name).open("wb") as file:
                     shutil.copyfileobj(content, file)

@@ -25,7 +25,7 @@ STATUS_SECONDS, FAULTY_STATUS_SECONDS = 5.0, 0.4
 
 
 def table(rows: Sequence[Sequence[str]], indent: str = "  ") -> str:
-    """Left-aligned columns, two spaces apart."""
+    """Formats the rows as left-aligned columns, two spaces apart."""
     widths = [max(len(row[column]) for row in rows) for column in range(len(rows[0]))]
     return "\n".join(
         (indent + "  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True))).rstrip()
@@ -38,10 +38,10 @@ def picture(record: Record) -> str:
     statuses = {member.name: _status(record, member) for member in record.members}
     rows = [("MEMBER", "ROLE", "CLIENT URL", "PEER URL")]
     rows += [
-        (member.name, _condition(member, statuses[member.name]), member.client_url, member.peer_url)
+        (member.name, _role_and_fault(member, statuses[member.name]), member.client_url, member.peer_url)
         for member in record.members
     ]
-    return f"{record.name}: etcd {record.version}, {_quorum(record, statuses)}\n\n{table(rows)}"
+    return f"{record.name}: etcd {record.version}, {_quorum_summary(record, statuses)}\n\n{table(rows)}"
 
 
 def described(record: Record) -> dict[str, Any]:
@@ -55,17 +55,18 @@ def members(record: Record, wanted: Sequence[str]) -> list[MemberRecord]:
 
     Raises :class:`~.cluster.NoSuchMember`.
     """
-    found = {member.name: member for member in record.members}
-    if set(wanted) - found.keys():
+    by_name_or_role = {member.name: member for member in record.members}
+    if set(wanted) - by_name_or_role.keys():
         for member in record.members:
-            found.setdefault(_role(member, _status(record, member)), member)
+            by_name_or_role.setdefault(_role(member, _status(record, member)), member)
     for name in wanted:
-        if name not in found:
+        if name not in by_name_or_role:
             raise no_such_member(name, [member.name for member in record.members])
-    return [found[name] for name in dict.fromkeys(wanted)] or list(record.members)
+    return [by_name_or_role[name] for name in dict.fromkeys(wanted)] or list(record.members)
 
 
 def how_to_use(record: Record, is_held_here: bool) -> str:
+    """Formats the commands to use and stop the cluster. ``is_held_here`` means that this process runs it."""
     stop = "Ctrl-C" if is_held_here else f"{COMMAND} down {record.name}"
     return table(
         [
@@ -77,6 +78,7 @@ def how_to_use(record: Record, is_held_here: bool) -> str:
 
 
 def one_line(record: Record) -> tuple[str, ...]:
+    """Returns the cluster's row in the list of running clusters."""
     started = sum(member.was_started for member in record.members)
     minutes = int(time.time() - record.since) // 60
     return (
@@ -90,35 +92,39 @@ def one_line(record: Record) -> tuple[str, ...]:
 
 def release_rows(found: Sequence[Release]) -> str:
     rows = [("VERSION", "FROM", "SERVER")]
-    rows += [(release.version, release.source, _short(release)) for release in found]
+    rows += [(release.version, release.source, _short_path(release)) for release in found]
     return table(rows)
 
 
-def _short(release: Release) -> str:
+def _short_path(release: Release) -> str:
     path = str(release.etcd)
     home = str(Path.home())
-    shown = path.replace(home, "~", 1) if path.startswith(f"{home}/") else path
-    return shown if len(shown) <= 40 else "..." + shown[-37:]
+    abbreviated = path.replace(home, "~", 1) if path.startswith(f"{home}/") else path
+    return abbreviated if len(abbreviated) <= 40 else "..." + abbreviated[-37:]
 
 
 def _status(record: Record, member: MemberRecord) -> dict[str, Any] | None:
+    """Returns the member's status, or ``None`` if it was never started or the request fails."""
     with suppress(OSError, GatewayError):
         if member.was_started:
-            return _gateway(record, member).status(_seconds(member))
+            return _gateway(record, member).status(_request_timeout(member))
     return None
 
 
-def _seconds(member: MemberRecord) -> float:
+def _request_timeout(member: MemberRecord) -> float:
     return FAULTY_STATUS_SECONDS if member.links or member.condition != "running" else STATUS_SECONDS
 
 
-def _token(record: Record) -> str | None:
+def _log_in(record: Record) -> str | None:
+    """Returns a token from the first member that issues one, or ``None`` if none does or there is no user."""
     options = record.connection
     if "username" not in options:
         return None
     for member in record.members:
         try:
-            return _gateway(record, member).authenticate(options["username"], options["password"], _seconds(member))
+            return _gateway(record, member).authenticate(
+                options["username"], options["password"], _request_timeout(member)
+            )
         except (OSError, GatewayError):
             continue
     return None
@@ -130,10 +136,10 @@ def _gateway(record: Record, member: MemberRecord) -> Gateway:
     if "ca_cert" in options:
         tls = ssl.create_default_context(cafile=options["ca_cert"])
         tls.load_cert_chain(options["client_cert"], options["client_key"])
-    return Gateway(member.client_url, minor(record.version), lambda: tls, lambda _refused: _token(record))
+    return Gateway(member.client_url, minor(record.version), lambda: tls, lambda _refused: _log_in(record))
 
 
-def _condition(member: MemberRecord, status: dict[str, Any] | None) -> str:
+def _role_and_fault(member: MemberRecord, status: dict[str, Any] | None) -> str:
     """Returns the member's role and network fault. The fault alone explains a missing response."""
     if not member.links or member.condition != "running":
         return _role(member, status)
@@ -150,20 +156,23 @@ def _role(member: MemberRecord, status: dict[str, Any] | None) -> str:
     return "follower" if status["leader"] else "no leader"
 
 
-def _quorum(record: Record, statuses: dict[str, dict[str, Any] | None]) -> str:
-    led = [member for member in record.members if (statuses[member.name] or {}).get("leader")]
-    voters = _voters_peer_urls(record, [*led, *(member for member in record.members if member not in led)])
-    size = len(voters) // 2 + 1
-    spare = sum(any(member.peer_url in urls for urls in voters) for member in led) - size
-    outlook = "no quorum" if spare < 0 else f"{spare} more may fail"
-    counted = "1 voter" if len(voters) == 1 else f"{len(voters)} voters"
-    return f"{counted}, quorum {size}, {outlook}" if voters else outlook
+def _quorum_summary(record: Record, statuses: dict[str, dict[str, Any] | None]) -> str:
+    """Formats the number of voters, the quorum, and how many more members may fail."""
+    with_leader = [member for member in record.members if (statuses[member.name] or {}).get("leader")]
+    voters = _voters_peer_urls(
+        record, [*with_leader, *(member for member in record.members if member not in with_leader)]
+    )
+    quorum = len(voters) // 2 + 1
+    fault_tolerance = sum(any(member.peer_url in urls for urls in voters) for member in with_leader) - quorum
+    outlook = "no quorum" if fault_tolerance < 0 else f"{fault_tolerance} more may fail"
+    voter_count = "1 voter" if len(voters) == 1 else f"{len(voters)} voters"
+    return f"{voter_count}, quorum {quorum}, {outlook}" if voters else outlook
 
 
 def _voters_peer_urls(record: Record, candidates: Sequence[MemberRecord]) -> list[list[str]]:
     """Returns each voter's peer URLs, from the first responding member."""
     for member in candidates:
         with suppress(OSError, GatewayError):
-            listed = _gateway(record, member).member_list(False, _seconds(member))
-            return [each["peerURLs"] for each in listed if not each.get("isLearner")]
+            member_list = _gateway(record, member).member_list(False, _request_timeout(member))
+            return [entry["peerURLs"] for entry in member_list if not entry.get("isLearner")]
     return []

@@ -50,7 +50,7 @@ class Ports:
             self._free.extend(port for port in ports if port in self._claimed)
 
     def _claim_another_block(self) -> None:
-        starts = list(range(LOWEST, _highest() - BLOCK + 1, BLOCK))
+        starts = list(range(LOWEST, _port_limit() - BLOCK + 1, BLOCK))
         random.shuffle(starts)
         for start in starts:
             claim = socket.socket(socket.AF_UNIX)
@@ -63,10 +63,11 @@ class Ports:
             self._free.extend(range(start, start + BLOCK))
             self._claimed.update(range(start, start + BLOCK))
             return
-        raise NoPortLeft(f"all ports from {LOWEST} to {_highest()} are taken by other runs of the test bed")
+        raise NoPortLeft(f"all ports from {LOWEST} to {_port_limit()} are taken by other runs of the test bed")
 
 
-def _highest() -> int:
+def _port_limit() -> int:
+    """Returns the exclusive upper limit of the pool: the first ephemeral port, or 32768 if that is too low."""
     first_ephemeral = int(EPHEMERAL.read_text().split()[0])
     return first_ephemeral if first_ephemeral > LOWEST + BLOCK else 32768
 

@@ -97,11 +97,11 @@ class ProcessHost(Host):
         self._release = releases.find(version)
 
     def copy_data(self, copy: Path) -> None:
-        _copy(self.data_dir, copy)
+        _copy_sparse(self.data_dir, copy)
 
     def put_back(self, copy: Path) -> None:
         self.wipe()
-        _copy(copy, self.data_dir)
+        _copy_sparse(copy, self.data_dir)
 
     def fill_disk(self, is_full: bool) -> None:
         self._is_full = is_full
@@ -116,11 +116,11 @@ class ProcessHost(Host):
             limit = 0 if self._is_full else resource.RLIM_INFINITY
             resource.prlimit(pid, resource.RLIMIT_FSIZE, (limit, resource.RLIM_INFINITY))
 
-    def exchange_addresses(self, other: Host) -> None:
+    def exchange_addresses(self, other_host: Host) -> None:
         for name in ("peer", "peer_listen", "client", "client_listen"):
-            ours, theirs = getattr(self, name), getattr(other, name)
+            ours, theirs = getattr(self, name), getattr(other_host, name)
             setattr(self, name, theirs)
-            setattr(other, name, ours)
+            setattr(other_host, name, ours)
 
     def set_clock(self, ahead: int) -> bool:
         pid = self.pid
@@ -134,13 +134,13 @@ class ProcessHost(Host):
         return self._ports
 
 
-def _copy(source: Path | str, target: Path | str) -> None:
+def _copy_sparse(source: Path | str, target: Path | str) -> None:
     """Makes a sparse copy, because etcd preallocates its files."""
     subprocess.run(["cp", "-a", "--sparse=always", source, target], check=True)
 
 
 class ProcessBackend(Backend):
-    """Requires only an etcd binary."""
+    """The backend that runs each member as a local process. It requires only an etcd binary."""
 
     name = "processes"
     keeps_data = False
@@ -177,7 +177,7 @@ class ProcessBackend(Backend):
         return self._network
 
     def etcdctl(self, arguments: Sequence[str], environment: Mapping[str, str]) -> str:
-        done = subprocess.run(
+        result = subprocess.run(
             [self._release.etcdctl, *arguments],
             env={"PATH": os.defpath, **environment},
             capture_output=True,
@@ -185,9 +185,9 @@ class ProcessBackend(Backend):
             timeout=ETCDCTL_SECONDS,
             check=False,
         )
-        if done.returncode != 0:
-            raise EtcdctlFailed(done.stderr.strip() or done.stdout.strip())
-        return done.stdout
+        if result.returncode != 0:
+            raise EtcdctlFailed(result.stderr.strip() or result.stdout.strip())
+        return result.stdout
 
     def close(self) -> None:
         if self._closed:

@@ -24,7 +24,7 @@ def command(module: str, *arguments: str) -> list[str]:
 
 
 def environment() -> dict[str, str]:
-    """This process's environment, with its import path."""
+    """Returns this process's environment, with its import path as PYTHONPATH."""
     return {**os.environ, "PYTHONPATH": os.pathsep.join(import_path())}
 
 

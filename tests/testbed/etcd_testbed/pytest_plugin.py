@@ -46,7 +46,7 @@ def pytest_unconfigure(config: pytest.Config) -> None:
 
 @pytest.fixture
 def etcd_cluster(request: pytest.FixtureRequest) -> Iterator[Cluster]:
-    """A dedicated etcd cluster, in the state that the ``etcd`` mark specifies."""
+    """Provides a dedicated etcd cluster, in the state that the ``etcd`` mark specifies."""
     state: dict[str, object] = {}
     for mark in request.node.iter_markers("etcd"):
         if mark.args:
@@ -60,6 +60,7 @@ def etcd_cluster(request: pytest.FixtureRequest) -> Iterator[Cluster]:
 
 @contextlib.contextmanager
 def _logs_shown(cluster: Cluster, terminal: IO[str] | None) -> Iterator[None]:
+    """Prints the members' logs to the terminal, if one is given, until the context exits."""
     if terminal is None:
         yield
         return

@@ -46,7 +46,7 @@ class Recorded:
 
     method: str
     path: str
-    """Without the gateway's version: ``/cluster/member/add``."""
+    """The path without the gateway's version: ``/cluster/member/add``."""
     body: dict[str, Any]
     headers: dict[str, str]
     status: int | None = None
@@ -70,9 +70,12 @@ class _Rule:
     forwarded: bool
     action: Callable[[_Exchange], None]
     every: bool = False
+    """Whether the action also applies to all later requests."""
     met: int = 0
+    """The number of matching requests so far."""
 
     def fits(self, recorded: Recorded, forwarded: bool) -> bool:
+        """Counts the request if it matches, and returns whether the action applies to it."""
         if self.forwarded is not forwarded or (self.path and self.path != recorded.path):
             return False
         self.met += 1
@@ -168,6 +171,7 @@ class RecordingProxy:
             self._requests.append(recorded)
 
     def rules_for(self, recorded: Recorded, forwarded: bool) -> list[_Rule]:
+        """Returns the rules that apply to the request before or after it is forwarded, and advances their counts."""
         with self._lock:
             return [rule for rule in self._rules if rule.fits(recorded, forwarded)]
 
@@ -216,6 +220,7 @@ class _Exchange(BaseHTTPRequestHandler):
         self._exchange("POST")
 
     def _exchange(self, method: Literal["GET", "POST"]) -> None:
+        """Records one request, forwards it and sends the response, unless a rule ends the exchange first."""
         proxy = self.server.proxy
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         headers = {
@@ -223,14 +228,14 @@ class _Exchange(BaseHTTPRequestHandler):
             for name, value in self.headers.items()
             if name.lower() not in ("host", "content-length", "connection")
         }
-        self.recorded = Recorded(method, _without_version(self.path), _object(body), headers)
+        self.recorded = Recorded(method, _without_version(self.path), _parse_body(body), headers)
         self._is_over = False
         proxy.record(self.recorded)
         self._apply(proxy.rules_for(self.recorded, forwarded=False))
         if self._is_over:
             return
         try:
-            self.recorded.status, response, kind = proxy.forward(method, self.path, body, headers)
+            self.recorded.status, response, content_type = proxy.forward(method, self.path, body, headers)
         except (OSError, http.client.HTTPException):
             self.hang_up()
             return
@@ -238,7 +243,7 @@ class _Exchange(BaseHTTPRequestHandler):
         if not self._is_over:
             # Set this first, because a test may check it as soon as the response arrives.
             self.recorded.answered = True
-            self.answer(self.recorded.status, response, kind)
+            self.answer(self.recorded.status, response, content_type)
 
     def _apply(self, rules: list[_Rule]) -> None:
         for rule in rules:
@@ -247,10 +252,10 @@ class _Exchange(BaseHTTPRequestHandler):
 
     # -- rule actions --------------------------------------------------------------------------------------------------
 
-    def answer(self, status: int, body: bytes, kind: str) -> None:
+    def answer(self, status: int, body: bytes, content_type: str) -> None:
         self._is_over = True
         self.send_response(status)
-        self.send_header("Content-Type", kind)
+        self.send_header("Content-Type", content_type)
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
         self.wfile.write(body)
@@ -271,9 +276,10 @@ def _without_version(path: str) -> str:
     return path.partition("?")[0]
 
 
-def _object(body: bytes) -> dict[str, Any]:
+def _parse_body(body: bytes) -> dict[str, Any]:
+    """Parses a request body. Anything but a JSON object is returned under the key ``unreadable``."""
     try:
-        found = json.loads(body or b"{}")
+        parsed = json.loads(body or b"{}")
     except ValueError:
         return {"unreadable": body.decode(errors="replace")}
-    return found if isinstance(found, dict) else {"unreadable": found}
+    return parsed if isinstance(parsed, dict) else {"unreadable": parsed}

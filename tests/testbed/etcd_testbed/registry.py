@@ -31,7 +31,7 @@ from .programs import COMMAND
 
 DOWN_SECONDS = 20.0
 V3_DEFAULT_SINCE = (3, 4)
-"""Older etcdctl versions default to the v2 API. Since 3.6, etcdctl warns if ETCDCTL_API is set."""
+"""The first etcdctl that defaults to the v3 API instead of v2. Since 3.6, etcdctl warns if ETCDCTL_API is set."""
 CERTIFICATES = {"ca_cert": "ETCDCTL_CACERT", "client_cert": "ETCDCTL_CERT", "client_key": "ETCDCTL_KEY"}
 
 
@@ -80,7 +80,7 @@ class Record:
 
     def is_held(self) -> bool:
         """Returns whether the cluster is still running."""
-        return any((other.name, other.pid) == (self.name, self.pid) for other in all_records())
+        return any((record.name, record.pid) == (self.name, self.pid) for record in all_records())
 
     @property
     def socket(self) -> Path:
@@ -104,7 +104,7 @@ def _folder() -> Path:
     return session.root() / "clusters"
 
 
-def _path(name: str) -> Path:
+def _record_path(name: str) -> Path:
     return _folder() / f"{name}.json"
 
 
@@ -122,7 +122,7 @@ def claimed(name: str | None) -> Iterator[str]:
         with socket.socket(socket.AF_UNIX) as claim:
             try:
                 # An abstract socket leaves no file behind if the process is killed.
-                claim.bind("\0" + hashlib.sha256(bytes(_path(candidate))).hexdigest())
+                claim.bind("\0" + hashlib.sha256(bytes(_record_path(candidate))).hexdigest())
             except OSError as problem:
                 if problem.errno != errno.EADDRINUSE:
                     raise
@@ -148,9 +148,9 @@ class Registration:
         return self
 
     def __exit__(self, *_: object) -> None:
-        _forget(self._name)
-        for held in self._locked:
-            held.close()
+        _remove_record_files(self._name)
+        for file in self._locked:
+            file.close()
 
     @property
     def record(self) -> Record:
@@ -161,41 +161,41 @@ class Registration:
             self._cluster.version,
             self._backend,
             self._since,
-            _members(self._cluster),
+            _member_records(self._cluster),
             self._cluster.connection,
         )
 
     def renew(self) -> None:
         """Rewrites the record."""
-        unfinished = _path(self._name).with_suffix(".new")
+        unfinished = _record_path(self._name).with_suffix(".new")
         # Keep earlier files locked, or a concurrent reader would consider the record stale.
-        held = open(unfinished, "w", encoding="utf-8", opener=_private)  # noqa: SIM115 - until the end
-        self._locked.append(held)
-        fcntl.flock(held, fcntl.LOCK_EX)
-        json.dump(asdict(self.record), held)
-        held.flush()
+        file = open(unfinished, "w", encoding="utf-8", opener=_open_private)  # noqa: SIM115 - until the end
+        self._locked.append(file)
+        fcntl.flock(file, fcntl.LOCK_EX)
+        json.dump(asdict(self.record), file)
+        file.flush()
         _write_environment(self.record)
-        unfinished.rename(_path(self._name))
+        unfinished.rename(_record_path(self._name))
 
 
 def all_records() -> list[Record]:
     """Returns the records of running clusters, and removes stale ones."""
     records = []
     for path in sorted(_folder().glob("*.json")):
-        with open(path, encoding="utf-8") as found:
+        with open(path, encoding="utf-8") as file:
             try:
-                fcntl.flock(found, fcntl.LOCK_SH | fcntl.LOCK_NB)
+                fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
             except BlockingIOError:
-                content = json.load(found)
+                content = json.load(file)
                 members = tuple(MemberRecord(**member) for member in content.pop("members"))
                 records.append(Record(members=members, **content))
             else:
-                _forget(path.stem)
+                _remove_record_files(path.stem)
     return records
 
 
 def find(name: str | None) -> Record:
-    """The registered cluster of that name, or the only one."""
+    """Returns the running cluster with that name, or the only one for ``None``. Raises NoSuchCluster."""
     records = all_records()
     matching = [record for record in records if name in (None, record.name)]
     if len(matching) == 1:
@@ -226,7 +226,8 @@ def take_down(record: Record) -> None:
 
 
 def _start_time(pid: int) -> str | None:
-    """None if the process has exited, even if it has not been reaped. Some builds of Python lack `os.pidfd_open`."""
+    """Returns the process's start time, or ``None`` if it has exited, even if it has not been reaped."""
+    # Read /proc, because some builds of Python lack `os.pidfd_open`.
     try:
         fields = Path(f"/proc/{pid}/stat").read_text(encoding="utf-8").rpartition(")")[2].split()
     except (FileNotFoundError, ProcessLookupError):
@@ -234,7 +235,7 @@ def _start_time(pid: int) -> str | None:
     return None if fields[0] == "Z" else fields[19]
 
 
-def _members(cluster: Cluster) -> tuple[MemberRecord, ...]:
+def _member_records(cluster: Cluster) -> tuple[MemberRecord, ...]:
     return tuple(
         MemberRecord(
             member.name,
@@ -250,15 +251,15 @@ def _members(cluster: Cluster) -> tuple[MemberRecord, ...]:
     )
 
 
-def _forget(name: str) -> None:
-    for path in (_path(name), _folder() / f"{name}.env", _folder() / f"{name}.socket"):
+def _remove_record_files(name: str) -> None:
+    for path in (_record_path(name), _folder() / f"{name}.env", _folder() / f"{name}.socket"):
         path.unlink(missing_ok=True)
     with suppress(OSError):
         # Succeeds only if no other records remain.
         _folder().rmdir()
 
 
-def _private(path: str, flags: int) -> int:
+def _open_private(path: str, flags: int) -> int:
     return os.open(path, flags, 0o600)
 
 
@@ -268,5 +269,5 @@ def _write_environment(record: Record) -> None:
     release = releases.available().get(record.version)
     if release is not None:
         lines.append(f"export PATH={shlex.quote(str(release.etcdctl.parent))}:$PATH")
-    with open(record.environment_file, "w", encoding="utf-8", opener=_private) as file:
+    with open(record.environment_file, "w", encoding="utf-8", opener=_open_private) as file:
         file.write("\n".join(lines) + "\n")

@@ -43,8 +43,8 @@ def keep(programs: Path, source: str) -> str:
     An existing release is renamed first, so running processes are unaffected.
     """
     response = run("etcd --version", [str(programs / "etcd"), "--version"], SECONDS_FOR_VERSION)
-    found = re.search(r"etcd Version: (\d+\.\d+\.\d+)", response)
-    if found is None:
+    match = re.search(r"etcd Version: (\d+\.\d+\.\d+)", response)
+    if match is None:
         raise FetchFailed(f"the etcd binary from {source} does not report its version: {response.strip()[:80]}")
     prepared = programs.parent / "prepared"
     prepared.mkdir()
@@ -52,7 +52,7 @@ def keep(programs: Path, source: str) -> str:
         if (programs / program).exists():
             shutil.move(programs / program, prepared / program)
     (prepared / "source").write_text(source + "\n")
-    target = releases.CACHE / found.group(1)
+    target = releases.CACHE / match.group(1)
     with suppress(FileNotFoundError):
         target.rename(prepared.with_name("replaced"))
     prepared.rename(target)
@@ -68,7 +68,7 @@ def run(
 ) -> str:
     """Runs a command and returns its output. Raises FetchFailed with the step name on failure or timeout."""
     try:
-        done = subprocess.run(
+        result = subprocess.run(
             command,
             cwd=cwd,
             capture_output=True,
@@ -79,8 +79,8 @@ def run(
         )
     except subprocess.TimeoutExpired:
         raise FetchFailed(f"`{step}` took longer than {seconds:.0f} s") from None
-    if done.returncode != 0:
-        lines = done.stderr.splitlines()
+    if result.returncode != 0:
+        lines = result.stderr.splitlines()
         causes = [line for line in lines if line.startswith("E:")] or lines[-2:] or ["no output"]
         raise FetchFailed(f"{step}: {' '.join(' '.join(causes).split())[:300]}")
-    return done.stdout
+    return result.stdout

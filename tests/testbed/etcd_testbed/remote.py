@@ -17,7 +17,7 @@ from .gateway import Gateway, GatewayError
 
 SECONDS = 5.0
 SECONDS_TO_LOG_IN = 2.0
-"""Short, because a login hangs without a quorum, and all writers wait for it."""
+"""Timeout of a login. Short, because a login hangs without a quorum, and all writers wait for it."""
 
 
 @dataclass(frozen=True)
@@ -38,7 +38,10 @@ class RemoteMember:
 
 
 class RemoteCluster:
-    """``connection`` holds the modules' options: endpoints, ca_cert, client_cert, client_key, username, password."""
+    """A cluster that is accessed only through its client URLs.
+
+    ``connection`` holds the modules' options: endpoints, ca_cert, client_cert, client_key, username, password.
+    """
 
     def __init__(self, connection: Mapping[str, Any]) -> None:
         self.endpoints: list[str] = list(connection["endpoints"])
@@ -92,13 +95,14 @@ class RemoteCluster:
 
 
 @functools.lru_cache
-def _tls_context(files: tuple[str, ...], _written: tuple[int, ...]) -> ssl.SSLContext | None:
+def _tls_context(files: tuple[str, ...], _mtimes: tuple[int, ...]) -> ssl.SSLContext | None:
+    """Returns a context for a CA file and an optional client certificate and key. ``_mtimes`` is only a cache key."""
     if not files:
         return None
-    ca_cert, *client = files
+    ca_cert, *client_files = files
     context = ssl.create_default_context(cafile=ca_cert)
-    if client:
-        context.load_cert_chain(*client)
+    if client_files:
+        context.load_cert_chain(*client_files)
     return context
 
 

@@ -46,7 +46,7 @@ class ToldRevisions:
     """The highest revision observed by any client over time. A later request must not see an older one."""
 
     def __init__(self, answers: Iterable[tuple[float, int]]) -> None:
-        """``answers`` holds the time and revision of each response."""
+        """Indexes ``answers``, which holds the time and revision of each response."""
         ordered = sorted(answers)
         self._times = [answered for answered, _ in ordered]
         self._newest = list(accumulate((revision for _, revision in ordered), max))
@@ -69,28 +69,37 @@ def violations(
 
     ``asked`` lists the keys of all attempted writes. Without it, phantom keys are not detected.
     """
-    answers = sorted(observed, key=lambda one: one.answered)
-    writes = [one for one in answers if one.kind == "write"]
+    answers = sorted(observed, key=lambda answer: answer.answered)
+    writes = [answer for answer in answers if answer.kind == "write"]
     return [
-        *_lost(writes, store),
+        *_lost_writes(writes, store),
         *_duplicate_revisions(writes),
-        *_stale(answers),
-        *_missed(answers, store),
-        *_phantoms(store, asked),
+        *_stale_responses(answers),
+        *_missed_writes(answers, store),
+        *_phantom_keys(store, asked),
     ]
 
 
-def _lost(writes: Sequence[Observation], store: Mapping[str, int]) -> Iterable[Violation]:
+def _lost_writes(writes: Sequence[Observation], store: Mapping[str, int]) -> Iterable[Violation]:
+    """Yields a violation for each acknowledged write that the final store lacks or has at a wrong revision."""
     for write in writes:
-        found = store.get(write.key)
-        again = write.attempts > 1 and found is not None and write.revision is not None and found > write.revision
-        if found != write.revision and not again:
+        stored_revision = store.get(write.key)
+        was_applied_again = (
+            write.attempts > 1
+            and stored_revision is not None
+            and write.revision is not None
+            and stored_revision > write.revision
+        )
+        if stored_revision != write.revision and not was_applied_again:
             yield Violation(
-                "lost", write.key, f"acknowledged at revision {write.revision}, the store has {found or 'no such key'}"
+                "lost",
+                write.key,
+                f"acknowledged at revision {write.revision}, the store has {stored_revision or 'no such key'}",
             )
 
 
 def _duplicate_revisions(writes: Sequence[Observation]) -> Iterable[Violation]:
+    """Yields a violation for each write that was acknowledged with the revision of another key."""
     owner: dict[int | None, str] = {}
     for write in writes:
         if owner.setdefault(write.revision, write.key) != write.key:
@@ -99,20 +108,22 @@ def _duplicate_revisions(writes: Sequence[Observation]) -> Iterable[Violation]:
             )
 
 
-def _stale(answers: Sequence[Observation]) -> Iterable[Violation]:
-    output = ToldRevisions((one.answered, one.header_revision) for one in answers)
-    for one in answers:
-        known = output.before(one.called)
-        needed = known + (one.kind == "write")
-        if one.header_revision < needed:
+def _stale_responses(answers: Sequence[Observation]) -> Iterable[Violation]:
+    """Yields a violation for each response whose revision is too old, given those observed before its request."""
+    observed_revisions = ToldRevisions((answer.answered, answer.header_revision) for answer in answers)
+    for answer in answers:
+        known = observed_revisions.before(answer.called)
+        minimum_revision = known + (answer.kind == "write")
+        if answer.header_revision < minimum_revision:
             yield Violation(
                 "stale",
-                one.key,
-                f"a {one.kind} was answered at revision {one.header_revision} after revision {known} was known",
+                answer.key,
+                f"a {answer.kind} was answered at revision {answer.header_revision} after revision {known} was known",
             )
 
 
-def _missed(answers: Sequence[Observation], store: Mapping[str, int]) -> Iterable[Violation]:
+def _missed_writes(answers: Sequence[Observation], store: Mapping[str, int]) -> Iterable[Violation]:
+    """Yields a violation for each read that found no key, although the key existed at the read's revision."""
     for read in answers:
         written = store.get(read.key)
         if read.kind == "read" and read.revision is None and written is not None and written <= read.header_revision:
@@ -121,7 +132,8 @@ def _missed(answers: Sequence[Observation], store: Mapping[str, int]) -> Iterabl
             )
 
 
-def _phantoms(store: Mapping[str, int], asked: Iterable[str] | None) -> Iterable[Violation]:
+def _phantom_keys(store: Mapping[str, int], asked: Iterable[str] | None) -> Iterable[Violation]:
+    """Yields a violation for each stored key that no client tried to write. Yields none if ``asked`` is ``None``."""
     if asked is not None:
         for key in sorted(set(store) - set(asked)):
             yield Violation("phantom", key, "no client wrote it")

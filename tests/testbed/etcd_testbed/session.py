@@ -129,5 +129,5 @@ def _close(session: Session, pid: int) -> None:
 
 
 def current() -> Session:
-    """The session of this process; a forked child gets one of its own."""
+    """Returns the session of this process. A forked child gets its own."""
     return _session_of(os.getpid())

@@ -15,7 +15,10 @@ if TYPE_CHECKING:
     from .member import Member
 
 FAST_TIMING = {"ETCD_HEARTBEAT_INTERVAL": "50", "ETCD_ELECTION_TIMEOUT": "300"}
-"""In milliseconds. At a tenth of etcd's defaults, three idle members use 20% of a CPU, and load causes elections."""
+"""The settings of ``timing="fast"``, in milliseconds.
+
+At a tenth of etcd's defaults, three idle members use 20% of a CPU, and load causes elections.
+"""
 CHEAPEST_BCRYPT = "4"
 
 
@@ -63,9 +66,9 @@ def addresses_of(host: Host, scheme: str) -> dict[str, str]:
 
 def identity_of(cluster: Cluster, member: Member) -> dict[str, str]:
     """Derives the name and initial cluster of a registered, unstarted member from the member list."""
-    ours = {known.peer_url: known.name for known in cluster.members}
+    name_by_peer_url = {peer.peer_url: peer.name for peer in cluster.members}
     entries = [
-        f"{record['name'] or ours.get(url, hex(record['ID']))}={url}"
+        f"{record['name'] or name_by_peer_url.get(url, hex(record['ID']))}={url}"
         for record in cluster.member_list()
         for url in record["peerURLs"]
     ]

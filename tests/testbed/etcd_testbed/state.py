@@ -15,7 +15,7 @@ ROLES = ("leader", "follower")
 
 
 def member_name(number: int) -> str:
-    """The name of the n-th host of a cluster, counted from 1: voters, then learners, then those never started."""
+    """Returns the name of a cluster's n-th host, counted from 1: voters, then learners, then those never started."""
     return f"etcd{number}"
 
 
@@ -57,10 +57,12 @@ class State:
 
     @property
     def killed(self) -> int:
+        """The number of voters to kill."""
         return max(self.dead, int(self.leader_dead))
 
     @property
     def voters(self) -> int:
+        """The number of voting members, including dead and unstarted ones."""
         return self.size + self.unstarted
 
     @property
@@ -103,11 +105,11 @@ class State:
             raise ImpossibleState(f"{learners} learners: etcd {version} allows one at a time; use 3.6 or newer")
 
     def _check_unstarted(self) -> None:
-        beside = f"{self.unstarted} unstarted voters with {self.size} started ones"
+        counts = f"{self.unstarted} unstarted voters with {self.size} started ones"
         if self.unstarted and self.size < (self.voters - 1) // 2 + 1:
-            raise ImpossibleState(f"{beside}: the last could not be registered without a quorum")
+            raise ImpossibleState(f"{counts}: the last could not be registered without a quorum")
         if self.loses_quorum_when_registering and self.size > 1 and self.strict:
-            raise ImpossibleState(f"{beside}: etcd's strict check forbids it; pass strict=False")
+            raise ImpossibleState(f"{counts}: etcd's strict check forbids it; pass strict=False")
 
     def _check_partitions(self) -> None:
         named = [name for group in self.partitioned for name in group]

@@ -90,6 +90,7 @@ class Supervisor:
             os.rmdir(self._root)
 
     def _answer(self, request: dict) -> dict:
+        """Runs a request, and returns the reply: its result, or the message of an OSError."""
         action = self._actions[request.pop("do")]
         try:
             return {"answer": action(**request)}
@@ -101,13 +102,14 @@ class Supervisor:
 
     def _take_lock(self) -> int:
         # Lock before renaming, so that an unlocked file always means a dead supervisor.
-        unnamed = os.path.join(self._directory, LOCK + ".new")
-        lock = os.open(unnamed, os.O_CREAT | os.O_RDWR | os.O_CLOEXEC, 0o600)
+        temporary_path = os.path.join(self._directory, LOCK + ".new")
+        lock = os.open(temporary_path, os.O_CREAT | os.O_RDWR | os.O_CLOEXEC, 0o600)
         fcntl.flock(lock, fcntl.LOCK_EX)
-        os.rename(unnamed, os.path.join(self._directory, LOCK))
+        os.rename(temporary_path, os.path.join(self._directory, LOCK))
         return lock
 
     def _spawn(self, command: list[str], environment: dict[str, str], log: str) -> int:
+        """Starts a child that dies with the supervisor and appends its output to ``log``. Returns its PID."""
         supervisor = os.getpid()
         output = os.open(log, os.O_CREAT | os.O_WRONLY | os.O_APPEND | os.O_CLOEXEC, 0o600)
         pid = os.fork()
@@ -146,6 +148,7 @@ class Supervisor:
         self._exit_codes[pid] = os.waitstatus_to_exitcode(status)
 
     def _end(self, pids: list[int]) -> None:
+        """Kills the children and reaps them."""
         for pid in pids:
             self._signal(pid, signal.SIGKILL)
         for pid in pids:
@@ -153,6 +156,7 @@ class Supervisor:
                 self._record_exit(pid, os.waitpid(pid, 0)[1])
 
     def _do_at_end(self, name: str, command: list[str] | None) -> None:
+        """Registers a cleanup command under a name. ``None`` unregisters it."""
         if command is None:
             self._at_end.pop(name, None)
         else:
@@ -181,8 +185,8 @@ def remove_abandoned(root: str, except_for: str = "") -> list[str]:
         if entry.path == except_for or not entry.name.startswith("run-") or not os.path.exists(lock):
             continue
         try:
-            with open(lock, "rb") as held:
-                fcntl.flock(held, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            with open(lock, "rb") as lock_file:
+                fcntl.flock(lock_file, fcntl.LOCK_EX | fcntl.LOCK_NB)
                 shutil.rmtree(entry.path, ignore_errors=True)
                 removed.append(entry.path)
         except OSError:
@@ -191,12 +195,12 @@ def remove_abandoned(root: str, except_for: str = "") -> list[str]:
 
 
 def main() -> None:
-    number, root = sys.argv[1:]
+    descriptor, root = sys.argv[1:]
     # The run handles Ctrl-C and hangups. The supervisor reacts to its exit.
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     signal.signal(signal.SIGHUP, signal.SIG_IGN)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
-    connection = socket.socket(fileno=int(number))
+    connection = socket.socket(fileno=int(descriptor))
     try:
         supervisor = Supervisor(connection, root)
     except OSError as problem:

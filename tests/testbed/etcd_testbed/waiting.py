@@ -27,11 +27,11 @@ class NotInTime(Exception):
 
 def until(what: str, look: Callable[[], str | None], timeout: float = DEADLINE_SECONDS) -> None:
     """Polls until ``look`` returns ``None``. Any other result describes the current state."""
-    end = time.monotonic() + timeout
+    deadline = time.monotonic() + timeout
     pause = POLL_SECONDS
-    while (seen := look()) is not None:
-        if time.monotonic() > end:
-            raise NotInTime(f"waited {timeout:g} s for {what}; last saw: {seen}")
+    while (observation := look()) is not None:
+        if time.monotonic() > deadline:
+            raise NotInTime(f"waited {timeout:g} s for {what}; last saw: {observation}")
         time.sleep(pause)
         pause = min(pause * GROWTH, LONGEST_POLL_SECONDS)
 

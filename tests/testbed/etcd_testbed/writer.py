@@ -148,12 +148,12 @@ class Writer:
     @property
     def acknowledged(self) -> int:
         """How many puts were acknowledged so far."""
-        return sum(len(seen.answers) for seen in self._seen)
+        return sum(len(results.answers) for results in self._seen)
 
     @property
     def revision(self) -> int:
         """The highest acknowledged revision."""
-        return max((one.revision or 0 for seen in self._seen for one in seen.answers), default=0)
+        return max((answer.revision or 0 for results in self._seen for answer in results.answers), default=0)
 
     def wait_acknowledged(self, count: int = 1, timeout: float = 60.0) -> None:
         """Waits for that many further acknowledgements."""
@@ -174,6 +174,7 @@ class Writer:
         return self._report
 
     def _end(self) -> float:
+        """Stops scheduling puts, waits for the workers, and returns the time at which scheduling stopped."""
         self._stopping.set()
         self._clock.join()
         ended = time.monotonic()
@@ -184,6 +185,7 @@ class Writer:
         return ended
 
     def _schedule(self) -> None:
+        """Queues each key with its due time, at a constant rate, until the writer stops."""
         for number in itertools.count():
             due = self._began + number / self._rate
             if self._stopping.wait(max(0.0, due - time.monotonic())):
@@ -191,7 +193,8 @@ class Writer:
             self._due.put((f"{self._prefix}{number}", due))
 
     def _work(self, number: int) -> None:
-        seen = self._seen[number]
+        """Runs one worker, which writes the queued keys until it receives ``None``."""
+        results = self._seen[number]
         gateways = [self._cluster.gateway_of(url, keeps_alive=True) for url in self._endpoints]
         preferred = number
         with suppress(OSError, GatewayError):
@@ -199,62 +202,64 @@ class Writer:
             gateways[number % len(gateways)].range(self._prefix, serializable=True, timeout=ATTEMPT_SECONDS)
         self._connected.wait()
         while (task := self._due.get()) is not None:
-            preferred = self._put(*task, gateways, preferred, seen)
+            preferred = self._put(*task, gateways, preferred, results)
         for gateway in gateways:
             gateway.close()
 
-    def _put(self, key: str, due: float, gateways: Sequence[Gateway], preferred: int, seen: _WorkerResults) -> int:
-        """Retries until the deadline. Returns the index of the endpoint to try first next time."""
+    def _put(self, key: str, due: float, gateways: Sequence[Gateway], preferred: int, results: _WorkerResults) -> int:
+        """Writes a key, retrying until its deadline. Returns the index of the endpoint to try first next time."""
         called = time.monotonic()
         for attempt in itertools.count(preferred):
-            left = due + self._deadline - time.monotonic()
-            if left <= 0:
-                seen.failed_at.append(due - self._began)
+            seconds_left = due + self._deadline - time.monotonic()
+            if seconds_left <= 0:
+                results.failed_at.append(due - self._began)
                 return attempt
             try:
-                revision = gateways[attempt % len(gateways)].put(key, "1", min(ATTEMPT_SECONDS, left))
+                revision = gateways[attempt % len(gateways)].put(key, "1", min(ATTEMPT_SECONDS, seconds_left))
             except (OSError, GatewayError) as problem:
-                seen.refusals[problem.message if isinstance(problem, GatewayError) else type(problem).__name__] += 1
+                results.refusals[problem.message if isinstance(problem, GatewayError) else type(problem).__name__] += 1
                 time.sleep(max(PAUSE_AFTER_REFUSAL, BACKOFF_FRACTION * (time.monotonic() - called)))
                 continue
             answered = time.monotonic()
-            seen.answers.append(
+            results.answers.append(
                 Observation(key, revision, called, answered, revision, attempts=attempt - preferred + 1)
             )
-            seen.latencies.append(answered - due)
+            results.latencies.append(answered - due)
             return attempt
         return preferred
 
     def _build_report(self, ended: float) -> Report:
-        answers = sorted((one for seen in self._seen for one in seen.answers), key=lambda one: one.answered)
-        latencies = sorted(latency for seen in self._seen for latency in seen.latencies)
-        failed_at = sorted(at for seen in self._seen for at in seen.failed_at)
+        answers = sorted(
+            (answer for results in self._seen for answer in results.answers), key=lambda answer: answer.answered
+        )
+        latencies = sorted(latency for results in self._seen for latency in results.latencies)
+        failed_at = sorted(offset for results in self._seen for offset in results.failed_at)
         # A put may be acknowledged after the stop, which extends the measured interval.
-        times = [self._began, *(one.answered for one in answers)]
+        times = [self._began, *(answer.answered for answer in answers)]
         times.append(max(ended, times[-1]))
         gaps = [Gap(earlier - self._began, later - earlier) for earlier, later in itertools.pairwise(times)]
-        found = [violation for store in self._stores() for violation in violations(answers, store)]
+        all_violations = [violation for store in self._stores() for violation in violations(answers, store)]
         return Report(
             acknowledged=len(answers),
             failed=len(failed_at),
-            lost=len({violation.key for violation in found if violation.rule == "lost"}),
+            lost=len({violation.key for violation in all_violations if violation.rule == "lost"}),
             longest_gap=max(gap.seconds for gap in gaps),
             gaps=tuple(gap for gap in gaps if gap.seconds > MIN_REPORTED_GAP),
             p50=_quantile(latencies, 0.5),
             p99=_quantile(latencies, 0.99),
             duration=ended - self._began,
             rate=self._rate,
-            refusals=dict(sum((seen.refusals for seen in self._seen), Counter[str]()).most_common()),
-            violations=tuple(dict.fromkeys(found)),
+            refusals=dict(sum((results.refusals for results in self._seen), Counter[str]()).most_common()),
+            violations=tuple(dict.fromkeys(all_violations)),
             failed_at=tuple(failed_at),
         )
 
     def _stores(self) -> list[dict[str, int]]:
-        """The writer's keys and their revisions, read linearizably through each voter that runs."""
+        """Returns the writer's keys and their revisions, read linearizably through each running voter."""
         stores = []
         for member in readable_voters(self._cluster):
-            _, found = member.gateway.range(self._prefix, prefix=True, timeout=READ_SECONDS)
-            stores.append({key: revision for key, (_, revision) in found.items()})
+            _, entries = member.gateway.range(self._prefix, prefix=True, timeout=READ_SECONDS)
+            stores.append({key: revision for key, (_, revision) in entries.items()})
         return stores
 
 
@@ -275,8 +280,8 @@ def readable_voters(cluster: Cluster | RemoteCluster, seconds: float = READABLE_
     urls = {url for record in records if not record["isLearner"] for url in record["clientURLs"]}
     voters = [member for member in cluster.live if member.client_url in urls]
     for voter in voters:
-        left = max(0.0, deadline - time.monotonic())
-        waiting.until(f"{voter.name} to be ready to be read", voter.not_ready_because, left)
+        seconds_left = max(0.0, deadline - time.monotonic())
+        waiting.until(f"{voter.name} to be ready to be read", voter.not_ready_because, seconds_left)
     return voters
 
 

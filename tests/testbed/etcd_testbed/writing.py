@@ -38,7 +38,7 @@ REPORT_SECONDS = 3 * waiting.DEADLINE_SECONDS
 
 
 def start(folder: Path, connection: Mapping[str, Any]) -> None:
-    """Starts a writer to that cluster, and returns once its first write was acknowledged."""
+    """Starts a writer to the cluster in ``connection``, and waits until its first write is acknowledged."""
     for leftover in (REPORT, READY):
         (folder / leftover).unlink(missing_ok=True)
     (folder / CONNECTION).touch(mode=0o600)

@@ -31,7 +31,7 @@ from .preflight import engine_for_clusters
 ETCDCTL_SECONDS = 60
 WORKERS = 8
 MAX_ADDRESSES = 32
-"""Docker assigns addresses in order, and no test has more hosts than this."""
+"""How many addresses the server certificate covers. Docker assigns them in order, and no test has more hosts."""
 NAME = "quorum-etcd"
 PROGRAMS = "/usr/bin"
 
@@ -60,7 +60,10 @@ class Place:
 
 
 class DockerBackend(Backend):
-    """Requires a Docker engine, and the images from `etcd-testbed images build` or ETCD_TEST_IMAGE."""
+    """The backend that runs each host in a container.
+
+    Requires a Docker engine, and the images from `etcd-testbed images build` or ETCD_TEST_IMAGE.
+    """
 
     name = "docker"
 
@@ -110,7 +113,10 @@ class DockerBackend(Backend):
         return host
 
     def disturb(self, links: Mapping[Link, Conditions]) -> None:
-        """See Backend. The receiver drops the packets, so a one-way block stalls TCP in both directions."""
+        """Blocks these peer links, and heals all others. Raises NotPartitionable for any other fault.
+
+        The receiver drops the packets, so a one-way block stalls TCP in both directions.
+        """
         if not self._setting.partitionable:
             raise NotPartitionable("build the cluster with partitionable=True to cut members off")
         if any(not conditions.is_cut or CLIENTS in link for link, conditions in links.items()):
@@ -152,11 +158,11 @@ class DockerBackend(Backend):
 
     def _as_seen_inside(self, environment: Mapping[str, str]) -> dict[str, str]:
         """Replaces published ports, which containers cannot reach, with container addresses."""
-        seen = dict(environment)
+        translated = dict(environment)
         for host in self.hosts.values():
             outside, inside = f"{host.client.host}:{host.client.port}", f"{host.address}:{CLIENT_PORT}"
-            seen = {name: value.replace(outside, inside) for name, value in seen.items()}
-        return seen
+            translated = {name: value.replace(outside, inside) for name, value in translated.items()}
+        return translated
 
 
 def place_of_this_run(client: docker.DockerClient) -> Place:
@@ -173,6 +179,7 @@ def programs_on_hosts(release: releases.Release) -> dict[str, str]:
 
 @functools.cache
 def remove_leftovers_once(_process: int, client: docker.DockerClient) -> None:
+    """Removes the resources of dead runs, once per process and client."""
     remove_leftovers(client)
 
 

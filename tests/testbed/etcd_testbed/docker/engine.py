@@ -36,8 +36,8 @@ class EngineFailed(BackendUnavailable):
 
 def patience(seconds: float) -> float:
     """Scales a timeout for an idle machine by the load average per CPU."""
-    waiting = os.getloadavg()[0] / (os.cpu_count() or 1)
-    return seconds * min(max(1.0, waiting), MAX_LOAD_FACTOR)
+    load_per_cpu = os.getloadavg()[0] / (os.cpu_count() or 1)
+    return seconds * min(max(1.0, load_per_cpu), MAX_LOAD_FACTOR)
 
 
 def connect() -> docker.DockerClient:
@@ -99,16 +99,16 @@ def why_unreachable(error: BaseException, address: str) -> str:
 
 def chain_of(error: BaseException) -> Iterator[BaseException]:
     """Yields the error, its causes, and the errors nested in their arguments."""
-    seen: list[BaseException] = []
-    waiting: list[BaseException] = [error]
-    while waiting:
-        each = waiting.pop(0)
-        if each in seen:
+    visited: list[BaseException] = []
+    pending: list[BaseException] = [error]
+    while pending:
+        current = pending.pop(0)
+        if current in visited:
             continue
-        seen.append(each)
-        yield each
-        carried = [each.__cause__, each.__context__, *each.args]
-        waiting.extend(other for other in carried if isinstance(other, BaseException))
+        visited.append(current)
+        yield current
+        nested = [current.__cause__, current.__context__, *current.args]
+        pending.extend(candidate for candidate in nested if isinstance(candidate, BaseException))
 
 
 @contextlib.contextmanager

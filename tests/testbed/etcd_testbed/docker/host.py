@@ -53,7 +53,7 @@ TimeoutStartSec=infinity
 [Install]
 WantedBy=multi-user.target
 """
-"""The start has no timeout, because etcd signals readiness only once there is a quorum."""
+"""The systemd unit of etcd. Its start has no timeout, because etcd signals readiness only once there is a quorum."""
 INSTALL_UNIT = f"""\
 cat > /etc/systemd/system/etcd.service << END
 {UNIT}END
@@ -63,7 +63,7 @@ AS_UNIT = f"""\
 env | grep ^ETCD_ > /etc/default/etcd
 {INSTALL_UNIT}exec systemctl start --wait etcd
 """
-"""Runs etcd as a unit, and exits when etcd exits."""
+"""A shell script that runs etcd as a unit, and exits when etcd exits."""
 SIGNAL_EXIT = 128
 """Shells and Docker report death by a signal as this value plus the signal number."""
 
@@ -94,9 +94,9 @@ class Setting:
     capabilities: tuple[str, ...] = ()
     """Additional Linux capabilities, such as SYS_ADMIN."""
     outlives_run: bool = False
-    """If set, etcd logs to Docker, because no process remains to write a log file."""
+    """Whether the hosts outlive this process. etcd then logs to Docker, because no process writes a log file."""
     runs_containers: bool = False
-    """The hosts run a container runtime, so they have their own cgroup namespace."""
+    """Whether the hosts run a container runtime, and therefore have their own cgroup namespace."""
 
 
 class ContainerHost(Host):
@@ -113,19 +113,19 @@ class ContainerHost(Host):
         self._setting = setting
         self._api = setting.engine.client.api
         self.container_name = container_name
-        self._running = workers.submit(self._create)
-        self._etcd: str | None = None
+        self._creation = workers.submit(self._create)
+        self._etcd_exec_id: str | None = None
         self._log_writer: threading.Thread | None = None
 
     @property
     def container(self) -> str:
         """The id of the container."""
-        return self._running.result()["Id"]
+        return self._creation.result()["Id"]
 
     @functools.cached_property
     def address(self) -> str:
         """The container's address in the network of its cluster."""
-        networks = self._running.result()["NetworkSettings"]["Networks"]
+        networks = self._creation.result()["NetworkSettings"]["Networks"]
         return networks[self._setting.network]["IPAddress"]
 
     @functools.cached_property
@@ -138,7 +138,7 @@ class ContainerHost(Host):
 
     @property
     def advertised_client(self) -> Address:
-        """See Host. A remote lab outlives this process's forwarded ports, so it cannot advertise them."""
+        """The advertised client address. A remote lab uses the container's, as it outlives the forwarded ports."""
         is_lab_elsewhere = self._setting.engine.tunnel and self._setting.outlives_run
         return Address(self.address, CLIENT_PORT) if is_lab_elsewhere else self.client
 
@@ -147,16 +147,18 @@ class ContainerHost(Host):
         return self._from_here(PEER_PORT)
 
     def _from_here(self, port: int) -> Address:
+        """Returns the address at which the local machine reaches a port of the container."""
         engine = self._setting.engine
         if engine.tunnel:
             return Address("127.0.0.1", engine.tunnel.port_of(self.address, port))
         if not engine.publishes_ports:
             return Address(self.address, port)
-        published = self._running.result()["NetworkSettings"]["Ports"][f"{port}/tcp"][0]
+        published = self._creation.result()["NetworkSettings"]["Ports"][f"{port}/tcp"][0]
         return Address(published["HostIp"], int(published["HostPort"]))
 
     def thread_states(self) -> set[str]:
-        """See Host. Runs in the container, because the engine may be remote."""
+        """Returns the state codes of etcd's threads."""
+        # Read /proc in the container, because the engine may be remote.
         result = self.run(["sh", "-c", "cat /proc/$(pgrep -x etcd)/task/*/stat"])
         return {stat.rpartition(")")[2].split()[0] for stat in result.output.splitlines()}
 
@@ -167,13 +169,13 @@ class ContainerHost(Host):
             self.wait_up()
             command = ["sh", "-ec", AS_UNIT]
         with asking(f"start etcd on {self.name}"):
-            etcd = self._api.exec_create(self.container, command, environment=dict(environment))["Id"]
-            output = self._api.exec_start(etcd, stream=not detached, detach=detached)
-        self._etcd = etcd
+            exec_id = self._api.exec_create(self.container, command, environment=dict(environment))["Id"]
+            output = self._api.exec_start(exec_id, stream=not detached, detach=detached)
+        self._etcd_exec_id = exec_id
         self._log_writer = (
             None
             if detached
-            else threading.Thread(target=self._copy, args=(output,), name=f"log of {self.name}", daemon=True)
+            else threading.Thread(target=self._append_to_log, args=(output,), name=f"log of {self.name}", daemon=True)
         )
         if self._log_writer:
             self._log_writer.start()
@@ -220,7 +222,7 @@ class ContainerHost(Host):
     def wait_up(self) -> None:
         """Waits until the host accepts commands and, with systemd, has finished booting."""
         if self._setting.kind != "systemd":
-            self._running.result()
+            self._creation.result()
             return
         deadline = time.monotonic() + BOOT_SECONDS
         while True:
@@ -247,22 +249,23 @@ class ContainerHost(Host):
     def run(self, command: Sequence[str], environment: Mapping[str, str] | None = None) -> Answer:
         """Runs a command in the container and waits for it to exit."""
         with asking(f"run {command[0]} on {self.name}"):
-            made = self._api.exec_create(self.container, list(command), environment=dict(environment or {}))["Id"]
-            output, errors = self._api.exec_start(made, demux=True)
-            exit_code = self._api.exec_inspect(made)["ExitCode"]
+            exec_id = self._api.exec_create(self.container, list(command), environment=dict(environment or {}))["Id"]
+            output, errors = self._api.exec_start(exec_id, demux=True)
+            exit_code = self._api.exec_inspect(exec_id)["ExitCode"]
         return Answer(
             exit_code, (output or b"").decode(errors="replace"), (errors or b"").decode(errors="replace").strip()
         )
 
     def remove(self) -> None:
         """Removes the container, even if it is still being created."""
-        if self._running.cancel():
+        if self._creation.cancel():
             return
-        concurrent.futures.wait([self._running])
+        concurrent.futures.wait([self._creation])
         with asking(f"remove the container of {self.name}"):
             remove_container(self._setting.engine.client, self.container_name)
 
     def _create(self) -> dict:
+        """Creates and starts the container, and returns Docker's inspection result."""
         setting = self._setting
         with asking(f"create the container of {self.name}"):
             aliases = {setting.network: self._api.create_endpoint_config(aliases=[self.name])}
@@ -285,17 +288,18 @@ class ContainerHost(Host):
         """Copies the binaries and the cluster directory, which a remote engine cannot mount."""
         with tempfile.TemporaryFile() as file:
             with tarfile.open(fileobj=file, mode="w") as archive:
-                for there, here in self._setting.programs.items():
-                    archive.add(os.path.realpath(here), there)
+                for container_path, local_path in self._setting.programs.items():
+                    archive.add(os.path.realpath(local_path), container_path)
                 archive.add(self._setting.directory, filter=_owned_by_root)
             file.seek(0)
             self._api.put_archive(container, "/", file)
 
     def _etcd_state(self) -> dict:
-        if self._etcd is None:
+        """Returns Docker's inspection result for the etcd exec, or an empty dict if etcd was never started."""
+        if self._etcd_exec_id is None:
             return {}
         with asking(f"see whether etcd runs on {self.name}"):
-            state = self._api.exec_inspect(self._etcd)
+            state = self._api.exec_inspect(self._etcd_exec_id)
         if state.get("ExitCode") is not None and self._log_writer:
             # Wait for the last log lines, which callers read to find out why etcd exited.
             self._log_writer.join(LOG_FLUSH_SECONDS)
@@ -308,7 +312,7 @@ class ContainerHost(Host):
                 raise EngineFailed(f"etcd on {self.name} still runs {START_SECONDS} s after SIGKILL")
             time.sleep(POLL_SECONDS)
 
-    def _copy(self, output: object) -> None:
+    def _append_to_log(self, output: object) -> None:
         descriptor = os.open(self.log, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o600)
         try:
             for chunk in output:  # type: ignore[attr-defined]
@@ -327,10 +331,14 @@ def _owned_by_root(entry: tarfile.TarInfo) -> tarfile.TarInfo:
 
 def host_settings(setting: Setting) -> dict[str, Any]:
     """Returns a container's mounts, published ports and capabilities. It is never privileged."""
-    mounted = {here: there for there, here in setting.programs.items()}
+    mounted = {local_path: container_path for container_path, local_path in setting.programs.items()}
     mounted[str(setting.directory)] = str(setting.directory)
     binds = [
-        *(f"{here}:{there}:ro" for here, there in mounted.items() if not setting.engine.tunnel),
+        *(
+            f"{local_path}:{container_path}:ro"
+            for local_path, container_path in mounted.items()
+            if not setting.engine.tunnel
+        ),
         f"{recipe.ARCHIVES}:{archive_cache.FOLDER}:rw",
     ]
     settings: dict[str, Any] = {
@@ -346,6 +354,6 @@ def host_settings(setting: Setting) -> dict[str, Any]:
         return {**settings, "binds": binds, "tmpfs": EMPTY_AT_BOOT, "cgroupns": "private"}
     # systemd needs a writable cgroup hierarchy and empty runtime directories. /var/tmp is noexec, as on a hardened
     # host.
-    groups = "/sys/fs/cgroup/systemd" if setting.engine.cgroup_version == 1 else "/sys/fs/cgroup"
+    cgroup_path = "/sys/fs/cgroup/systemd" if setting.engine.cgroup_version == 1 else "/sys/fs/cgroup"
     namespace = {} if setting.engine.cgroup_version == 1 else {"cgroupns": "host"}
-    return {**settings, **namespace, "binds": [*binds, f"{groups}:{groups}:rw"], "tmpfs": EMPTY_AT_BOOT}
+    return {**settings, **namespace, "binds": [*binds, f"{cgroup_path}:{cgroup_path}:rw"], "tmpfs": EMPTY_AT_BOOT}

@@ -77,9 +77,9 @@ class Scenario:
     capabilities: tuple[str, ...] = ()
     has_etcd: bool = True
     project: str = dataclasses.field(default_factory=project_folder)
-    """The project and the ephemeral directory together identify a lab."""
+    """The project directory. Together with the ephemeral directory, it identifies a lab."""
     runtime_image: str | None = None
-    """See :class:`Place`."""
+    """An image with systemd and a container runtime. See :class:`Place`."""
     suite: str = recipe.SUITE
     stock: bool = False
     installed_versions: tuple[str, ...] = ()
@@ -87,7 +87,7 @@ class Scenario:
 
     @classmethod
     def from_environment(cls, variables: Mapping[str, str]) -> Scenario:
-        """The scenario of the `molecule` command that runs this program."""
+        """Returns the scenario of the `molecule` command that runs this program."""
         try:
             molecule = yaml.safe_load(Path(variables["MOLECULE_FILE"]).read_text())
             name, directory = variables["MOLECULE_SCENARIO_NAME"], Path(variables["MOLECULE_EPHEMERAL_DIRECTORY"])
@@ -111,6 +111,7 @@ class Scenario:
         ).checked(options, "driver.testbed" if "testbed" in molecule["driver"] else "driver.options")
 
     def checked(self, options: Mapping[str, Any], section: str = "driver.options") -> Scenario:
+        """Validates and returns this scenario. Raises WrongScenario, which names the option in ``section``."""
         for unknown in sorted(options.keys() - OPTIONS - MOLECULE_OPTIONS):
             raise WrongScenario(f"{section}.{unknown} is unknown; use one of: {', '.join(sorted(OPTIONS))}")
         for unknown in sorted(self.cluster.keys() - STATE_OPTIONS):
@@ -128,11 +129,11 @@ class Scenario:
     @property
     def lab(self) -> str:
         """The label value that identifies the scenario's containers."""
-        return _lab_of(self.directory, self.project)
+        return _lab_id(self.directory, self.project)
 
     @property
     def files(self) -> Path:
-        """Certificates, mounted into the containers at this same path."""
+        """The directory with the certificates, mounted into the containers at this same path."""
         return _files_in(self.directory)
 
     @property
@@ -140,7 +141,7 @@ class Scenario:
         return _inventory_in(self.directory)
 
 
-def _lab_of(directory: Path, project: str) -> str:
+def _lab_id(directory: Path, project: str) -> str:
     return f"{project}|{directory}"
 
 
@@ -192,24 +193,24 @@ def create(scenario: Scenario) -> None:
                 **{"timing": "default", **scenario.cluster}, version=scenario.version, backend=make_backend
             )
             cluster.start()
-            described = finish(scenario, cluster, backends[0])
+            lab_inventory = finish(scenario, cluster, backends[0])
         else:
             make_backend(scenario.version, partitionable=True)
-            described = make_plain_hosts(scenario, backends[0])
+            lab_inventory = make_plain_hosts(scenario, backends[0])
         if scenario.stock:
             _remove_module_cache(backends[0])
         if uses_ssh:
-            reach_over_ssh(scenario, backends[0], described)
+            reach_over_ssh(scenario, backends[0], lab_inventory)
     except BaseException:
         ssh.close(scenario.files)
         for backend in backends:
             backend.close()
         raise
     scenario.inventory.parent.mkdir(parents=True, exist_ok=True)
-    scenario.inventory.write_text(yaml.safe_dump(described, sort_keys=False))
+    scenario.inventory.write_text(yaml.safe_dump(lab_inventory, sort_keys=False))
     _write_login_script(scenario, place)
     if scenario.has_writer:
-        writing.start(scenario.files, described["all"]["vars"]["etcd_connection"])
+        writing.start(scenario.files, lab_inventory["all"]["vars"]["etcd_connection"])
 
 
 def _write_login_script(scenario: Scenario, place: Place) -> None:
@@ -235,34 +236,34 @@ def remove(directory: Path, project: str | None = None) -> None:
     """Removes the resources of the scenarios that use this ephemeral directory."""
     writing.end(_files_in(directory))
     ssh.close(_files_in(directory))
-    remove_labelled(engine_with([]).client, LAB, _lab_of(directory, project or project_folder()))
+    remove_labelled(engine_with([]).client, LAB, _lab_id(directory, project or project_folder()))
     shutil.rmtree(_files_in(directory), ignore_errors=True)
     _inventory_in(directory).unlink(missing_ok=True)
 
 
 def finish(scenario: Scenario, cluster: Cluster, backend: DockerBackend) -> dict[str, Any]:
     """Adds the idle hosts, saves each host's etcd variables, and returns the inventory."""
-    idle = len(scenario.hosts) - len(cluster.members)
-    if idle < 0:
+    idle_count = len(scenario.hosts) - len(cluster.members)
+    if idle_count < 0:
         raise WrongScenario(
             f"the cluster has {len(cluster.members)} members, and only {len(scenario.hosts)} platforms are named"
         )
-    cluster.spares(idle)
+    cluster.spares(idle_count)
     with concurrent.futures.ThreadPoolExecutor(len(cluster.members)) as pool:
         list(pool.map(ContainerHost.wait_up, backend.hosts.values()))
-        noted = [
+        environment_futures = [
             pool.submit(backend.hosts[member.name].note_environment, cluster.environment_of(backend.hosts[member.name]))
             for member in cluster.members
         ]
         if scenario.kind == "systemd":
             unstarted = [backend.hosts[member.name] for member in cluster.members if not member.was_started]
             list(pool.map(ContainerHost.install_unit, unstarted))
-    for each in noted:
-        each.result()
+    for future in environment_futures:
+        future.result()
     client_urls = {name: host.advertised_client.url(cluster.scheme) for name, host in backend.hosts.items()}
     endpoints = [client_urls[member.name] for member in cluster.members if member.was_started]
     connection = {**cluster.connection, "endpoints": endpoints}
-    details = {
+    host_variables = {
         member.name: {
             "etcd_peer_url": member.peer_url,
             "etcd_client_url": client_urls[member.name],
@@ -270,12 +271,12 @@ def finish(scenario: Scenario, cluster: Cluster, backend: DockerBackend) -> dict
         }
         for member in cluster.members
     }
-    shared = {
+    shared_variables = {
         "etcd_connection": connection,
         "etcdctl_environment": etcdctl_environment(connection),
         "etcd_data": write_data(cluster),
     }
-    return inventory(backend, details, shared)
+    return inventory(backend, host_variables, shared_variables)
 
 
 def write_data(cluster: Cluster) -> dict[str, str]:
@@ -301,7 +302,7 @@ def etcdctl_environment(connection: Mapping[str, Any]) -> dict[str, str]:
 
 
 def make_plain_hosts(scenario: Scenario, backend: DockerBackend) -> dict[str, Any]:
-    """Creates hosts without a cluster."""
+    """Creates hosts without a cluster, and returns the inventory."""
     hosts = [backend.host(name) for name in scenario.hosts]
     with concurrent.futures.ThreadPoolExecutor(len(hosts)) as pool:
         list(pool.map(ContainerHost.wait_up, hosts))
@@ -319,7 +320,10 @@ def reach_over_ssh(scenario: Scenario, backend: DockerBackend, described: Mappin
 def inventory(
     backend: DockerBackend, details: Mapping[str, Mapping[str, Any]], shared: Mapping[str, Any]
 ) -> dict[str, Any]:
-    """An Ansible inventory. Every value is literal: testinfra does not evaluate templates."""
+    """Returns an Ansible inventory with ``details`` as host variables and ``shared`` as group variables.
+
+    Every value is literal, because testinfra does not evaluate templates.
+    """
     hosts = {}
     for name, host in backend.hosts.items():
         connection = {

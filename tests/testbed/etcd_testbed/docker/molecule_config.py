@@ -45,6 +45,7 @@ def warnings(config: Mapping[str, Any], scenario_directory: Path) -> list[str]:
 
 
 def _ignored_settings(config: Mapping[str, Any]) -> Iterator[str]:
+    """Yields a warning for each platform with settings that the test bed does not apply."""
     for platform in config["platforms"]:
         if ignored := sorted(platform.keys() - APPLIED_PLATFORM_SETTINGS):
             yield (
@@ -55,15 +56,16 @@ def _ignored_settings(config: Mapping[str, Any]) -> Iterator[str]:
 
 
 def _omitted_playbooks(config: Mapping[str, Any], scenario_directory: Path) -> Iterator[str]:
+    """Yields a warning for each playbook of an optional step that exists, but that `molecule test` does not run."""
     sequence = config.get("scenario", {}).get("test_sequence")
     if sequence is None:
         return
     for step in OPTIONAL_STEPS:
-        usual = f"{step}.yml"
-        configured = playbooks(config).get(step) or usual
-        runs = _playbooks_that_run(sequence, step, configured)
-        for playbook in dict.fromkeys([usual, configured]):
-            if not (scenario_directory / playbook).exists() or playbook in runs:
+        default = f"{step}.yml"
+        configured = playbooks(config).get(step) or default
+        executed = _playbooks_that_run(sequence, step, configured)
+        for playbook in dict.fromkeys([default, configured]):
+            if not (scenario_directory / playbook).exists() or playbook in executed:
                 continue
             fix = f"Add {step} to scenario.test_sequence."
             if playbook != configured:
@@ -73,15 +75,16 @@ def _omitted_playbooks(config: Mapping[str, Any], scenario_directory: Path) -> I
 
 def _playbooks_that_run(sequence: list[str], step: str, configured: str) -> set[str]:
     """Returns the playbooks of a step. An entry such as `side_effect reboot.yml` replaces the configured one."""
-    found: set[str] = set()
+    names: set[str] = set()
     for entry in sequence:
         name, *arguments = entry.split()
         if name == step:
-            found.update(arguments or [configured])
-    return found
+            names.update(arguments or [configured])
+    return names
 
 
 def _wrong_driver(config: Mapping[str, Any]) -> Iterator[str]:
+    """Yields a warning if the scenario selects Molecule's Docker driver."""
     if config["driver"].get("name") == "docker":
         yield (
             "The test bed creates these hosts, so later commands use Molecule's default driver, with which molecule "

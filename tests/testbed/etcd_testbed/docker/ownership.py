@@ -49,8 +49,8 @@ class Owner:
     @classmethod
     def this_process(cls) -> Owner:
         return cls(
-            machine=_first_line("/etc/machine-id") or socket.gethostname(),
-            boot=_first_line("/proc/sys/kernel/random/boot_id"),
+            machine=_read_or_empty("/etc/machine-id") or socket.gethostname(),
+            boot=_read_or_empty("/proc/sys/kernel/random/boot_id"),
             namespace=os.readlink("/proc/self/ns/pid"),
             pid=os.getpid(),
             started=_start_time(os.getpid()),
@@ -67,16 +67,16 @@ class Owner:
         return f"{self.machine}/{self.boot}/{self.namespace}/{self.pid}/{self.started}"
 
     def is_gone(self) -> bool:
-        """Whether the process is known to have ended."""
-        here = Owner.this_process()
-        if self.machine != here.machine:
+        """Returns whether the process is known to have ended."""
+        current = Owner.this_process()
+        if self.machine != current.machine:
             return False
-        if self.boot != here.boot:
+        if self.boot != current.boot:
             return True
-        return self.namespace == here.namespace and _start_time(self.pid) != self.started
+        return self.namespace == current.namespace and _start_time(self.pid) != self.started
 
 
-def _first_line(path: str) -> str:
+def _read_or_empty(path: str) -> str:
     with contextlib.suppress(OSError):
         return Path(path).read_text().strip()
     return ""
@@ -91,13 +91,13 @@ def _start_time(pid: int) -> str:
 
 
 @functools.cache
-def _run_of(_pid: int) -> str:
+def _run_id_of(_pid: int) -> str:
     return uuid.uuid4().hex[:8]
 
 
 def run_id() -> str:
     """Returns the ID of this run. A forked child gets its own."""
-    return _run_of(os.getpid())
+    return _run_id_of(os.getpid())
 
 
 def project_folder() -> str:
@@ -118,54 +118,62 @@ def lab_labels(lab: str, project: str | None = None) -> dict[str, str]:
 def remove_leftovers(client: docker.DockerClient) -> list[str]:
     """Removes the resources of dead runs, and returns their names."""
     with asking("look for leftovers of earlier runs"):
-        containers, networks = _found(client, PROJECT)
+        containers, networks = _list_resources(client, PROJECT)
 
-    def is_leftover(found: dict) -> bool:
-        owner = Owner.parse((found["Labels"] or {}).get(OWNER, ""))
+    def is_leftover(resource: dict) -> bool:
+        owner = Owner.parse((resource["Labels"] or {}).get(OWNER, ""))
         return owner is not None and owner.is_gone()
 
-    return _remove(
-        client, [each for each in containers if is_leftover(each)], [each for each in networks if is_leftover(each)]
+    return _remove_resources(
+        client,
+        [container for container in containers if is_leftover(container)],
+        [network for network in networks if is_leftover(network)],
     )
 
 
 def remove_labelled(client: docker.DockerClient, label: str, value: str) -> list[str]:
     """Removes this project's resources with the given label value, and returns their names."""
     with asking("look for containers and networks"):
-        containers, networks = _found(client, f"{label}={value}")
-    return _remove(client, containers, networks)
+        containers, networks = _list_resources(client, f"{label}={value}")
+    return _remove_resources(client, containers, networks)
 
 
 def remove_labs_of_this_project(client: docker.DockerClient) -> list[str]:
     """Removes the hosts of all Molecule scenarios of this project, including running ones."""
     folder = project_folder()
     with asking("look for the hosts of Molecule scenarios"):
-        containers, networks = _found(client, LAB)
+        containers, networks = _list_resources(client, LAB)
 
-    def is_ours(found: dict) -> bool:
-        return found["Labels"].get(FOLDER) == folder
+    def is_ours(resource: dict) -> bool:
+        return resource["Labels"].get(FOLDER) == folder
 
-    return _remove(client, [each for each in containers if is_ours(each)], [each for each in networks if is_ours(each)])
+    return _remove_resources(
+        client,
+        [container for container in containers if is_ours(container)],
+        [network for network in networks if is_ours(network)],
+    )
 
 
-def _found(client: docker.DockerClient, label: str) -> tuple[list[dict], list[dict]]:
+def _list_resources(client: docker.DockerClient, label: str) -> tuple[list[dict], list[dict]]:
+    """Returns the test bed's containers and networks that match a label filter: ``name`` or ``name=value``."""
     filters = {"label": [PROJECT, label]}
     return client.api.containers(all=True, filters=filters), client.api.networks(filters=filters)
 
 
-def _remove(client: docker.DockerClient, containers: list[dict], networks: list[dict]) -> list[str]:
+def _remove_resources(client: docker.DockerClient, containers: list[dict], networks: list[dict]) -> list[str]:
+    """Removes the containers and then the networks, and returns the names of those that are gone."""
     if not containers and not networks:
         return []
     with asking("remove containers and networks"), concurrent.futures.ThreadPoolExecutor(REMOVERS) as pool:
-        list(pool.map(functools.partial(remove_container, client), [each["Id"] for each in containers]))
-        removed = list(pool.map(functools.partial(remove_network, client), [each["Id"] for each in networks]))
-    return [each["Names"][0].lstrip("/") for each in containers] + [
-        each["Name"] for each, gone in zip(networks, removed, strict=True) if gone
+        list(pool.map(functools.partial(remove_container, client), [container["Id"] for container in containers]))
+        removed = list(pool.map(functools.partial(remove_network, client), [network["Id"] for network in networks]))
+    return [container["Names"][0].lstrip("/") for container in containers] + [
+        network["Name"] for network, was_removed in zip(networks, removed, strict=True) if was_removed
     ]
 
 
 def remove_container(client: docker.DockerClient, container: str) -> None:
-    """Force-removes a container. Tolerates a concurrent removal."""
+    """Removes a container, even if it is running. Tolerates a concurrent removal."""
     for attempt in range(1, ATTEMPTS + 1):
         try:
             client.api.remove_container(container, force=True, v=True)

@@ -27,7 +27,7 @@ from .tunnel import Tunnel, tunnel_of_this_process
 BUDGET_SECONDS = 15.0
 """Total timeout of all requests on an idle machine."""
 FREE_BYTES = 500 * 1000 * 1000
-"""Enough for a few clusters and Docker's overhead."""
+"""The required free disk space: enough for a few clusters and Docker's overhead."""
 
 
 @dataclass(frozen=True)
@@ -37,7 +37,7 @@ class Engine:
     client: docker.DockerClient
     cgroup_version: int
     publishes_ports: bool
-    """Ports are published on 127.0.0.1, because container addresses are unreachable (rootless, or in a VM)."""
+    """Whether ports are published on 127.0.0.1, because container addresses are unreachable (rootless, or a VM)."""
     tunnel: Tunnel | None = None
     """The tunnel to a remote engine, which cannot mount local files."""
 
@@ -48,7 +48,7 @@ def engine_for_clusters(image: str) -> Engine:
 
 
 def engine_for_labs(images: Sequence[str]) -> Engine:
-    """Like engine_for_clusters, but also requires the Ansible connection plugin that Molecule uses."""
+    """Returns an engine that has the images, and requires the Ansible connection plugin that Molecule uses."""
     require_connection_plugin()
     return engine_with(images)
 
@@ -60,6 +60,7 @@ def engine_with(images: Sequence[str]) -> Engine:
 
 @functools.cache
 def _checked_engine(_process: int, _docker_host: str, images: tuple[str, ...]) -> Engine:
+    """Connects to the engine, and checks its images and disk. The first two arguments are only cache keys."""
     require_local_engine()
     deadline = time.monotonic() + patience(BUDGET_SECONDS)
     client = connect()
@@ -125,7 +126,7 @@ def require_disk(root: Path, free_below: Callable[[Path], int]) -> None:
 
 
 def require_connection_plugin() -> None:
-    """Ansible reaches the containers through community.docker, which calls the docker command."""
+    """Requires community.docker and the docker command, through which Ansible reaches the containers."""
     roots = [
         *sys.path,
         *os.environ.get("ANSIBLE_COLLECTIONS_PATH", "").split(":"),
@@ -150,5 +151,6 @@ def require_client() -> None:
 
 
 def _hides_containers(info: dict) -> bool:
+    """Returns whether container addresses are unreachable from this machine, judging by `docker info`."""
     rootless = any("rootless" in option for option in info.get("SecurityOptions") or [])
     return rootless or "Docker Desktop" in info.get("OperatingSystem", "")

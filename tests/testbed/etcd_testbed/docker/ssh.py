@@ -43,18 +43,20 @@ def open_to(hosts: Iterable[ContainerHost], folder: Path, machine: str | None = 
     ``machine`` is an optional jump host: ``ssh://user@machine``. Raises EngineFailed.
     """
     key = folder / KEY
-    made = subprocess.run(
+    keygen = subprocess.run(
         ["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "", "-f", key],
         capture_output=True,
         text=True,
         timeout=SECONDS,
         check=False,
     )
-    if made.returncode:
-        raise EngineFailed(f"ssh-keygen cannot create the key {key}: {made.stderr.strip()}")
-    public = key.with_suffix(".pub").read_text().strip()
+    if keygen.returncode:
+        raise EngineFailed(f"ssh-keygen cannot create the key {key}: {keygen.stderr.strip()}")
+    public_key = key.with_suffix(".pub").read_text().strip()
     for host in hosts:
-        result = host.run(["sh", "-ec", f"mkdir -p -m 0700 /root/.ssh; echo '{public}' > /root/.ssh/authorized_keys"])
+        result = host.run(
+            ["sh", "-ec", f"mkdir -p -m 0700 /root/.ssh; echo '{public_key}' > /root/.ssh/authorized_keys"]
+        )
         if result.exit_code:
             raise EngineFailed(f"cannot install the SSH key on {host.name}: {result.errors}")
     # This directory may exceed the length limit of socket paths.

@@ -41,20 +41,20 @@ def main(arguments: Sequence[str]) -> int:
 
 
 def _up(args: argparse.Namespace) -> None:
-    members = args.members + args.learners
-    hosts = tuple(member_name(number) for number in range(1, max(args.hosts or 0, members) + 1))
+    member_count = args.members + args.learners
+    hosts = tuple(member_name(number) for number in range(1, max(args.hosts or 0, member_count) + 1))
     if not hosts:
         raise ImpossibleState("no hosts were requested; specify a number, such as --hosts 3")
-    if _folder(args.name).exists():
+    if _lab_directory(args.name).exists():
         raise ImpossibleState(
             f"a lab named {args.name} already exists; run `{COMMAND} lab down {args.name}`, or use another --name"
         )
     cluster = {"size": args.members, "dead": args.dead, "learners": args.learners, "tls": args.tls}
     scenario = lab.Scenario(
         args.name,
-        _folder(args.name),
+        _lab_directory(args.name),
         hosts,
-        cluster=cluster if members else {},
+        cluster=cluster if member_count else {},
         kind="systemd" if args.systemd else "node",
         version=args.version,
         project=PROJECT,
@@ -65,10 +65,10 @@ def _up(args: argparse.Namespace) -> None:
     except BaseException:
         shutil.rmtree(scenario.directory, ignore_errors=True)
         raise
-    described = in_groups(yaml.safe_load(scenario.inventory.read_text()), members)
+    lab_inventory = in_groups(yaml.safe_load(scenario.inventory.read_text()), member_count)
     inventory = args.inventory or scenario.inventory
-    inventory.write_text(yaml.safe_dump(described, sort_keys=False))
-    print(_format_lab(described, inventory, args.name))
+    inventory.write_text(yaml.safe_dump(lab_inventory, sort_keys=False))
+    print(_format_lab(lab_inventory, inventory, args.name))
 
 
 def in_groups(described: dict[str, Any], members: int) -> dict[str, Any]:
@@ -79,28 +79,28 @@ def in_groups(described: dict[str, Any], members: int) -> dict[str, Any]:
     return {"all": {**described["all"], "children": children}}
 
 
-def _format_lab(described: dict[str, Any], inventory: Path, name: str) -> str:
-    groups = described["all"]["children"]
+def _format_lab(lab_inventory: dict[str, Any], inventory_file: Path, name: str) -> str:
+    groups = lab_inventory["all"]["children"]
     rows = [("HOST", "GROUP", "ADDRESS")]
     rows += [
         (host, next(group for group in groups if host in groups[group]["hosts"]), details["etcd_address"])
-        for host, details in described["all"]["hosts"].items()
+        for host, details in lab_inventory["all"]["hosts"].items()
     ]
-    uses = [("look", f"ansible all -i {inventory} -m ping"), ("stop", f"{COMMAND} lab down {name}")]
-    return f"{table(rows)}\n\n{table(uses)}"
+    commands = [("look", f"ansible all -i {inventory_file} -m ping"), ("stop", f"{COMMAND} lab down {name}")]
+    return f"{table(rows)}\n\n{table(commands)}"
 
 
 def _down(args: argparse.Namespace) -> None:
-    existing = sorted(folder.name for folder in _folder("").glob("*"))
+    existing = sorted(folder.name for folder in _lab_directory("").glob("*"))
     names = [args.name] if args.name else existing
     if len(names) != 1 or names[0] not in existing:
         raise ImpossibleState(f"specify one of these labs: {', '.join(existing)}" if existing else "no lab is running")
-    lab.remove(_folder(names[0]), PROJECT)
-    shutil.rmtree(_folder(names[0]))
+    lab.remove(_lab_directory(names[0]), PROJECT)
+    shutil.rmtree(_lab_directory(names[0]))
     print(f"{names[0]} is gone")
 
 
-def _folder(name: str) -> Path:
+def _lab_directory(name: str) -> Path:
     return cache.folder() / "labs" / name
 
 

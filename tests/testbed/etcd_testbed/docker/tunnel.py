@@ -33,45 +33,45 @@ class Tunnel:
         ssh = shutil.which("ssh")
         if ssh is None:
             raise BackendUnavailable(f"DOCKER_HOST={address} requires ssh; install openssh-client")
-        there = urlsplit(address)
+        url = urlsplit(address)
         folder = Path(tempfile.mkdtemp(prefix="engine-", dir=session.current().directory))
         self.socket = folder / "engine"
         self._control = folder / "control"
-        self.destination = f"ssh://{there.netloc}"
+        self.destination = f"ssh://{url.netloc}"
         log = folder / "log"
         # There is no terminal for prompts.
         options = ("BatchMode=yes", "ExitOnForwardFailure=yes", f"ConnectTimeout={SECONDS}")
-        connection = session.current().spawn(
+        ssh_pid = session.current().spawn(
             [
                 ssh, "-N", "-M", "-S", str(self._control), *(f"-o{option}" for option in options),
-                "-L", f"{self.socket}:{there.path or ENGINE_SOCKET}", self.destination,
+                "-L", f"{self.socket}:{url.path or ENGINE_SOCKET}", self.destination,
             ],
             dict(os.environ),
             log,
         )  # fmt: skip
 
         def check() -> str | None:
-            if session.current().exit_code(connection) is not None:
+            if session.current().exit_code(ssh_pid) is not None:
                 output = log.read_text(errors="replace").strip().splitlines() or ["no output"]
                 raise BackendUnavailable(f"ssh cannot reach the Docker engine at {address}: {output[-1]}")
             return None if self.socket.exists() and self._control.exists() else "no connection yet"
 
-        waiting.until(f"SSH to {there.netloc}", check, SECONDS)
+        waiting.until(f"SSH to {url.netloc}", check, SECONDS)
 
     def port_of(self, address: str, port: int) -> int:
         """Forwards a port on 127.0.0.1 to the remote address, and returns the local port."""
-        here = PORTS.take()
-        forward = ["-O", "forward", "-L", f"127.0.0.1:{here}:{address}:{port}"]
-        done = subprocess.run(
+        local_port = PORTS.take()
+        forward = ["-O", "forward", "-L", f"127.0.0.1:{local_port}:{address}:{port}"]
+        result = subprocess.run(
             ["ssh", "-S", self._control, *forward, self.destination],
             capture_output=True,
             text=True,
             timeout=SECONDS,
             check=False,
         )
-        if done.returncode:
-            raise BackendUnavailable(f"ssh cannot forward a port to {address}:{port}: {done.stderr.strip()}")
-        return here
+        if result.returncode:
+            raise BackendUnavailable(f"ssh cannot forward a port to {address}:{port}: {result.stderr.strip()}")
+        return local_port
 
 
 def tunnel_of_this_process() -> Tunnel | None:

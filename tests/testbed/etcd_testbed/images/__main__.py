@@ -40,10 +40,10 @@ def parsed(arguments: Sequence[str] | None) -> argparse.Namespace:
     )
     commands.add_parser("list", help="list the test images and whether they are built")
     commands.add_parser("remove", help="remove the images of this project")
-    wanted = parser.parse_args(arguments)
-    if getattr(wanted, "suite", None):
+    args = parser.parse_args(arguments)
+    if getattr(args, "suite", None):
         warnings.warn("--suite is deprecated: the same images serve every etcd release.", FutureWarning, stacklevel=1)
-    return wanted
+    return args
 
 
 def build(client: docker.DockerClient, wanted: argparse.Namespace) -> None:
@@ -64,19 +64,19 @@ def tell(line: str) -> None:
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
-    wanted = parsed(arguments)
+    args = parsed(arguments)
     try:
         client = connect()
         client.api.timeout = READ_TIMEOUT
-        if wanted.command == "build":
-            build(client, wanted)
-        elif wanted.command == "list":
+        if args.command == "build":
+            build(client, args)
+        elif args.command == "list":
             show(client)
         else:
             builder.remove(client, tell)
     except BackendAbsent as absent:
         print(f"images: {absent}", file=sys.stderr)
-        return 0 if getattr(wanted, "if_engine", False) and not os.environ.get("CI") else 1
+        return 0 if getattr(args, "if_engine", False) and not os.environ.get("CI") else 1
     except (
         BackendUnavailable,
         CacheUnusable,

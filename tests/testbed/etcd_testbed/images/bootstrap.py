@@ -71,7 +71,7 @@ def require_mmdebstrap(tell: Callable[[str], None]) -> None:
         )
     tell(f"mmdebstrap is not installed; installing it: {' '.join(INSTALL)}")
     for command in (["apt-get", "update", "--quiet"], INSTALL):
-        done = subprocess.run(
+        result = subprocess.run(
             command,
             capture_output=True,
             text=True,
@@ -79,9 +79,9 @@ def require_mmdebstrap(tell: Callable[[str], None]) -> None:
             check=False,
             env={**os.environ, "DEBIAN_FRONTEND": "noninteractive"},
         )
-        if done.returncode:
+        if result.returncode:
             raise PieceMissing(
-                f"no container registry responds, and '{' '.join(command)}' failed: {last_line(done.stderr)}",
+                f"no container registry responds, and '{' '.join(command)}' failed: {last_line(result.stderr)}",
                 "install mmdebstrap manually",
             )
 
@@ -89,18 +89,22 @@ def require_mmdebstrap(tell: Callable[[str], None]) -> None:
 def debian_sources(suite: str) -> list[str]:
     """Returns the apt sources for `suite`, from the configured Debian mirrors or else from deb.debian.org."""
     targets = {tuple(line.split()) for line in apt_targets().splitlines()}
-    own = sorted(target[1:] for target in targets if len(target) == 4 and target[0] == "Debian" and target[3] == "main")
+    debian_targets = sorted(
+        target[1:] for target in targets if len(target) == 4 and target[0] == "Debian" and target[3] == "main"
+    )
     # "bookworm" of "bookworm", "bookworm-security" and "bookworm-updates"
-    release = min((codename for _uri, codename, _component in own), key=len, default=None)
+    release = min((codename for _uri, codename, _component in debian_targets), key=len, default=None)
     if release is None:
         if not KEYRING.exists():
             raise PieceMissing(
                 "apt has no Debian mirror configured, and no keys to verify one",
                 "install debian-archive-keyring",
             )
-        return [f"deb [signed-by={KEYRING}] {uri} {suite}{part} main" for uri, part in MIRRORS]
+        return [f"deb [signed-by={KEYRING}] {uri} {suite}{suffix} main" for uri, suffix in MIRRORS]
     renamed = {
-        (uri, codename.replace(release, suite, 1)) for uri, codename, _component in own if codename.startswith(release)
+        (uri, codename.replace(release, suite, 1))
+        for uri, codename, _component in debian_targets
+        if codename.startswith(release)
     }
     return [f"deb {uri} {codename} main" for uri, codename in sorted(renamed)]
 
@@ -124,7 +128,7 @@ def run_mmdebstrap(suite: str, sources: list[str], tar: Path) -> None:
     # minbase matches the official slim images. Smaller variants lack useradd, which the role and etcd's packages need.
     command = ["mmdebstrap", "--variant=minbase", "--format=tar", *include, suite, str(tar), "-"]
     try:
-        done = subprocess.run(
+        result = subprocess.run(
             command,
             input="\n".join(sources) + "\n",
             capture_output=True,
@@ -136,10 +140,10 @@ def run_mmdebstrap(suite: str, sources: list[str], tar: Path) -> None:
         raise ImageError(
             f"mmdebstrap of {suite} timed out after {BOOTSTRAP_TIMEOUT} s", "check the Debian mirror of this machine"
         ) from timeout
-    if done.returncode:
-        unreachable = any(word in done.stderr for word in UNREACHABLE)
+    if result.returncode:
+        unreachable = any(word in result.stderr for word in UNREACHABLE)
         raise (PieceMissing if unreachable else ImageError)(
-            f"mmdebstrap of {suite} failed: {last_line(done.stderr)}",
+            f"mmdebstrap of {suite} failed: {last_line(result.stderr)}",
             "check the Debian mirror of this machine (apt-get update)",
         )
 

@@ -35,8 +35,8 @@ def build(
     A concurrent build in another clone waits, and then reuses the images.
     """
     images = [Image(kind, suite) for kind in kinds]
-    are_there = not refresh and all(image_id(client, image.name) for image in images)
-    with contextlib.nullcontext() if are_there else cache.locked("images", BUILD_TIMEOUT):
+    are_up_to_date = not refresh and all(image_id(client, image.name) for image in images)
+    with contextlib.nullcontext() if are_up_to_date else cache.locked("images", BUILD_TIMEOUT):
         make_missing(client, images, tell, refresh)
     if Image("plain") in images:
         repository, tag = PLAIN.split(":")
@@ -46,6 +46,7 @@ def build(
 def make_missing(
     client: docker.DockerClient, images: t.Sequence[Image], tell: t.Callable[[str], None], refresh: bool
 ) -> None:
+    """Builds the images that are missing, or all with `refresh`, and passes progress messages to `tell`."""
     missing = [image for image in images if refresh or image_id(client, image.name) is None]
     for image in images:
         if image not in missing:
@@ -72,15 +73,16 @@ def image_id(client: docker.DockerClient, name: str) -> str | None:
 
 
 def base_image(client: docker.DockerClient, image: Image, tell: t.Callable[[str], None], refresh: bool) -> str:
+    """Returns the name of the base image. Pulls or bootstraps it if it is missing, or with `refresh`."""
     for name in (image.official_base, image.bootstrapped_base):
         if not refresh and image_id(client, name):
             return name
     started = time.monotonic()
-    refused = pull(client, image.official_base)
-    if refused is None:
+    pull_error = pull(client, image.official_base)
+    if pull_error is None:
         tell(f"{image.official_base}: pulled in {time.monotonic() - started:.0f} s")
         return image.official_base
-    tell(f"{image.official_base}: pull failed ({refused}); bootstrapping from this machine's Debian mirror")
+    tell(f"{image.official_base}: pull failed ({pull_error}); bootstrapping from this machine's Debian mirror")
     base = bootstrap(client, image, tell)
     tell(f"{base}: bootstrapped in {time.monotonic() - started:.0f} s")
     return base
@@ -131,11 +133,11 @@ def run_build(client: docker.DockerClient, image: Image, base: str) -> None:
 
 def remove(client: docker.DockerClient, tell: t.Callable[[str], None]) -> None:
     """Removes the project's unused images from all checkouts, and the bytecode cache volume."""
-    for found in client.images.list(filters={"label": LABEL}):
-        ours = [tag for tag in found.tags if tag.split(":")[0] == REPOSITORY]
-        if not found.tags:
-            ours = [str(found.id)]
-        for name in ours:
+    for image in client.images.list(filters={"label": LABEL}):
+        names = [tag for tag in image.tags if tag.split(":")[0] == REPOSITORY]
+        if not image.tags:
+            names = [str(image.id)]
+        for name in names:
             try:
                 client.images.remove(name)
                 tell(f"{name}: removed")

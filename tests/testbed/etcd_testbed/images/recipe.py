@@ -65,10 +65,10 @@ def recipe_hash() -> str:
 
 
 def all_names() -> list[str]:
-    """Every image that a full test run needs, by name."""
+    """Returns the names of all images that a full test run needs."""
     return sorted({image_name(kind) for kind in KINDS})
 
 
 def image_name(kind: str = "node", suite: str = SUITE) -> str:
-    """The image for hosts of this kind, unless the environment variable ETCD_TEST_IMAGE names another."""
+    """Returns the name of the image for hosts of this kind, or the value of ETCD_TEST_IMAGE if it is set."""
     return os.environ.get(OVERRIDE) or Image(kind, suite).name

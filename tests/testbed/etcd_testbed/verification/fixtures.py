@@ -43,7 +43,7 @@ def complete_docker_output(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.fixture
 def node(host: Host) -> Node:
-    """The host under test."""
+    """Returns the host under test."""
     return Node(host)
 
 
@@ -60,7 +60,7 @@ def inventory_nodes(request: pytest.FixtureRequest) -> Callable[..., list[Node]]
 
 @pytest.fixture(scope="session")
 def nodes(request: pytest.FixtureRequest, inventory_nodes: Callable[..., list[Node]]) -> list[Node]:
-    """The expected members, from --hosts."""
+    """Returns the expected members, from --hosts."""
     return inventory_nodes(*request.config.getoption("--hosts").split(","))
 
 

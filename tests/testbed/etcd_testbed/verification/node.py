@@ -72,7 +72,7 @@ class Node:
         return int(self._read_json("endpoint", "hashkv", "--rev", str(revision))[0]["HashKV"]["hash"])
 
     def data(self, prefix: str) -> dict[str, str]:
-        """All keys under a prefix and their values, read linearizably through this host's own etcd."""
+        """Returns all keys under a prefix and their values, read linearizably through this host's own etcd."""
         lines = self.etcdctl("get", "--prefix", prefix).splitlines()
         return dict(zip(lines[::2], lines[1::2], strict=True))
 

@@ -27,8 +27,8 @@ def test_this_member_lists_exactly_the_hosts_as_started_voters(node: Node, nodes
     assert len(members) == len(nodes)
     assert [member["name"] for member in members if member.get("isLearner")] == []
     assert [member["peerURLs"] for member in members if not member.get("name")] == []
-    if all(other.name for other in nodes):
-        assert sorted(member["name"] for member in members) == sorted(str(other.name) for other in nodes)
+    if all(peer.name for peer in nodes):
+        assert sorted(member["name"] for member in members) == sorted(str(peer.name) for peer in nodes)
 
 
 def test_this_member_is_healthy(node: Node) -> None:
@@ -44,13 +44,13 @@ def test_this_member_has_the_initial_data(node: Node) -> None:
 
 
 def test_all_members_agree_on_cluster_id_and_leader(nodes: list[Node]) -> None:
-    answers = _settled_statuses(nodes)
-    assert len({response["header"]["cluster_id"] for response in answers}) == 1
-    assert len({response["header"]["member_id"] for response in answers}) == len(nodes)
-    leaders = {response.get("leader", 0) for response in answers}
+    statuses = _settled_statuses(nodes)
+    assert len({status["header"]["cluster_id"] for status in statuses}) == 1
+    assert len({status["header"]["member_id"] for status in statuses}) == len(nodes)
+    leaders = {status.get("leader", 0) for status in statuses}
     assert len(leaders) == 1
-    assert leaders <= {response["header"]["member_id"] for response in answers}
-    assert [response["errors"] for response in answers if response.get("errors")] == []
+    assert leaders <= {status["header"]["member_id"] for status in statuses}
+    assert [status["errors"] for status in statuses if status.get("errors")] == []
 
 
 def test_all_members_hold_the_same_data(nodes: list[Node]) -> None:
@@ -70,8 +70,8 @@ def _settled_statuses(nodes: list[Node]) -> list[dict[str, Any]]:
     """Returns all statuses. Retries until they agree on a leader, because an election can occur between queries."""
     deadline = time.monotonic() + SECONDS_TO_ELECT
     while True:
-        answers = [node.status() for node in nodes]
-        leaders = {response.get("leader", 0) for response in answers}
+        statuses = [node.status() for node in nodes]
+        leaders = {status.get("leader", 0) for status in statuses}
         if (len(leaders) == 1 and leaders != {0}) or time.monotonic() > deadline:
-            return answers
+            return statuses
         time.sleep(0.5)

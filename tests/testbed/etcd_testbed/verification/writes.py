@@ -29,10 +29,10 @@ def test_write_gaps_are_reported(writer: dict[str, Any], capsys: pytest.CaptureF
 
 
 def test_no_write_failed(writer: dict[str, Any]) -> None:
-    """For scenarios in which a retry on another endpoint always succeeds."""
+    """Checks that no write failed or was lost. For scenarios in which a retry on another endpoint always succeeds."""
     assert writer["acknowledged"] > 0
-    seen = {name: writer[name] for name in ("failed", "lost", "violations", "gaps", "refusals")}
-    assert (writer["failed"], writer["lost"], writer["violations"]) == (0, 0, []), seen
+    details = {name: writer[name] for name in ("failed", "lost", "violations", "gaps", "refusals")}
+    assert (writer["failed"], writer["lost"], writer["violations"]) == (0, 0, []), details
 
 
 # Earlier names, for scenarios that import them.
