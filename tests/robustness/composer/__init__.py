@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Runs a test template of the Antithesis platform's Test Composer without the platform, on clusters of the test bed.
 
-template        which commands there are, by their names
-timeline        one history, drawn from a seed: which commands, how many, in which order, and which faults
-play            a timeline carried out on a cluster of its own
-judgement       what the commands' assertions came to, all timelines together
-image           the image of the compose file, with everything in it
+template        finds the commands and classifies them by file name
+timeline        generates a sequence of commands and faults from a seed
+play            executes a timeline on a new cluster
+judgement       evaluates the commands' assertions across all timelines
+image           builds the self-contained image for the Compose file
 """

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`python -m tests.robustness compose`: timelines of a test template for as long as asked, judged all together."""
+"""`python -m tests.robustness compose`: runs timelines of a test template and evaluates their assertions together."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ OUTPUT = Path("tests/output/composer")
 
 @dataclass
 class Total:
-    """All timelines of a run together."""
+    """The combined results of all timelines."""
 
     timelines: int = 0
     seconds: float = 0.0
@@ -32,13 +32,16 @@ class Total:
     killed: int = 0
     faults: Counter[str] = field(default_factory=Counter)
     problems: list[str] = field(default_factory=list)
-    """What went wrong beside the assertions."""
+    """Failures other than those of assertions."""
     verdicts: list[Verdict] = field(default_factory=list)
 
     @property
     def failures(self) -> list[str]:
-        """One line for each; none where all is well."""
-        return [*self.problems, *(f"{one.message}: {one.problem}" for one in self.verdicts if one.problem)]
+        """One line for each problem and each failed assertion."""
+        return [
+            *self.problems,
+            *(f"{verdict.message}: {verdict.problem}" for verdict in self.verdicts if verdict.problem),
+        ]
 
     def add(self, outcome: Outcome) -> None:
         self.timelines += 1
@@ -49,7 +52,7 @@ class Total:
 
 
 def compose(template: Template, seed: int, seconds: float, folder: Path, release: str | None = None) -> Total:
-    """Plays whole batches of timelines until the time is over. What they write is in a folder for each."""
+    """Runs whole batches of timelines until `seconds` have passed. Each timeline writes to its own subdirectory."""
     began = time.monotonic()
     total = Total()
     assertions: list[str] = []
@@ -62,7 +65,7 @@ def compose(template: Template, seed: int, seconds: float, folder: Path, release
         if time.monotonic() > began + seconds:
             break
     total.seconds = time.monotonic() - began
-    # What the commands import lies beside the template.
+    # The parent directory also holds the modules that the commands import.
     total.verdicts = judge(template.folder.parent, assertions)
     return total
 
@@ -88,9 +91,9 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.set_defaults(act=run)
 
 
-def run(asked: argparse.Namespace) -> int:
-    print(f"seed {asked.seed}, for {asked.seconds:g} s; what is written lies in {OUTPUT}", flush=True)
+def run(arguments: argparse.Namespace) -> int:
+    print(f"seed {arguments.seed}, for {arguments.seconds:g} s; what is written lies in {OUTPUT}", flush=True)
     shutil.rmtree(OUTPUT, ignore_errors=True)
-    total = compose(read_template(MEMBERSHIP), asked.seed, asked.seconds, OUTPUT, asked.release)
+    total = compose(read_template(MEMBERSHIP), arguments.seed, arguments.seconds, OUTPUT, arguments.release)
     tell(total)
     return 1 if total.failures else 0

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The faults of a timeline, one after the other, beside its commands."""
+"""Injects a timeline's faults, one at a time, while its commands run."""
 
 from __future__ import annotations
 
@@ -18,29 +18,29 @@ ACTIONS: dict[Action, tuple[Callable[[Member], None], Callable[[Member], None]]]
     "pause": (Member.pause, Member.resume),
     "cut off": (Member.cut_off, Member.heal),
 }
-"""What a fault does, and what ends it."""
+"""The functions that start and end each kind of fault."""
 
 
-def inflict(cluster: Cluster, faults: Sequence[Fault], are_over: threading.Event) -> Counter[str]:
-    """Returns how often it did what, when they are over; every member is well again then.
+def inflict(cluster: Cluster, faults: Sequence[Fault], stopping: threading.Event) -> Counter[str]:
+    """Injects faults until `stopping` is set, and returns the count of each kind. Every fault is undone by then.
 
-    Raises MemberExited or NotInTime where a member does not come back.
+    Raises MemberExited or NotInTime if a member does not recover.
     """
-    done: Counter[str] = Counter()
+    counts: Counter[str] = Counter()
     for fault in faults:
-        if are_over.wait(fault.after):
+        if stopping.wait(fault.after):
             break
         begin, end = ACTIONS[fault.action]
-        member = _member_of(cluster, fault.role)
+        member = _member_with_role(cluster, fault.role)
         begin(member)
-        done[str(fault)] += 1
-        are_over.wait(fault.seconds)
+        counts[str(fault)] += 1
+        stopping.wait(fault.seconds)
         end(member)
-    return done
+    return counts
 
 
-def _member_of(cluster: Cluster, role: Role) -> Member:
-    """Where a member that a driver added leads, all of the cluster's own follow."""
+def _member_with_role(cluster: Cluster, role: Role) -> Member:
+    """Returns an original member with this role, or a follower if a member that a driver added is the leader."""
     statuses = cluster.statuses()
     leading = [name for name, status in statuses.items() if status["leader"] == status["member_id"] != 0]
     following = [member for member in cluster.members if member.name not in leading]

@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`python -m tests.robustness.composer.image`: makes the image of the compose file, with etcd, commands and all that
-they import.
-"""
+"""Builds the image for the Compose file, with etcd, the test commands and their dependencies."""
 
 from __future__ import annotations
 
@@ -31,12 +29,12 @@ TEMPLATE = ROOT / "tests" / "robustness" / "template"
 NAME = f"{REPOSITORY}:composer"
 COLLECTION = "ansible_collections/quorum/etcd"
 TESTS = ("robustness/__init__.py", "robustness/traffic", "robustness/template", "integration/modules/driver.py")
-"""What the commands import of the tests."""
+"""The paths under tests/ that the commands import."""
 
 
 def build(client: docker.DockerClient, release: Release) -> str:
-    """Makes the image, in a second where little has changed, and returns its id."""
-    builder.build(client, ["node"], _tell)
+    """Builds the image and returns its ID. Takes about a second if little has changed."""
+    builder.build(client, ["node"], _print_progress)
     image, _log = client.images.build(
         fileobj=context(release.programs),
         custom_context=True,
@@ -46,12 +44,12 @@ def build(client: docker.DockerClient, release: Release) -> str:
         rm=True,
         forcerm=True,
     )
-    _tell(f"{NAME}: {image.short_id}, etcd {release.version}")
+    _print_progress(f"{NAME}: {image.short_id}, etcd {release.version}")
     return str(image.id)
 
 
 def context(programs: Iterable[Path]) -> io.BytesIO:
-    """What the image is made from, as a tar file."""
+    """Returns the Docker build context as a tar archive."""
     packed = io.BytesIO()
     with tarfile.open(fileobj=packed, mode="w", dereference=True) as files:
         files.add(TEMPLATE / "Dockerfile", "Dockerfile")
@@ -65,13 +63,13 @@ def context(programs: Iterable[Path]) -> io.BytesIO:
 
 
 def _modules() -> Iterator[tuple[Path, str]]:
-    """Everything that the commands import, and its place in a folder of PYTHONPATH."""
+    """Yields the source of everything that the commands import, and its destination relative to PYTHONPATH."""
     for package in ("antithesis", "etcd_testbed"):
         yield _folder_of(package), package
-    # The SDK reads its own version from it.
-    about = f"antithesis-{version('antithesis')}.dist-info"
-    yield _folder_of("antithesis").with_name(about), about
-    # Of ansible-core just what it sends to managed hosts, too.
+    # The SDK reads its own version from this directory.
+    dist_info = f"antithesis-{version('antithesis')}.dist-info"
+    yield _folder_of("antithesis").with_name(dist_info), dist_info
+    # Only the parts of ansible-core that it also sends to managed hosts.
     for name in ("__init__.py", "_vendor", "release.py", "module_utils"):
         yield _folder_of("ansible") / name, f"ansible/{name}"
     for name in ("modules", "module_utils"):
@@ -88,12 +86,12 @@ def _folder_of(package: str) -> Path:
 
 
 def _without_caches(entry: tarfile.TarInfo) -> tarfile.TarInfo | None:
-    # The engine knows a file that has not changed by its time, too.
+    # Docker also uses the modification time to recognize unchanged files.
     entry.mtime = 0
     return None if "__pycache__" in entry.name else entry
 
 
-def _tell(line: str) -> None:
+def _print_progress(line: str) -> None:
     print(f"image: {line}", flush=True)
 
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the assertions of the commands came to: those that the sources declare, held against what the SDK wrote."""
+"""Evaluates the assertions that the commands declare against the output of the Antithesis SDK."""
 
 from __future__ import annotations
 
@@ -19,18 +19,18 @@ HOLDS_ALWAYS = (AssertionKind.ALWAYS, AssertionKind.ALWAYS_OR_UNREACHABLE)
 
 @dataclass(frozen=True)
 class Verdict:
-    """Of one assertion. The SDK tells a process's first hit of each outcome, so hits count commands."""
+    """The result of one assertion. The SDK logs each outcome once per process, so the counts are of commands."""
 
     message: str
     kind: AssertionKind
     held: int
     failed: int
     details: str = ""
-    """Of the first failure."""
+    """The details of the first failure."""
 
     @property
     def problem(self) -> str | None:
-        """``None`` if it is as it has to be."""
+        """The reason why the assertion failed, or None if it passed."""
         if self.kind is AssertionKind.UNREACHABLE:
             return "was reached" if self.held + self.failed else None
         if self.kind in HOLDS_ALWAYS and self.failed:
@@ -44,7 +44,7 @@ class Verdict:
 
 
 def judge(sources: Path, output: Iterable[str]) -> list[Verdict]:
-    """One verdict for each assertion in the sources, and for each that was only met while running."""
+    """Returns a verdict for each assertion that is declared in `sources` or appears in the SDK's output."""
     kinds = {declared.message: declared.kind for declared in scan_tree(str(sources))}
     held: Counter[str] = Counter()
     failed: Counter[str] = Counter()
@@ -57,12 +57,14 @@ def judge(sources: Path, output: Iterable[str]) -> list[Verdict]:
             details.setdefault(message, json.dumps(hit.get("details")))
     return [
         Verdict(message, kind, held[message], failed[message], details.get(message, ""))
-        for message, kind in sorted(kinds.items(), key=lambda one: (one[1].value, one[0]))
+        for message, kind in sorted(
+            kinds.items(), key=lambda message_and_kind: (message_and_kind[1].value, message_and_kind[0])
+        )
     ]
 
 
 def hits(output: Iterable[str]) -> Iterator[dict[str, Any]]:
-    """The assertions that were evaluated, of the lines that the SDK wrote."""
+    """Yields the evaluated assertions in the SDK's output."""
     for line in output:
         assertion = json.loads(line).get("antithesis_assert")
         if assertion and assertion["hit"]:
@@ -70,5 +72,5 @@ def hits(output: Iterable[str]) -> Iterator[dict[str, Any]]:
 
 
 def is_set_up(output: Iterable[str]) -> bool:
-    """Whether somebody signalled that the setup is complete."""
+    """Returns whether the SDK's output contains the signal that the setup is complete."""
     return any("antithesis_setup" in json.loads(line) for line in output)

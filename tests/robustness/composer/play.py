@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A timeline carried out on a cluster of its own."""
+"""Executes a timeline on a new cluster."""
 
 from __future__ import annotations
 
@@ -30,13 +30,13 @@ from .timeline import Timeline
 ROOT = Path(__file__).resolve().parents[3]
 CHECKER = ROOT / "tests" / "robustness" / "template" / "checker.py"
 COMMAND_SECONDS = 90.0
-"""The longest that any command takes: a newcomer that joins and leaves waits for faults to end."""
+"""The timeout for a command. It allows for a member that waits for faults to end in order to join and leave."""
 LINES_OF_LOG = 1000
 
 
 @dataclass
 class Outcome:
-    """What was done in a timeline, and what went wrong beside the assertions."""
+    """The commands and faults that a timeline executed, and its failures other than those of assertions."""
 
     commands: Counter[str] = field(default_factory=Counter)
     killed: int = 0
@@ -50,8 +50,8 @@ class Outcome:
         return f"{self.commands.total()} commands, {self.faults.total()} faults, {len(self.problems)} problems"
 
 
-class _Commands:
-    """Runs commands, which know the cluster by their environment, and notes how they end."""
+class _CommandRunner:
+    """A runner that passes the cluster to commands in environment variables and records how they exit."""
 
     def __init__(self, timeline: Timeline, folder: Path, environment: Mapping[str, str], outcome: Outcome) -> None:
         self._timeline = timeline
@@ -60,24 +60,23 @@ class _Commands:
         self._outcome = outcome
 
     def run(self, *commands: Path, killed_after: float | None = None) -> None:
-        """Side by side. Returns when all have ended; those that still run after so many seconds are killed."""
+        """Runs the commands in parallel and waits for them. Kills those that still run after `killed_after` seconds."""
         running = [(command.name, self._start(command)) for command in commands]
-        ends = time.monotonic() + (killed_after or COMMAND_SECONDS)
+        deadline = time.monotonic() + (killed_after or COMMAND_SECONDS)
         for name, process in running:
             try:
-                code = process.wait(max(0.0, ends - time.monotonic()))
+                code = process.wait(max(0.0, deadline - time.monotonic()))
             except subprocess.TimeoutExpired:
                 os.killpg(process.pid, signal.SIGKILL)
                 process.wait()
                 self._outcome.killed += 1
                 if killed_after is None:
-                    self._note(f"{name} did not end in {COMMAND_SECONDS:g} s")
+                    self._add_problem(f"{name} did not end in {COMMAND_SECONDS:g} s")
             else:
                 if code:
-                    self._note(f"{name} ended with {code}; what it said is in {self._folder}")
+                    self._add_problem(f"{name} ended with {code}; what it said is in {self._folder}")
 
-    def run_in_turn(self, commands: Sequence[Path]) -> None:
-        """One after the other."""
+    def run_sequentially(self, commands: Sequence[Path]) -> None:
         for command in commands:
             self.run(command)
 
@@ -94,21 +93,21 @@ class _Commands:
                 start_new_session=True,
             )
 
-    def _note(self, problem: str) -> None:
+    def _add_problem(self, problem: str) -> None:
         self._outcome.problems.append(f"{self._timeline.name}: {problem}")
 
 
 def play(timeline: Timeline, folder: Path, release: str | None = None) -> Outcome:
-    """Everything that was written stays in the folder."""
+    """Executes the timeline on a new cluster, and leaves all logs and output in `folder`."""
     folder.mkdir(parents=True)
     outcome = Outcome()
     assertions = folder / "assertions.jsonl"
     # The strict check refuses changes for five seconds after each start, and is tested elsewhere.
     with Cluster(version=release, strict=False, partitionable=True) as cluster:
-        commands = _Commands(timeline, folder, _environment(cluster, folder, assertions), outcome)
+        commands = _CommandRunner(timeline, folder, _environment(cluster, folder, assertions), outcome)
         commands.run(CHECKER)
         if is_set_up(assertions.read_text().splitlines()):
-            _play(timeline, cluster, commands, outcome)
+            _run_commands_with_faults(timeline, cluster, commands, outcome)
         else:
             outcome.problems.append(f"{timeline.name}: nobody signalled that the setup is complete; nothing was run")
         for name, lines in cluster.log_tails(LINES_OF_LOG).items():
@@ -117,13 +116,13 @@ def play(timeline: Timeline, folder: Path, release: str | None = None) -> Outcom
     return outcome
 
 
-def _play(timeline: Timeline, cluster: Cluster, commands: _Commands, outcome: Outcome) -> None:
+def _run_commands_with_faults(timeline: Timeline, cluster: Cluster, commands: _CommandRunner, outcome: Outcome) -> None:
     if timeline.first:
         commands.run(timeline.first)
     drivers_ended = threading.Event()
-    with ThreadPoolExecutor(2) as beside:
-        faults = beside.submit(inflict, cluster, timeline.faults, drivers_ended)
-        anytime = beside.submit(commands.run_in_turn, timeline.anytime)
+    with ThreadPoolExecutor(2) as pool:
+        faults = pool.submit(inflict, cluster, timeline.faults, drivers_ended)
+        anytime = pool.submit(commands.run_sequentially, timeline.anytime)
         try:
             for drivers in timeline.rounds[:-1]:
                 commands.run(*drivers)

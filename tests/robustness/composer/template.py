@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A test template: a folder of commands, each of the kind that the first part of its name says."""
+"""Reads a test template: a directory of commands whose file name prefixes determine when they run."""
 
 from __future__ import annotations
 
@@ -14,26 +14,26 @@ from pathlib import Path
 
 
 class WrongTemplate(Exception):
-    """The text says which file is wrong, and how it has to be."""
+    """The template is invalid. The message names the file and how to correct it."""
 
 
 class Kind(Enum):
-    """When a command runs. The platform chose the names."""
+    """The file name prefixes that Antithesis defines for scheduling commands."""
 
     FIRST = "first_"
-    """Before all others, and alone; one of them is chosen."""
+    """Runs alone, before all others. One such command is chosen per timeline."""
     PARALLEL = "parallel_driver_"
-    """Beside others of its kind, and beside itself."""
+    """Runs concurrently with other parallel drivers, including copies of itself."""
     SERIAL = "serial_driver_"
-    """While no other driver runs."""
+    """Runs while no other driver runs."""
     SINGLETON = "singleton_driver_"
-    """The only driver of its timeline."""
+    """Runs as the only driver of its timeline."""
     ANYTIME = "anytime_"
-    """Beside any driver."""
+    """Runs concurrently with any driver."""
     EVENTUALLY = "eventually_"
-    """Last; the drivers are killed before, and all faults end."""
+    """Runs last, after the drivers were killed and all faults have ended."""
     FINALLY = "finally_"
-    """Last; the drivers have ended by themselves, and all faults end."""
+    """Runs last, after the drivers have finished and all faults have ended."""
 
 
 DRIVERS = (Kind.PARALLEL, Kind.SERIAL, Kind.SINGLETON)
@@ -52,7 +52,7 @@ class Template:
 
 
 def read_template(folder: Path) -> Template:
-    """Raises WrongTemplate for what the platform would not run."""
+    """Returns the template in `folder`. Raises WrongTemplate if Antithesis would not run it."""
     if not folder.is_dir():
         raise WrongTemplate(f"{folder} is no folder; name one with test commands")
     commands: defaultdict[Kind, list[Path]] = defaultdict(list)
@@ -60,19 +60,21 @@ def read_template(folder: Path) -> Template:
         if not path.name.startswith(IGNORED):
             commands[_kind_of(path)].append(path)
     if not any(kind in commands for kind in DRIVERS):
-        raise WrongTemplate(f"{folder} has no driver; a template needs a command {_or(DRIVERS)}")
+        raise WrongTemplate(f"{folder} has no driver; a template needs a command {_format_prefixes(DRIVERS)}")
     return Template(folder, {kind: tuple(paths) for kind, paths in commands.items()})
 
 
 def _kind_of(path: Path) -> Kind:
     kind = next((kind for kind in Kind if path.name.startswith(kind.value)), None)
     if kind is None:
-        raise WrongTemplate(f"{path} is of no kind; begin its name with {_or(tuple(Kind))}, or with helper_")
+        raise WrongTemplate(
+            f"{path} is of no kind; begin its name with {_format_prefixes(tuple(Kind))}, or with helper_"
+        )
     if not os.access(path, os.X_OK):
         raise WrongTemplate(f"{path} cannot be executed; run: chmod +x {path}")
     return kind
 
 
-def _or(kinds: tuple[Kind, ...]) -> str:
+def _format_prefixes(kinds: tuple[Kind, ...]) -> str:
     *others, last = (kind.value for kind in kinds)
     return f"{', '.join(others)} or {last}"

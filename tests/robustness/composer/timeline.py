@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One history of commands and faults, drawn from a seed. The platform explores many; here each is played once."""
+"""Generates timelines of commands and faults from a seed. Antithesis explores many; here, each runs once."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ Role = Literal["leader", "follower"]
 
 @dataclass(frozen=True)
 class Fault:
-    """One member fails `after` so many seconds without a fault, and is well again `seconds` later."""
+    """A failure of one member that starts `after` seconds after the previous one has ended, and lasts `seconds`."""
 
     after: float
     action: Action
@@ -35,19 +35,19 @@ class Fault:
 
 @dataclass(frozen=True)
 class Timeline:
-    """What is done to one cluster."""
+    """The commands and faults to run against one cluster."""
 
     name: str
-    """Seed and number: the choices within its commands come from it too."""
+    """The seed and a sequence number. The name also seeds the random choices of the commands."""
     first: Path | None
     rounds: tuple[tuple[Path, ...], ...]
-    """Drivers that run side by side, one group after the other; at least one group."""
+    """One or more groups of drivers. The groups run in sequence, and the drivers of a group in parallel."""
     anytime: tuple[Path, ...]
-    """One after the other, beside the drivers and faults."""
+    """Commands that run in sequence, concurrently with the drivers and faults."""
     faults: tuple[Fault, ...]
     ending: Path | None
     killed_after: float | None
-    """So many seconds after its start the last round is killed; None: all drivers end by themselves."""
+    """The number of seconds after which the last round is killed, or None to let it finish."""
 
     def __str__(self) -> str:
         drivers = Counter(driver.stem for drivers in self.rounds for driver in drivers)
@@ -56,28 +56,32 @@ class Timeline:
 
 
 def batches(template: Template, seed: int) -> Iterator[tuple[Timeline, ...]]:
-    """Without an end. Each batch has every kind of driving with every kind of ending, in an order of its own: what
-    never happens in a whole batch is worth a look.
+    """Yields batches of timelines endlessly.
+
+    Each batch combines every kind of driver with every kind of ending, in random order. An event that never occurs in a
+    whole batch is therefore worth investigating.
     """
     singletons = template.of(Kind.SINGLETON)
     others = template.of(Kind.PARALLEL) + template.of(Kind.SERIAL)
-    are_alone = [is_alone for is_alone, commands in ((True, singletons), (False, others)) if commands] or [False]
+    singleton_choices = [
+        is_singleton for is_singleton, commands in ((True, singletons), (False, others)) if commands
+    ] or [False]
     endings: list[Kind | None] = [kind for kind in (Kind.FINALLY, Kind.EVENTUALLY) if template.of(kind)]
     rng = Random(seed)
     names = (f"{seed}/{number}" for number in itertools.count(1))
     while True:
-        kinds = list(itertools.product(are_alone, endings or [None]))
+        kinds = list(itertools.product(singleton_choices, endings or [None]))
         rng.shuffle(kinds)
-        yield tuple(_draw(template, next(names), *kind) for kind in kinds)
+        yield tuple(_random_timeline(template, next(names), *kind) for kind in kinds)
 
 
-def _draw(template: Template, name: str, is_alone: bool, ending: Kind | None) -> Timeline:
+def _random_timeline(template: Template, name: str, is_singleton: bool, ending: Kind | None) -> Timeline:
     rng = Random(name)
     firsts = template.of(Kind.FIRST)
     return Timeline(
         name,
         first=rng.choice(firsts) if firsts else None,
-        rounds=((rng.choice(template.of(Kind.SINGLETON)),),) if is_alone else _rounds(template, rng),
+        rounds=((rng.choice(template.of(Kind.SINGLETON)),),) if is_singleton else _rounds(template, rng),
         anytime=tuple(rng.sample(template.of(Kind.ANYTIME), len(template.of(Kind.ANYTIME)))),
         faults=tuple(_faults(rng)),
         ending=rng.choice(template.of(ending)) if ending else None,
@@ -86,7 +90,7 @@ def _draw(template: Template, name: str, is_alone: bool, ending: Kind | None) ->
 
 
 def _rounds(template: Template, rng: Random) -> tuple[tuple[Path, ...], ...]:
-    """Each serial driver once, and parallel ones before or after."""
+    """Returns a round for each serial driver and one round of parallel drivers, in random order."""
     rounds: list[tuple[Path, ...]] = [(command,) for command in template.of(Kind.SERIAL)]
     if parallel := template.of(Kind.PARALLEL):
         rounds.append(tuple(rng.choices(parallel, k=rng.randint(1, MOST_PARALLEL))))
@@ -95,7 +99,7 @@ def _rounds(template: Template, rng: Random) -> tuple[tuple[Path, ...], ...]:
 
 
 def _faults(rng: Random) -> Iterator[Fault]:
-    """One at a time, so that a cluster of three keeps its quorum, and more than any timeline lasts."""
+    """Yields more faults than any timeline has time for. They never overlap, so three members keep their quorum."""
     for _ in range(50):
         action: Action = rng.choice(("kill", "pause", "cut off"))
         role: Role = rng.choice(("leader", "follower"))
