@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Brings every change of one cluster to another, once and in etcd's order, whichever members come and go."""
+"""Replicates every change from one cluster to another, exactly once and in order, across membership changes."""
 
 from __future__ import annotations
 
@@ -19,25 +19,25 @@ from tests.robustness.traffic.history import Change, Transaction
 from tests.robustness.traffic.watching import ALL_KEYS, messages
 
 REVISION = "mirror/revision"
-"""The key of the target that says up to which revision of the source it has everything."""
+"""The key in the target that holds the last fully replicated revision of the source."""
 MOST_CHANGES = 100
-"""In one transaction; etcd takes 128 operations (--max-txn-ops)."""
+"""The maximum number of changes per transaction. etcd allows 128 operations (--max-txn-ops)."""
 QUIET_SECONDS = 0.5
-"""A watch that delivers nothing for so long goes on at another member: a removed one stays silent for ever."""
+"""The idle time after which the watch moves to another member, because a removed member stays silent forever."""
 REQUEST_SECONDS = 0.5
 RECOVERY_SECONDS = 20.0
-"""The longest that the target takes to elect a leader, on a busy machine."""
+"""The time allowed for the target to elect a leader on a busy machine."""
 
 
 class AnotherMirror(Exception):
-    """The target is not where this mirror left it: somebody else writes there."""
+    """Another writer has changed the replicated revision in the target."""
 
 
 class Mirror:
-    """Within ``with`` the target follows the source.
+    """A context manager that replicates the source to the target in the background.
 
-    How far it is stands in the target, written together with what was brought: the next mirror goes on there, and a
-    request that arrives late or twice changes nothing.
+    The progress is stored in the target, in the same transaction as the changes. The next mirror resumes from there,
+    and a late or duplicate request has no effect.
     """
 
     def __init__(self, source: Cluster, target: Cluster) -> None:
@@ -49,15 +49,15 @@ class Mirror:
         self._last = math.inf
         self._thread = ThreadPoolExecutor(1, "mirror")
         self.revision = int(target.get(REVISION) or 0)
-        """Of the source; the target has everything up to it."""
+        """The last fully replicated revision of the source."""
         self.changes = 0
-        """How many it made in the target."""
+        """The number of changes that this mirror has applied to the target."""
 
     def copy(self, revision: int) -> int:
-        """An empty target gets everything that the source has at a revision; returns how many keys that is."""
+        """Copies the source's keys at `revision` to the empty target, and returns their number."""
         self._target.put(REVISION, str(self.revision))
         copied = tuple(Change(key, value) for key, value in contents(self._source, revision))
-        self._bring(Transaction(revision, copied))
+        self._replicate(Transaction(revision, copied))
         return len(copied)
 
     def __enter__(self) -> Mirror:
@@ -71,7 +71,7 @@ class Mirror:
         self._thread.shutdown()
 
     def finish(self, revision: int) -> None:
-        """Returns when the target has everything up to that revision, and nothing follows any more."""
+        """Waits until `revision` is replicated, and stops replicating."""
         self._last = revision
         self._running.result()
 
@@ -81,15 +81,15 @@ class Mirror:
                 try:
                     for delivered in messages(self._source.gateway_of(member.url), self.revision + 1, QUIET_SECONDS):
                         for transaction in delivered:
-                            self._bring(transaction)
+                            self._replicate(transaction)
                         if self.revision >= self._last:
                             return
                 except (OSError, GatewayError):
                     continue
 
-    def _bring(self, transaction: Transaction) -> None:
-        """What is too much for one transaction comes in parts, and the last one notes the revision."""
-        *parts, last = _parts(transaction.changes)
+    def _replicate(self, transaction: Transaction) -> None:
+        """Applies a transaction to the target, in chunks if it is too large. The last chunk records the revision."""
+        *parts, last = _chunks(transaction.changes)
         for part in parts:
             self._commit(part, self.revision)
         self._commit(last, transaction.revision)
@@ -98,38 +98,38 @@ class Mirror:
 
     def _commit(self, changes: Sequence[Change], revision: int) -> None:
         request = {
-            "compare": [_is_at(self.revision)],
+            "compare": [_revision_guard(self.revision)],
             "success": [*map(_operation, changes), _operation(Change(REVISION, str(revision)))],
             "failure": [{"request_range": {"key": encoded(REVISION)}}],
         }
         what = f"the target to take revision {revision}"
-        answer = waiting.for_answer(what, lambda: self._ask_target(request), RECOVERY_SECONDS)
+        answer = waiting.for_answer(what, lambda: self._send_to_target(request), RECOVERY_SECONDS)
         if not answer.get("succeeded"):
-            # An earlier attempt, whose answer was lost, may have done it.
-            found = decoded(answer["responses"][0]["response_range"]["kvs"][0]["value"])
-            if found != str(revision):
-                raise AnotherMirror(f"the target is at revision {found}, and was left at {self.revision}")
+            # An earlier attempt may have succeeded although its response was lost.
+            stored_revision = decoded(answer["responses"][0]["response_range"]["kvs"][0]["value"])
+            if stored_revision != str(revision):
+                raise AnotherMirror(f"the target is at revision {stored_revision}, and was left at {self.revision}")
 
-    def _ask_target(self, request: dict[str, Any]) -> dict[str, Any]:
-        """Each time another member: the last one may be the one that is lost."""
+    def _send_to_target(self, request: dict[str, Any]) -> dict[str, Any]:
+        """Sends a transaction to the target's next member in turn, because the previous one may be down."""
         members = self._targets()
         member = members[next(self._turns) % len(members)]
         return self._target.gateway_of(member.url).call("/kv/txn", request, REQUEST_SECONDS)
 
 
 def contents(cluster: Cluster, revision: int = 0) -> Iterator[tuple[str, str]]:
-    """All keys with their values, by a linearizable read; as they are now, or were at a revision."""
+    """Yields each key except REVISION with its value, from a linearizable read at `revision` (0 means the latest)."""
     answer = cluster.leader.gateway.call("/kv/range", {**ALL_KEYS, "revision": revision})
     for record in answer.get("kvs", []):
         if (key := decoded(record["key"])) != REVISION:
             yield key, decoded(record.get("value", ""))
 
 
-def _parts(changes: Sequence[Change]) -> list[Sequence[Change]]:
+def _chunks(changes: Sequence[Change]) -> list[Sequence[Change]]:
     return [changes[start : start + MOST_CHANGES] for start in range(0, len(changes), MOST_CHANGES)] or [()]
 
 
-def _is_at(revision: int) -> dict[str, str]:
+def _revision_guard(revision: int) -> dict[str, str]:
     return {"key": encoded(REVISION), "target": "VALUE", "result": "EQUAL", "value": encoded(str(revision))}
 
 

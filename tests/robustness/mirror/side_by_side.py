@@ -21,31 +21,31 @@ from tests.robustness.traffic import Traffic, Violation, check
 from .mirror import Mirror, contents
 
 OPERATIONS_BETWEEN_CHANGES = 50
-"""So many are acknowledged between any two changes of a cluster."""
+"""The number of acknowledged operations to wait for between two changes to a cluster."""
 OPERATIONS_SECONDS = 30.0
 ROW = "{:10}{:>22}{:>22}"
 
 
 class PieceMissing(Exception):
-    """The text has a line for each cluster that cannot run on this machine: what is missing, and how to get it."""
+    """A cluster cannot run on this machine. The message says, per cluster, what is missing and how to get it."""
 
 
 @dataclass(frozen=True)
 class Side:
-    """One of the two systems, and what it runs on."""
+    """The name, etcd version and backend of one of the two clusters."""
 
     name: str
     release: str | None = None
     backend: str = "processes"
 
     def cluster(self) -> Cluster:
-        """Not started yet."""
+        """Returns a three-member cluster that is not started yet."""
         # The strict check refuses changes for five seconds after each start, and is tested elsewhere.
         return Cluster(3, version=self.release, backend=self.backend, strict=False)
 
 
 def clusters_of(sides: Iterable[Side]) -> list[Cluster]:
-    """None is started yet. Each side looks for what it needs, so that all that is missing is told at once."""
+    """Returns an unstarted cluster for each side. Raises PieceMissing with the missing prerequisites of all sides."""
     clusters, missing = [], []
     for side in sides:
         try:
@@ -61,43 +61,43 @@ def clusters_of(sides: Iterable[Side]) -> list[Cluster]:
 
 @dataclass(frozen=True)
 class Contents:
-    """What a cluster has at the end."""
+    """A summary of a cluster's final members and data."""
 
     members: tuple[str, ...]
-    """The started ones that run."""
+    """The names of the running members."""
     keys: int
     digest: str
-    """Of all keys with their values."""
+    """A hash of all keys and values."""
 
     @classmethod
     def of(cls, cluster: Cluster) -> Contents:
-        found = sorted(contents(cluster))
+        entries = sorted(contents(cluster))
         running = {member.peer_url: member.name for member in cluster.live}
         members = (running.get(record["peerURLs"][0]) for record in cluster.member_list())
         return cls(
-            tuple(sorted(filter(None, members))), len(found), hashlib.sha256(repr(found).encode()).hexdigest()[:16]
+            tuple(sorted(filter(None, members))), len(entries), hashlib.sha256(repr(entries).encode()).hexdigest()[:16]
         )
 
 
 @dataclass(frozen=True)
 class Result:
-    """What came of both clusters."""
+    """The result of mirroring one cluster to another."""
 
     source: Contents
     target: Contents
     copied: int
-    """Keys that the target got at the beginning."""
+    """The number of keys in the initial copy."""
     followed: int
-    """Changes that were made in it since."""
+    """The number of changes replicated after the initial copy."""
     violations: tuple[Violation, ...]
-    """What clients of the source were told wrongly."""
+    """The incorrect responses that clients of the source received."""
 
     @property
     def is_good(self) -> bool:
-        return self._agrees and not self.violations
+        return self._contents_match and not self.violations
 
     @property
-    def _agrees(self) -> bool:
+    def _contents_match(self) -> bool:
         return (self.source.keys, self.source.digest) == (self.target.keys, self.target.digest)
 
     def __str__(self) -> str:
@@ -108,7 +108,7 @@ class Result:
             ("keys", *(side.keys for side in sides)),
             ("contents", *(side.digest for side in sides)),
         )
-        verdict = "Both have the same" if self._agrees else "FAILED: the contents differ"
+        verdict = "Both have the same" if self._contents_match else "FAILED: the contents differ"
         return "\n".join(
             [
                 *(ROW.format(*row).rstrip() for row in rows),
@@ -120,7 +120,10 @@ class Result:
 
 
 def run_side_by_side(source: Cluster, target: Cluster, seed: int, tell: Callable[[str], None]) -> Result:
-    """Both clusters run; the target is empty."""
+    """Mirrors the source while all of its members are replaced and the target loses its leader.
+
+    Both clusters must be running, and the target must be empty. `tell` receives progress messages.
+    """
     with Traffic(source, drivers=2, seed=seed) as traffic:
         _wait_acknowledged(traffic)
         revision = source.revision()
@@ -147,7 +150,7 @@ def run_side_by_side(source: Cluster, target: Cluster, seed: int, tell: Callable
 
 
 def _replace(cluster: Cluster, member: Member, tell: Callable[[str], None]) -> None:
-    """By the collection's own module, as an operator does it."""
+    """Replaces a member with the etcd_member module, as an operator would."""
     newcomer = join(cluster)
     removed = ensure(cluster, member, state="absent")
     assert removed.ok, removed
@@ -172,20 +175,20 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.set_defaults(act=run)
 
 
-def run(asked: argparse.Namespace) -> int:
+def run(arguments: argparse.Namespace) -> int:
     began = time.monotonic()
 
-    def tell(line: str) -> None:
+    def print_progress(line: str) -> None:
         print(f"{time.monotonic() - began:5.1f} s  {line}", flush=True)
 
-    sides = (Side("A", asked.release_a, asked.backend_a), Side("B", asked.release_b, asked.backend_b))
+    sides = (Side("A", arguments.release_a, arguments.backend_a), Side("B", arguments.release_b, arguments.backend_b))
     try:
         source, target = clusters_of(sides)
     except PieceMissing as missing:
         print(missing, file=sys.stderr)
         return 2
-    print(f"seed {asked.seed}: A is etcd {source.version}, B is etcd {target.version}", flush=True)
+    print(f"seed {arguments.seed}: A is etcd {source.version}, B is etcd {target.version}", flush=True)
     with source, target:
-        result = run_side_by_side(source, target, asked.seed, tell)
+        result = run_side_by_side(source, target, arguments.seed, print_progress)
     print(f"\n{result}")
     return 0 if result.is_good else 1
