@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A record of tests.robustness.record, read: what was done to a cluster, and what its members were after each step."""
+"""Parses a record written by tests.robustness.record into steps and the member states after each."""
 
 from __future__ import annotations
 
@@ -16,18 +16,18 @@ from ..plan import Setting, Step
 from ..properties import Count
 
 LAST_CHECK = "last check"
-"""What a run ends with: all faults end, and the cluster has to be whole."""
+"""The name of the final step, which ends all faults and checks that the cluster is intact."""
 
 
 STEADY = "steady"
 
 
 class RecordUnreadable(Exception):
-    """Its text says which file is no record, and why."""
+    """A file is not a readable record. The message names the file and the reason."""
 
 
 class Verdict(Enum):
-    """How a step ended. REFUSED are also requests that nobody answered."""
+    """The result of a step. REFUSED includes requests that got no response."""
 
     DONE = "done"
     REFUSED = "refused"
@@ -38,7 +38,7 @@ class Verdict(Enum):
 
 @dataclass(frozen=True)
 class Host:
-    """`role` is empty where the host is no member."""
+    """The recorded state of a host. `role` is empty if the host is not a member."""
 
     role: str = ""
     state: str = "unstarted"
@@ -48,7 +48,7 @@ class Host:
 
     @property
     def label(self) -> str:
-        """What matters most about it; empty where it is no member."""
+        """The role of a running member, the state of any other member, or an empty string for a non-member."""
         if not self.role or self.state == "up":
             return "leader" if self.leads else self.role
         return "not started" if self.state == "unstarted" else self.state
@@ -60,7 +60,7 @@ class Host:
 
 @dataclass(frozen=True, order=True)
 class ClusterState:
-    """The members of a cluster as numbers; `up` counts voters."""
+    """The member counts of a cluster. `up` counts only voters."""
 
     voters: int
     up: int
@@ -83,7 +83,7 @@ class ClusterState:
 
 @dataclass(frozen=True)
 class Taken:
-    """A step that was taken. Times are seconds since the run began."""
+    """An executed step. Times are in seconds since the start of the run."""
 
     words: str
     began: float
@@ -93,7 +93,7 @@ class Taken:
     before: Mapping[str, Host]
     after: Mapping[str, Host]
     links: str = STEADY
-    """How the links among the members were after it, as `model.LINKS` names it."""
+    """The condition of the peer links after the step, as a key of `model.LINKS`."""
 
     @property
     def action(self) -> str:
@@ -102,7 +102,7 @@ class Taken:
 
 @dataclass(frozen=True)
 class Write:
-    """`at` is when it was acknowledged, or given up."""
+    """A client write. `at` is its recorded time, in seconds since the start of the run."""
 
     at: float
     latency_ms: float
@@ -111,7 +111,7 @@ class Write:
 
 @dataclass(frozen=True)
 class History:
-    """`violation` is None where every property held, or where the run was broken off."""
+    """A parsed record. `violation` is None if every property held or the run was interrupted."""
 
     record: Path
     setting: Setting
@@ -129,7 +129,7 @@ class History:
 
     @property
     def violated(self) -> str:
-        """The code of the property that did not hold, empty where all did."""
+        """The code of the violated property, or an empty string."""
         return (self.violation or "").partition(",")[0]
 
     @property
@@ -138,7 +138,7 @@ class History:
 
     @property
     def found(self) -> str:
-        """The property that did not hold, or that the run was broken off; empty where there is nothing to tell."""
+        """The violated property, `broken off` for an interrupted run, or an empty string for a run that passed."""
         return "broken off" if not self.is_finished else (self.violation or "").partition(": ")[0]
 
     @property
@@ -147,7 +147,7 @@ class History:
 
 
 def read(record: Path) -> History:
-    """Raises RecordUnreadable."""
+    """Parses a record file. Raises RecordUnreadable if it is missing or malformed."""
     first, *rest = entries_of(record)
     try:
         setting, seed = Setting(**first["setting"]), str(first["seed"])
@@ -169,7 +169,7 @@ def read(record: Path) -> History:
 
 
 def entries_of(record: Path) -> list[dict[str, Any]]:
-    """The lines of a record. The last one may be half written: then the run was broken off.
+    """Returns the parsed lines of a record, ignoring a partial last line from an interrupted run.
 
     Raises RecordUnreadable.
     """
@@ -190,7 +190,7 @@ def entries_of(record: Path) -> list[dict[str, Any]]:
 
 
 def _steps(entries: list[dict[str, Any]], size: int, last: dict[str, Any] | None) -> Iterator[Taken]:
-    """Each step with its outcome. What ended without one is where the run ended."""
+    """Yields each step with its outcome. A step without a recorded outcome is the one at which the run ended."""
     hosts = _first_hosts(entries, size)
     begun: dict[str, Any] | None = None
     ended = 0.0
@@ -212,14 +212,14 @@ def _steps(entries: list[dict[str, Any]], size: int, last: dict[str, Any] | None
 
 
 def _first_hosts(entries: list[dict[str, Any]], size: int) -> dict[str, Host]:
-    """The first members, which the record names with the outcome of the first step: they stand before later ones."""
+    """Returns the initial members, which are the first `size` hosts in the outcome of the first step."""
     names = next((list(entry["members"]) for entry in entries if "members" in entry), [])
     names = names[:size] or [f"member {number + 1}" for number in range(size)]
     return {name: Host("voter", "up") for name in names}
 
 
 def _all_up(hosts: Mapping[str, Host]) -> dict[str, Host]:
-    """What the run makes of the members before the last check."""
+    """Returns the hosts with every started member up, as they are for the final check."""
     return {
         name: Host(host.role, "up", host.leads) if host.role and host.state != "unstarted" else host
         for name, host in hosts.items()

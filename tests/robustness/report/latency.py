@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The writes beside a history: how long each took, and when none was acknowledged."""
+"""The latency chart of a history: the duration of each write, and the gaps in which none was acknowledged."""
 
 from __future__ import annotations
 
@@ -16,9 +16,9 @@ from .layout import Layout
 
 HEIGHT = 110.0
 DECADES = (1.0, 10.0, 100.0, 1000.0, 10000.0)
-"""Lines of the axis, in ms."""
+"""The grid lines of the latency axis, in milliseconds."""
 GAP_SECONDS = 0.25
-"""So long without an acknowledged write is shaded."""
+"""The shortest period without an acknowledged write that is shaded."""
 
 
 @dataclass(frozen=True)
@@ -31,7 +31,7 @@ class Gap:
 
 
 class Latency:
-    """The writes below the lanes of `layout`, which has a column at least."""
+    """The chart of writes below the lanes of `layout`, which must have at least one column."""
 
     def __init__(self, writes: Iterable[Write], layout: Layout) -> None:
         self._layout = layout
@@ -42,11 +42,11 @@ class Latency:
 
     @property
     def ticks(self) -> list[tuple[float, str]]:
-        """The lines of the axis, each with its text."""
+        """The y coordinate and label of each grid line."""
         return [(self._y(ms), f"{ms:g} ms" if ms < 1000 else f"{ms / 1000:g} s") for ms in DECADES]
 
     def dots(self, is_acknowledged: bool) -> Iterable[tuple[int, int]]:
-        """One for all writes that a reader could not tell apart: so a page does not grow with their number."""
+        """Returns the pixel positions of the writes, without duplicates so that the page size stays bounded."""
         return dict.fromkeys(
             (round(self._layout.x(write.at)), round(self._y(write.latency_ms)))
             for write in self._writes
@@ -59,19 +59,19 @@ class Latency:
 
     @property
     def gaps(self) -> list[Gap]:
-        """Also from the first write to the first acknowledged one, and from the last acknowledged one to the last."""
-        x = self._layout.x
+        """The periods without an acknowledged write, including those at the start and the end of the traffic."""
+        x_of = self._layout.x
         acknowledged = (write for write in self._writes if write.is_acknowledged)
         times = [write.at for write in (*self._writes[:1], *acknowledged, *self._writes[-1:])]
         return [
-            Gap(x(before), x(after) - x(before), after - before)
+            Gap(x_of(before), x_of(after) - x_of(before), after - before)
             for before, after in pairwise(times)
             if after - before >= GAP_SECONDS
         ]
 
     @property
     def title(self) -> str:
-        """The figures, in words."""
+        """The chart's title: the number of writes and failures, the median latency and the longest gap."""
         acknowledged = [write.latency_ms for write in self._writes if write.is_acknowledged]
         longest = max((gap.seconds for gap in self.gaps), default=0.0)
         return ", ".join(

@@ -1,10 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where everything stands in the picture of a history, in pixels.
+"""Computes the pixel positions for the image of a history.
 
-Each step has a column, and shows the members as they were after it. Time is stretched where much happened, since one
-step takes milliseconds and another one the seconds of an election: the axis tells the time at each step.
+Each step has a column that shows the members after it. The time axis is not linear, because one step takes milliseconds
+and another the seconds of an election. It is labeled at each step.
 """
 
 from __future__ import annotations
@@ -22,12 +22,12 @@ from .history import STEADY, ClusterState, History, Host, Taken, Verdict
 What = TypeVar("What", Host, ClusterState, str)
 
 MOST_COLUMNS = 80
-"""Of a longer history the picture has the end."""
+"""The maximum number of steps in the image. A longer history shows only its last steps."""
 LEFT = 92.0
-"""The lanes begin here; their names stand before."""
+"""The x coordinate at which the lanes start, to the right of their names."""
 NARROWEST, WIDTH_OF_TEN_TIMES_LONGER, QUICK_SECONDS = 32.0, 22.0, 0.1
 DESK, MOST_STRETCHED = 1270.0, 2.2
-"""The columns of a short history are wider, up to the width of a desk's window."""
+"""The limits for widening the columns of a short history: a desktop window's width, and a maximum factor."""
 LETTER = 7.2
 """The width of an average letter of a step's name."""
 LANE = 30.0
@@ -36,7 +36,7 @@ MEMBERSHIP = ("add", "correct", "join", "promote", "remove", "replace", "update"
 
 @dataclass(frozen=True)
 class Column:
-    """A step. `number` counts from 1."""
+    """The column of one step. `number` counts from 1."""
 
     number: int
     step: Taken
@@ -58,7 +58,7 @@ class Column:
 
 @dataclass(frozen=True)
 class Span(Generic[What]):
-    """Columns in which a host, or the whole cluster, was the same."""
+    """Adjacent columns in which the state of a host or of the cluster did not change."""
 
     left: float
     width: float
@@ -67,7 +67,7 @@ class Span(Generic[What]):
 
 @dataclass(frozen=True)
 class Lane:
-    """A host, from the first column to the last."""
+    """The row that shows one host across all columns."""
 
     name: str
     top: float
@@ -75,7 +75,7 @@ class Lane:
 
 
 class Layout:
-    """The names of the steps, a lane for each host, and the number of voters that were up."""
+    """The positions of the step names, of a lane for each host, and of the count of running voters."""
 
     def __init__(self, history: History) -> None:
         steps = history.steps[-MOST_COLUMNS:]
@@ -83,15 +83,15 @@ class Layout:
         self.columns = tuple(_columns(steps, self.left_out + 1))
         self._began = [step.began for step in steps]
         self.right = self.columns[-1].right if self.columns else LEFT
-        self.edge = max([self.right, *(column.middle + _slanted(column.step) for column in self.columns)]) + 4
-        """Beyond it is nothing, not even the name of a step."""
-        self.head = max(map(_slanted, steps), default=0.0) + 14
-        """Where the verdicts are; above them are the names of the steps."""
+        self.edge = max([self.right, *(column.middle + _label_extent(column.step) for column in self.columns)]) + 4
+        """The right edge of the image, including the slanted step names."""
+        self.head = max(map(_label_extent, steps), default=0.0) + 14
+        """The y coordinate of the verdicts, below the step names."""
         self.lanes = tuple(self._lanes(self.head + 16))
         self.links_top = self.head + 16 + len(self.lanes) * LANE
         links = _spans(self.columns, lambda step: step.links)
         self.bad_links = tuple(span for span in links if span.what != STEADY)
-        """They have a lane of their own, if there are any."""
+        """The spans with slow or lossy links, which get their own lane if there are any."""
         self.voters_top = self.links_top + (LANE if self.bad_links else 0)
         self.voters = _spans(self.columns, lambda step: replace(ClusterState.of(step.after), learners=0))
         self.bottom = self.voters_top + LANE
@@ -103,7 +103,7 @@ class Layout:
             yield Lane(name, top + number * LANE, _spans(self.columns, partial(_host_after, name)))
 
     def x(self, at: float) -> float:
-        """Where a time is, in seconds since the run began."""
+        """Returns the x coordinate for a time in seconds since the start of the run."""
         column = self.columns[max(0, bisect_right(self._began, at) - 1)]
         lasted = column.step.ended - column.step.began
         share = (at - column.step.began) / lasted if lasted else 0.0
@@ -115,7 +115,7 @@ class Layout:
 
 
 def fits(text: str, width: float) -> bool:
-    """Whether a bar is wide enough for a word in it."""
+    """Returns whether the text fits into a bar of this width."""
     return len(text) * 6.2 + 8 <= width
 
 
@@ -133,8 +133,8 @@ def _width(step: Taken) -> float:
     return NARROWEST + WIDTH_OF_TEN_TIMES_LONGER * longer
 
 
-def _slanted(step: Taken) -> float:
-    """The width, and the height, of a step's name that is turned by 45 degrees."""
+def _label_extent(step: Taken) -> float:
+    """Returns the width, which is also the height, of a step's name rotated by 45 degrees."""
     return len(step.words) * LETTER * math.sqrt(0.5)
 
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The files: a page that needs nothing else, and a picture."""
+"""Writes reports as self-contained HTML pages and PNG images."""
 
 from __future__ import annotations
 
@@ -21,10 +21,10 @@ from .layout import LEFT, Layout, fits
 from .palette import DARK, LIGHT
 from .summary import Summary
 
-SHARPNESS = 2
-"""Pixels of the file for one of the picture."""
+PNG_SCALE = 2
+"""The number of PNG pixels per layout pixel."""
 FONTS = Path(str(distribution("matplotlib").locate_file("matplotlib/mpl-data/fonts/ttf")))
-"""So the picture is the same on a machine without fonts."""
+"""The fonts bundled with matplotlib, which make the image independent of system fonts."""
 THROUGH = {"collection": "changed by the collection", "etcd": "changed by plain requests"}
 TEMPLATES = jinja2.Environment(
     loader=jinja2.FileSystemLoader(Path(__file__).parent),
@@ -38,23 +38,24 @@ TEMPLATES.tests["fits"] = fits
 
 
 def write(record: Path, folder: Path | None = None) -> list[Path]:
-    """The page and the picture of a record, into `folder` or beside it; of a folder of records a page about all, and
-    those of the most telling ones. Raises RecordUnreadable.
+    """Writes the page and image of a record to `folder`, or next to the record, and returns their paths.
+
+    For a directory of records, writes a summary page and the reports of selected histories. Raises RecordUnreadable.
     """
     if not record.is_dir():
         return write_history(read(record), folder or record.parent)
-    # Shorter histories of these are no runs of their own: 7.shortest.jsonl.
-    whole = (path for path in record.glob("*.jsonl") if path.suffixes == [".jsonl"])
-    records = sorted(whole, key=lambda path: (len(path.name), path.name))
+    # Shrunk histories, such as 7.shortest.jsonl, do not count as separate runs.
+    run_records = (path for path in record.glob("*.jsonl") if path.suffixes == [".jsonl"])
+    records = sorted(run_records, key=lambda path: (len(path.name), path.name))
     if not records:
         raise RecordUnreadable(f"{record} has no records, which end in .jsonl; `run` writes them")
     return write_summary(Summary.of(map(read, records)), folder or record)
 
 
 def write_history(history: History, folder: Path) -> list[Path]:
-    """Named as the record."""
+    """Writes the page and image of a history, named after its record, and returns their paths."""
     layout = Layout(history)
-    drawn = {
+    variables = {
         "headline": headline(history),
         "subtitle": _subtitle(history),
         "violation": _violation(history),
@@ -63,22 +64,22 @@ def write_history(history: History, folder: Path) -> list[Path]:
         "left": LEFT,
     }
     page = TEMPLATES.get_template("history.html.j2").render(
-        **drawn, history=history, command=replay_command(history.record), summary=Summary.of([history])
+        **variables, history=history, command=replay_command(history.record), summary=Summary.of([history])
     )
     folder.mkdir(parents=True, exist_ok=True)
     files = [folder / f"{history.record.stem}.html", folder / f"{history.record.stem}.png"]
     files[0].write_text(page, encoding="utf-8")
-    files[1].write_bytes(_png(TEMPLATES.get_template("picture.svg.j2").render(**drawn)))
+    files[1].write_bytes(_png(TEMPLATES.get_template("picture.svg.j2").render(**variables)))
     return files
 
 
 def write_summary(summary: Summary, folder: Path) -> list[Path]:
-    """`index.html`, and the pages that it leads to."""
+    """Writes `index.html` and the reports that it links to, and returns their paths."""
     files = [file for history in summary.shown for file in write_history(history, folder)]
-    found = len(summary.findings)
+    findings = len(summary.findings)
     page = TEMPLATES.get_template("summary.html.j2").render(
         summary=summary,
-        headline=f"{summary.runs} random histories: {found or 'no'} finding{'' if found == 1 else 's'}",
+        headline=f"{summary.runs} random histories: {findings or 'no'} finding{'' if findings == 1 else 's'}",
         subtitle=f"{summary.steps} steps in {summary.seconds:.0f} s of clusters",
         pages={history.record: f"{history.record.stem}.html" for history in summary.shown},
     )
@@ -102,27 +103,27 @@ def _subtitle(history: History) -> str:
 
 
 def _violation(history: History) -> str:
-    """The step and what was seen after it; empty where every property held."""
+    """Returns the failing step and the details of its violation, or an empty string if every property held."""
     if not history.violation:
         return ""
     return f"Step {len(history.steps)}, {history.steps[-1].words}: {history.violation.partition(': ')[2]}"
 
 
 def replay_command(record: Path) -> str:
-    """As it is typed in the top folder of the checkout."""
+    """Returns the shell command that replays the record from the root of the repository."""
     record = record.resolve()
-    near = record.relative_to(ROOT) if record.is_relative_to(ROOT) else record
-    return f"PYTHONPATH=.cache/collections .venv/bin/python -m tests.robustness replay {shlex.quote(str(near))}"
+    path = record.relative_to(ROOT) if record.is_relative_to(ROOT) else record
+    return f"PYTHONPATH=.cache/collections .venv/bin/python -m tests.robustness replay {shlex.quote(str(path))}"
 
 
 def _png(picture: str) -> bytes:
-    """Always on light: a picture is mostly shown beside text that others wrote."""
-    drawn = re.sub(r"var\(--([\w-]+)\)", lambda name: LIGHT[name[1]], picture)
+    """Renders an SVG as PNG. Always uses the light palette, because images are mostly embedded in other documents."""
+    svg = re.sub(r"var\(--([\w-]+)\)", lambda name: LIGHT[name[1]], picture)
     return bytes(
         resvg_py.svg_to_bytes(
-            svg_string=drawn,
+            svg_string=svg,
             background=LIGHT["page"],
-            zoom=SHARPNESS,
+            zoom=PNG_SCALE,
             font_files=[str(FONTS / "DejaVuSans.ttf"), str(FONTS / "DejaVuSans-Bold.ttf")],
             skip_system_fonts=True,
             sans_serif_family="DejaVu Sans",

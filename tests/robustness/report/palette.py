@@ -1,8 +1,9 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The colours of pages and pictures, on light and on dark. Blue and orange are told apart by every reader, and no
-colour says anything that a shape or a word does not say too.
+"""The light and dark color palettes of the reports.
+
+All readers can distinguish blue from orange, and a shape or a word repeats whatever a color conveys.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Histories counted together: how often each property was checked, and which action met the cluster in which state."""
+"""Aggregates histories: how often each property was checked, and which action ran in which cluster state."""
 
 from __future__ import annotations
 
@@ -15,12 +15,12 @@ from ..properties import AFTER_SPECIAL_STEPS, ALWAYS, SOMETIMES, Count
 from .history import ClusterState, History, Verdict
 
 MOST_SHOWN = 3
-"""Of the findings that violated the same property, so many have a page."""
+"""The maximum number of findings per violated property that get their own page."""
 
 
 @dataclass(frozen=True)
 class Property:
-    """A sentence of ALWAYS or SOMETIMES. `result` is `good`, `bad`, or `open` where nothing is known."""
+    """A row of the property table. `result` is `good`, `bad`, or `open` if there is no evidence."""
 
     code: str
     sentence: str
@@ -30,7 +30,7 @@ class Property:
 
 @dataclass(frozen=True)
 class Cell:
-    """How often an action met the cluster in one state, and how that ended."""
+    """The outcome counts of one action in one cluster state."""
 
     done: int
     refused: int
@@ -38,13 +38,13 @@ class Cell:
 
     @property
     def heat(self) -> int:
-        """0 for never, up to 4 for eight times and more."""
+        """The heat map level, from 0 (never executed) to 4 (eight times or more)."""
         return min(4, (self.done + self.refused + self.violated).bit_length())
 
 
 @dataclass
 class Release:
-    """What was done on one release. `longest` is the history with most steps among those that found nothing."""
+    """The totals for one etcd version. `longest` is the passing history with the most steps."""
 
     version: str
     runs: int = 0
@@ -63,7 +63,7 @@ class Release:
 
 @dataclass
 class Summary:
-    """What one or many histories come to. Steps that were passed over count as steps, but met no state."""
+    """The totals of one or more histories. Skipped steps count as steps, but not toward the coverage of states."""
 
     runs: int = 0
     steps: int = 0
@@ -96,29 +96,29 @@ class Summary:
 
     @property
     def releases(self) -> list[Release]:
-        """The oldest first."""
+        """The totals for each etcd version, oldest first."""
         return sorted(self.by_release.values(), key=lambda release: [int(part) for part in release.version.split(".")])
 
     @property
     def kinds(self) -> list[tuple[str, list[History]]]:
-        """The findings by what was found, the shortest of each kind first."""
+        """The findings grouped by violated property, with the shortest history first in each group."""
         by_length = sorted(self.findings, key=lambda history: (history.found, len(history.plan)))
-        return [(found, list(alike)) for found, alike in groupby(by_length, lambda history: history.found)]
+        return [(kind, list(histories)) for kind, histories in groupby(by_length, lambda history: history.found)]
 
     @property
     def shown(self) -> list[History]:
-        """Those that have a page: the shortest of each kind of finding, and one of each release that found nothing."""
-        findings = [history for _found, alike in self.kinds for history in alike[:MOST_SHOWN]]
+        """The histories that get a page: the shortest of each kind of finding, and a passing one per version."""
+        findings = [history for _kind, histories in self.kinds for history in histories[:MOST_SHOWN]]
         return findings + [release.longest for release in self.releases if release.longest]
 
     @property
     def states(self) -> list[ClusterState]:
-        """Those in which anything was done."""
+        """The cluster states in which at least one step was executed."""
         return sorted({state for state, _action, verdict in self.met if verdict is not Verdict.PASSED_OVER})
 
     @property
     def actions(self) -> list[str]:
-        """Those that were taken, in the order of ACTIONS; with many runs also those that should have been."""
+        """The executed actions in the order of ACTIONS. For several runs, also the random actions that never ran."""
         taken = {action for _state, action, _verdict in self.met}
         known = [name for name, action in ACTIONS.items() if name in taken or (action.weight and self.runs > 1)]
         return known + sorted(taken - set(known))
@@ -131,7 +131,7 @@ class Summary:
 
     @property
     def always(self) -> list[Property]:
-        """Of those that only special steps check, the ones that were checked."""
+        """The rows for the invariants. Those of scripted steps are included only if they were checked."""
         violated = Counter(history.violated for history in self.findings)
         special = {code: text for code, text in AFTER_SPECIAL_STEPS.items() if code in self.counts or violated[code]}
         return [_always(code, text, self._count(code), violated[code]) for code, text in (ALWAYS | special).items()]
