@@ -2,12 +2,12 @@
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# Everything that the compose file beside this one starts: members, checker and clients. Nothing is fetched when it runs.
-# `python -m tests.robustness.composer.image` chooses NODE and brings the files.
+# The image for the members, checker and clients of compose.yaml. It downloads nothing at run time.
+# `python -m tests.robustness.composer.image` sets NODE and provides the build context.
 ARG NODE
 FROM ${NODE}
 
-# A mirror that is just being updated may lack what its own list names.
+# A mirror that is being updated may lack packages that its index lists.
 RUN get() { apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends "$@"; } \
  && { get python3-trustme || { sleep 10 && get python3-trustme; }; } \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/*.deb

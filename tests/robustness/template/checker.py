@@ -2,8 +2,9 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`python -m tests.robustness.template.checker`: waits until the cluster is healthy, and signals that the setup is
-complete. Before that no command of the template runs.
+"""Waits until the cluster is healthy, then signals that the template's commands may start.
+
+Run it with `python -m tests.robustness.template.checker`.
 """
 
 from __future__ import annotations
@@ -22,8 +23,8 @@ def main() -> int:
     except WrongUse as problem:
         print(f"checker: {problem}", file=sys.stderr)
         return 2
-    if seen := wait_healthy(cluster):
-        print(f"checker: the setup is not complete: {seen}", file=sys.stderr)
+    if unhealthy_reason := wait_healthy(cluster):
+        print(f"checker: the setup is not complete: {unhealthy_reason}", file=sys.stderr)
         return 1
     setup_complete({"endpoints": cluster.endpoints})
     print(f"checker: {len(cluster.endpoints)} members serve; the setup is complete", flush=True)

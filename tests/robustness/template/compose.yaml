@@ -22,7 +22,7 @@ x-client: &client
   environment: &connection
     ETCDCTL_ENDPOINTS: http://etcd1:2379,http://etcd2:2379,http://etcd3:2379
     TRAFFIC_HISTORY: /shared/traffic.jsonl
-    # The platform itself takes what the SDK tells; elsewhere it is in this file.
+    # Antithesis collects the SDK output itself. Elsewhere, it goes to this file.
     ANTITHESIS_SDK_LOCAL_OUTPUT: /shared/assertions.jsonl
   volumes: ["shared:/shared"]
 
@@ -58,7 +58,7 @@ services:
     <<: *client
     hostname: checker
     command: [sh, -c, "python3 -m tests.robustness.template.checker && exec sleep infinity"]
-    # On a busy machine the members need longer than it waits.
+    # On a busy machine the members need longer than the checker waits.
     restart: on-failure
   client1:
     <<: *client

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An etcd of the client's own machine that joins the cluster and leaves it, by the collection's own module."""
+"""An etcd process on the client's machine that joins and leaves the cluster through the etcd_member module."""
 
 from __future__ import annotations
 
@@ -27,11 +27,11 @@ PAUSE_SECONDS = 0.2
 
 
 class NoEtcd(Exception):
-    """There is no program to run the newcomer with; the text says what to do."""
+    """No etcd binary is available for the new member. The message says how to provide one."""
 
 
 class Newcomer:
-    """Within ``with`` it may be a member; at the end it is none, whatever happened, unless no quorum comes back."""
+    """A context manager for a temporary member. The member is always removed on exit, unless the quorum stays lost."""
 
     def __init__(self, cluster: RemoteCluster) -> None:
         self._cluster = cluster
@@ -55,14 +55,14 @@ class Newcomer:
         remove(self._cluster, self.peer_url)
 
     def join(self) -> bool:
-        """It becomes a learner, starts, catches up and gets its vote; ``False`` where faults kept it from that."""
+        """Adds, starts and promotes the member. Returns False if faults prevented that."""
         identity = {"name": self.name, "peer_urls": [self.peer_url]}
-        registered = _module(self._cluster, **identity)
+        registered = _run_etcd_member(self._cluster, **identity)
         if not registered.ok:
             return False
         reachable("a member is added")
         self._start(registered["environment"])
-        promoted = _module(self._cluster, state="promoted", **identity)
+        promoted = _run_etcd_member(self._cluster, state="promoted", **identity)
         sometimes(promoted.ok, "a new member gets its vote")
         if not promoted.ok:
             print(f"{self.name} said last: {self._log.read_text(errors='replace')[-500:]}", flush=True)
@@ -85,7 +85,7 @@ class Newcomer:
         threading.Thread(target=self._keep_running, args=(environment,), name=self.name, daemon=True).start()
 
     def _keep_running(self, environment: dict[str, str]) -> None:
-        """As an init system does: an etcd that joins ends where it finds no quorum at its first look."""
+        """Restarts etcd whenever it exits, like an init system. A joining etcd exits if it finds no quorum at first."""
         supervisor = session.current()
         while not self._leaving.is_set():
             pid = supervisor.spawn([str(self._program)], environment, self._log)
@@ -94,10 +94,10 @@ class Newcomer:
 
 
 def remove(cluster: RemoteCluster, peer_url: str) -> bool:
-    """Whoever has that peer URL is no member afterwards; tried again and again while faults are in the way."""
-    ends = time.monotonic() + RECOVERY_SECONDS
-    while not (removed := _module(cluster, state="absent", peer_urls=[peer_url])).ok:
-        if time.monotonic() > ends:
+    """Removes the member with this peer URL, retrying during faults. Returns False on timeout."""
+    deadline = time.monotonic() + RECOVERY_SECONDS
+    while not (removed := _run_etcd_member(cluster, state="absent", peer_urls=[peer_url])).ok:
+        if time.monotonic() > deadline:
             print(f"{peer_url} is still a member: {removed.message}", flush=True)
             return False
         time.sleep(PAUSE_SECONDS)
@@ -106,28 +106,28 @@ def remove(cluster: RemoteCluster, peer_url: str) -> bool:
 
 
 def remove_leftovers(cluster: RemoteCluster) -> None:
-    """Members that a killed driver left behind go; the cluster has to be healthy, but for them."""
+    """Removes the members that killed drivers left behind. The rest of the cluster must be healthy."""
     originals = original_members(cluster)
     leftovers = {url: record for url, record in members(cluster).items() if url not in originals}
 
     def has_joined(url: str) -> tuple[bool, bool]:
         return not leftovers[url]["isLearner"], bool(leftovers[url]["name"])
 
-    # While somebody joins, no voter may leave: so those who were about to join go first.
+    # No voter can be removed while a member is joining, so remove the joining members first.
     remaining = [url for url in sorted(leftovers, key=has_joined) if not remove(cluster, url)]
     always(not remaining, "what a killed driver left behind can be removed", {"remaining": remaining})
 
 
-def _module(cluster: RemoteCluster, **options: Any) -> Run:
+def _run_etcd_member(cluster: RemoteCluster, **options: Any) -> Run:
     run = ensure(None, endpoints=cluster.endpoints, **options)
     print(f"etcd_member {options}: {run}", flush=True)
     return run
 
 
 def _own_address(endpoint: str) -> str:
-    """The one of this machine by which the members see it."""
+    """Returns the local IP address from which this machine reaches the endpoint."""
     parts = urlsplit(endpoint)
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as probe:
-        # Nothing is sent: the kernel chooses the way.
+        # Connecting a UDP socket sends nothing. It only makes the kernel choose a route.
         probe.connect((parts.hostname, parts.port))
         return str(probe.getsockname()[0])

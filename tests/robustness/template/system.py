@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What all commands know: the cluster, its members, and where random choices come from."""
+"""Helpers that the commands share: access to the cluster, its members, and random choices."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ ORIGINAL_MEMBERS = "composer/original members"
 """The key with the peer URLs that the cluster has before any driver."""
 REQUEST_SECONDS = 1.0
 RECOVERY_SECONDS = 30.0
-"""The longest that a cluster takes to be healthy again when all faults have ended, on a busy machine."""
+"""The time allowed for the cluster to become healthy after all faults have ended, on a busy machine."""
 
 
 def cluster_of_environment() -> RemoteCluster:
@@ -36,20 +36,20 @@ def cluster_of_environment() -> RemoteCluster:
 
 @contextlib.contextmanager
 def cluster_among_faults() -> Iterator[RemoteCluster]:
-    """For drivers: one that nobody answers for long has found out nothing, and ends."""
+    """Yields the cluster to a driver, and ends the block without an error on a timeout, which is inconclusive."""
     try:
         yield cluster_of_environment()
-    except waiting.NotInTime as silence:
-        print(f"given up: {silence}", flush=True)
+    except waiting.NotInTime as error:
+        print(f"given up: {error}", flush=True)
 
 
 def choices() -> random.Random:
-    """On the platform each choice is its own; elsewhere the same seed makes the same choices."""
+    """Returns a random generator seeded from COMPOSER_SEED, or the Antithesis generator if that is not set."""
     return random.Random(os.environ[SEED]) if SEED in os.environ else AntithesisRandom()
 
 
 def unhealthy_reason(cluster: RemoteCluster) -> str | None:
-    """``None`` if each endpoint serves linearizable reads and all follow one leader; else what was seen instead."""
+    """Returns why the cluster is unhealthy, or None if all endpoints serve linearizable reads under one leader."""
     leaders = set()
     for url in cluster.endpoints:
         try:
@@ -61,55 +61,55 @@ def unhealthy_reason(cluster: RemoteCluster) -> str | None:
 
 
 def wait_healthy(cluster: RemoteCluster) -> str | None:
-    """``None`` once it is healthy; what was seen last where it does not become so in time."""
+    """Waits for the cluster to become healthy. Returns None on success, or the last problem on timeout."""
     try:
         waiting.until("every member to serve", lambda: unhealthy_reason(cluster), RECOVERY_SECONDS)
-    except waiting.NotInTime as seen:
-        return str(seen)
+    except waiting.NotInTime as timeout:
+        return str(timeout)
     return None
 
 
 def recovers(cluster: RemoteCluster) -> bool:
-    """For what runs last: all faults have ended."""
+    """Asserts that the cluster becomes healthy, and returns whether it did. All faults must have ended."""
     problem = wait_healthy(cluster)
     always(problem is None, "after all faults every member serves", {"seen": problem})
     return problem is None
 
 
-def ask(cluster: RemoteCluster, question: Callable[[Gateway], T]) -> T:
-    """The answer of the first member that gives one, through faults too. Raises ``NotInTime`` where none does."""
+def ask(cluster: RemoteCluster, request: Callable[[Gateway], T]) -> T:
+    """Returns the first successful response from any member, retrying during faults. Raises NotInTime on timeout."""
     answers: list[T] = []
 
-    def look() -> str | None:
+    def poll() -> str | None:
         problem: Exception | None = None
         for url in cluster.endpoints:
             try:
-                answers.append(question(cluster.gateway_of(url)))
+                answers.append(request(cluster.gateway_of(url)))
                 return None
             except (OSError, GatewayError) as failed:
                 problem = failed
         return f"{type(problem).__name__}: {problem}"
 
-    waiting.until("a member to answer", look, RECOVERY_SECONDS)
+    waiting.until("a member to answer", poll, RECOVERY_SECONDS)
     return answers[0]
 
 
 def members(cluster: RemoteCluster) -> dict[str, dict[str, Any]]:
-    """The linearizable member list by peer URL, each record in etcd's own field names."""
-    return {record["peerURLs"][0]: record for record in ask(cluster, _listed)}
+    """Returns the linearizable member list by peer URL, with etcd's field names."""
+    return {record["peerURLs"][0]: record for record in ask(cluster, _list_members)}
 
 
-def _listed(gateway: Gateway) -> list[dict[str, Any]]:
+def _list_members(gateway: Gateway) -> list[dict[str, Any]]:
     return gateway.member_list(timeout=REQUEST_SECONDS)
 
 
 def note_original_members(cluster: RemoteCluster) -> None:
-    """Whoever is not among them was added by a driver."""
+    """Stores the current peer URLs in etcd, so that members added by drivers can be recognized later."""
     urls = json.dumps(sorted(members(cluster)))
     ask(cluster, lambda gateway: gateway.put(ORIGINAL_MEMBERS, urls, REQUEST_SECONDS))
 
 
 def original_members(cluster: RemoteCluster) -> set[str]:
-    """Their peer URLs."""
-    _revision, found = ask(cluster, lambda gateway: gateway.range(ORIGINAL_MEMBERS, timeout=REQUEST_SECONDS))
-    return set(json.loads(found[ORIGINAL_MEMBERS][0]))
+    """Returns the peer URLs that the cluster had before any driver ran."""
+    _revision, entries = ask(cluster, lambda gateway: gateway.range(ORIGINAL_MEMBERS, timeout=REQUEST_SECONDS))
+    return set(json.loads(entries[ORIGINAL_MEMBERS][0]))

@@ -2,7 +2,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whatever goes on, two members never lead in the same term."""
+"""Checks that no term has two leaders."""
 
 from collections import defaultdict
 
@@ -20,4 +20,4 @@ for url in cluster.endpoints * 3:
         continue
     if status["leader"]:
         leaders[status["term"]].add(status["leader"])
-always(all(len(found) == 1 for found in leaders.values()), "a term has one leader", {"leaders by term": str(leaders)})
+always(all(len(ids) == 1 for ids in leaders.values()), "a term has one leader", {"leaders by term": str(leaders)})

@@ -2,7 +2,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""All clients have ended by themselves: what they were told was right, and the members are those of the beginning."""
+"""Checks, after all clients have finished, that their responses were correct and the original members remain."""
 
 import os
 from pathlib import Path
@@ -23,9 +23,9 @@ if recovers(cluster):
     listed, wanted = set(members(cluster)), original_members(cluster)
     always(listed == wanted, "in the end the members are those of the beginning", {"listed": sorted(listed)})
 
-    noted = Path(os.environ["TRAFFIC_HISTORY"])
-    history = History(PREFIX, read_operations([noted] if noted.exists() else []), replicas=replicas_of(cluster))
+    path = Path(os.environ["TRAFFIC_HISTORY"])
+    history = History(PREFIX, read_operations([path] if path.exists() else []), replicas=replicas_of(cluster))
     sometimes(len(history.acknowledged_writes) >= LEAST_WRITES, "there is enough traffic to judge by")
-    # A leader that stood still may revoke leases that others have kept alive since (etcd issue 15247).
-    found = [str(violation) for violation in check(history, least_writes=0) if violation.property != LEASES]
-    always(not found, "what clients were told fits the data of every voter", {"violations": found[:5]})
+    # A leader that was paused may revoke leases that were renewed in the meantime (etcd issue 15247).
+    violations = [str(violation) for violation in check(history, least_writes=0) if violation.property != LEASES]
+    always(not violations, "what clients were told fits the data of every voter", {"violations": violations[:5]})

@@ -2,7 +2,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Notes who the members are before any driver adds one."""
+"""Records the original members before any driver adds one."""
 
 from tests.robustness.template.system import cluster_of_environment, note_original_members
 

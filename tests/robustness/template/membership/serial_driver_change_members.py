@@ -2,7 +2,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A member joins as a learner, gets its vote, and leaves again."""
+"""Adds a learner, promotes it, and removes it again."""
 
 from tests.robustness.template.newcomer import Newcomer
 from tests.robustness.template.system import cluster_among_faults

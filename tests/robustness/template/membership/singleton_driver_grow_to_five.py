@@ -2,7 +2,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Two members join, one after the other, and leave, the last one first."""
+"""Adds two members in turn, and removes them in reverse order."""
 
 from antithesis.assertions import sometimes
 
