@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Traffic to a cluster whose membership changes, and the judgement whether its answers were right.
+"""Generates client traffic during membership changes, and checks that the responses were correct.
 
     traffic = Traffic(cluster, drivers=3, seed=7)
     traffic.start()
@@ -12,18 +12,18 @@
 Without the test bed's cluster: ``python -m tests.robustness.traffic``.
 
 driver              one client: puts random keys through one member, and validates them through another
-requests            its requests in etcd's words, and what the answers mean
-endpoints           the members that run
-watching            what watches deliver, while it happens and at the end
-history             what was seen: operations, watches, what each voter has; as JSON lines too
-store               the store at each revision, replayed from what the voters have
-judgement           whether the answers fit the store, and time
-by_porcupine        a second opinion, by a checker that others wrote
-planted             histories with a planted fault, for trials of checkers
+requests            the driver's gateway requests and the parsing of their responses
+endpoints           the client URLs of the running members
+watching            collects watch events, during the run and at its end
+history             the recorded operations, watches and voter data, and their JSON Lines format
+store               the store at each revision, replayed from the voters' data
+judgement           checks the responses against the store and their real-time order
+by_porcupine        cross-checks histories with Porcupine, an independent checker
+planted             histories with an injected fault, for testing the checkers
 summary             the operations as a table
 
-membership          clients that change the membership, all at the same time
-member_lists        whether the lists that members told fit one order of the changes
+membership          clients that change the membership concurrently
+member_lists        checks that member lists and membership changes are linearizable
 """
 
 from __future__ import annotations

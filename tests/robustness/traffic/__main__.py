@@ -43,11 +43,11 @@ FILES = {"ETCDCTL_CACERT": "ca_cert", "ETCDCTL_CERT": "client_cert", "ETCDCTL_KE
 
 
 class WrongUse(Exception):
-    """The text says what is missing, and what to set."""
+    """A usage error. The message says what is missing and what to set."""
 
 
 def connection_of(environment: Mapping[str, str]) -> dict[str, Any]:
-    """The cluster that etcdctl's variables name."""
+    """Returns the connection options from the ETCDCTL_* environment variables."""
     if not environment.get("ETCDCTL_ENDPOINTS"):
         raise WrongUse("ETCDCTL_ENDPOINTS is not set; name the client URLs of the cluster, with commas between them")
     connection: dict[str, Any] = {"endpoints": environment["ETCDCTL_ENDPOINTS"].split(",")}
@@ -58,12 +58,12 @@ def connection_of(environment: Mapping[str, str]) -> dict[str, Any]:
 
 
 def drive(environment: Mapping[str, str]) -> int:
-    """Notes each operation as it happens: nothing that was asked is lost when the program is killed."""
+    """Runs one driver. Appends each operation to TRAFFIC_HISTORY at once, so that a kill loses none."""
     cluster = RemoteCluster(connection_of(environment))
     if not environment.get("TRAFFIC_HISTORY"):
         raise WrongUse("TRAFFIC_HISTORY is not set; name the file to which the operations are appended")
     members = [Endpoint(url, url) for url in cluster.endpoints]
-    # Another driver may have the same seed, and writes other values all the same.
+    # A random name keeps the values unique even if another driver has the same seed.
     name = secrets.token_hex(4)
     stopping = threading.Event()
     signal.signal(signal.SIGTERM, lambda _number, _frame: stopping.set())
@@ -91,29 +91,32 @@ def drive(environment: Mapping[str, str]) -> int:
 
 
 def judge(environment: Mapping[str, str], files: Sequence[str]) -> int:
-    """Prints what is wrong, or how much was judged."""
+    """Checks the recorded operations against the voters' data and prints the result. Returns 1 on violations."""
     if not files:
         raise WrongUse("no file was named; name those that the drivers wrote (TRAFFIC_HISTORY)")
     operations = read_operations(map(Path, files))
     replicas = replicas_of(RemoteCluster(connection_of(environment)))
-    found = check(History(PREFIX, operations, replicas=replicas))
-    for violation in found:
+    violations = check(History(PREFIX, operations, replicas=replicas))
+    for violation in violations:
         print(violation)
     print(table(operations))
-    print(f"{len(operations)} operations, {len(replicas)} voters: {len(found) or 'no'} violations")
-    return 1 if found else 0
+    print(f"{len(operations)} operations, {len(replicas)} voters: {len(violations) or 'no'} violations")
+    return 1 if violations else 0
 
 
 def trial(count: int) -> int:
-    """Ends with 1 where a planted fault is not found, or one that was not planted is."""
+    """Tests the checker on histories of `count` operations. Returns 1 if it misses a fault or reports a false one."""
     is_right = True
     for fault in (None, *get_args(Fault)):
         history = planted_history(fault, count)
         began = time.process_time()
-        found = check(history)
+        violations = check(history)
         seconds = time.process_time() - began
-        is_right &= bool(found) == bool(fault)
-        print(f"{fault or 'no fault':<20}{count:>9} operations{len(found):>8} violations{seconds:>8.1f} s", flush=True)
+        is_right &= bool(violations) == bool(fault)
+        print(
+            f"{fault or 'no fault':<20}{count:>9} operations{len(violations):>8} violations{seconds:>8.1f} s",
+            flush=True,
+        )
     return 0 if is_right else 1
 
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A second opinion on histories, by a checker that others wrote: https://github.com/anishathalye/porcupine."""
+"""Cross-checks histories with an independent linearizability checker: https://github.com/anishathalye/porcupine."""
 
 from __future__ import annotations
 
@@ -21,21 +21,21 @@ SECONDS = 300
 
 @dataclass(frozen=True)
 class Opinion:
-    """Of one history. ``verdict`` is ``Ok``, ``Illegal``, or ``Unknown`` where it took too long."""
+    """Porcupine's result for one history. ``verdict`` is ``Ok``, ``Illegal``, or ``Unknown`` after a timeout."""
 
     verdict: str
     operations: int
-    """How many it judged: those on keys that no lease could delete."""
+    """The number of operations checked, which are those on keys that no lease could delete."""
 
 
 def opinions(histories: Iterable[History]) -> list[Opinion]:
-    """Raises ``FetchFailed`` where there is no Go, or the module cannot be had."""
+    """Returns Porcupine's result for each history. Raises FetchFailed if Go or the Go module is unavailable."""
     with tempfile.TemporaryDirectory() as folder:
         files = []
         for number, history in enumerate(histories):
             file = Path(folder, f"{number}.jsonl")
             file.write_text("".join(as_line(operation) + "\n" for operation in history.operations))
             files.append(str(file))
-        # With -trimpath Go has compiled its library already, for the releases of etcd.
-        told = run("porcupine", [find_go(), "run", "-trimpath", ".", *files], SECONDS, PROGRAM, ENVIRONMENT)
-    return [Opinion(verdict, int(count)) for verdict, count in map(str.split, told.splitlines())]
+        # -trimpath reuses the standard library that Go has already compiled for the etcd builds.
+        output = run("porcupine", [find_go(), "run", "-trimpath", ".", *files], SECONDS, PROGRAM, ENVIRONMENT)
+    return [Opinion(verdict, int(count)) for verdict, count in map(str.split, output.splitlines())]

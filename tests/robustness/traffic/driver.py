@@ -18,22 +18,23 @@ from .history import Kind, Operation
 from .requests import WRITES, carry_out
 
 KEYS = 16
-"""So few that drivers meet at them."""
+"""The number of keys, kept small so that drivers contend for them."""
 LEASED_KEYS = 4
-"""So many of them may be attached to leases, and vanish without a request."""
+"""The number of keys that may be attached to leases, and can therefore disappear without a request."""
 LEASE_SECONDS = 2
 PAUSE_WITHOUT_MEMBERS = 0.05
 SECONDS_TO_AVOID = 2.0
-"""A member that did not answer gets no request that needs a quorum for so long: a driver that waits is no load."""
+"""The time for which a member gets no quorum requests after a timeout, because a waiting driver generates no load."""
 
 
 class _Stopped(Exception):
-    """The traffic has ended, and the driver was about to ask."""
+    """The traffic was stopped before the driver's next request."""
 
 
 class Driver:
-    """``note`` is told each operation: a write before it is sent too, so that the history of a driver that is killed is
-    whole.
+    """A client that sends random requests and passes each operation to ``note``.
+
+    A write is also passed before it is sent, so that the history of a killed driver is complete.
     """
 
     def __init__(
@@ -61,7 +62,7 @@ class Driver:
         self._stopping = threading.Event()
 
     def work(self, rate: float, stopping: threading.Event) -> None:
-        """``rate`` operations a second at the most, one after the other, until it is told to stop."""
+        """Sends up to ``rate`` sequential operations per second until ``stopping`` is set."""
         self._pause, self._due, self._stopping = 1 / rate, time.monotonic(), stopping
         actions = list(_WEIGHTS)
         weights = list(_WEIGHTS.values())
@@ -74,51 +75,50 @@ class Driver:
         for gateway in self._gateways.values():
             gateway.close()
 
-    # -- what it does --------------------------------------------------------------------------------------------------
+    # -- operations ----------------------------------------------------------------------------------------------------
 
     def _put(self) -> None:
-        key = self._key()
-        self._validate(self._ask("put", key, wrote=self._value()))
+        key = self._random_key()
+        self._validate(self._send("put", key, wrote=self._unique_value()))
 
     def _compare_and_swap(self) -> None:
-        read = self._ask("read", self._key())
-        # Now and then it demands what is no longer there.
+        read = self._send("read", self._random_key())
+        # Occasionally expect an outdated revision.
         expected = read.found_at if self._rng.random() < 0.8 else max(0, read.found_at - 1)
-        self._validate(self._ask("cas", read.key, wrote=self._value(), expected=expected))
+        self._validate(self._send("cas", read.key, wrote=self._unique_value(), expected=expected))
 
     def _delete(self) -> None:
-        self._validate(self._ask("delete", self._key()))
+        self._validate(self._send("delete", self._random_key()))
 
     def _read_locally(self) -> None:
-        self._ask("serializable read", self._key())
+        self._send("serializable read", self._random_key())
 
     def _use_lease(self) -> None:
-        """Attaches keys to a lease; the next time it ends the lease, keeps it alive, or forgets it."""
+        """Grants a lease and attaches keys to it. If the driver has a lease, revokes, renews or abandons that one."""
         if self._lease:
             kind: Kind = self._rng.choice(("revoke", "keep alive"))
-            self._ask(kind, lease=self._lease)
+            self._send(kind, lease=self._lease)
             if kind == "revoke" or self._rng.random() < 0.5:
                 self._lease = 0
             return
         self._lease = self._rng.getrandbits(48) + 1
-        self._ask("grant", lease=self._lease, ttl=LEASE_SECONDS)
+        self._send("grant", lease=self._lease, ttl=LEASE_SECONDS)
         for key in self._rng.sample(range(LEASED_KEYS), 2):
-            self._ask("put", f"{self._prefix}{key}", wrote=self._value(), lease=self._lease)
+            self._send("put", f"{self._prefix}{key}", wrote=self._unique_value(), lease=self._lease)
 
     def _validate(self, write: Operation) -> None:
         """Reads the key through another member, if there is one."""
-        self._ask("read", write.key, not_at=write.member)
+        self._send("read", write.key, not_at=write.member)
 
-    # -- how it asks ---------------------------------------------------------------------------------------------------
+    # -- sending requests ----------------------------------------------------------------------------------------------
 
-    def _key(self) -> str:
+    def _random_key(self) -> str:
         return f"{self._prefix}{self._rng.randrange(KEYS)}"
 
-    def _value(self) -> str:
-        """One that nobody else writes."""
+    def _unique_value(self) -> str:
         return f"{self._name}.{self._count}"
 
-    def _ask(
+    def _send(
         self,
         kind: Kind,
         key: str = "",
@@ -129,8 +129,9 @@ class Driver:
         lease: int = 0,
         ttl: int = 0,
     ) -> Operation:
+        """Sends and records an operation, avoiding the member `not_at` if possible. Returns it with its outcome."""
         self._keep_pace()
-        endpoint = self._choose(kind, not_at)
+        endpoint = self._choose_endpoint(kind, not_at)
         intent = Operation(
             kind, self._name, self._count, endpoint.name, key, time.monotonic(),
             wrote=wrote, expected=expected, lease=lease, ttl=ttl,
@@ -145,13 +146,13 @@ class Driver:
         return done
 
     def _keep_pace(self) -> None:
-        """What it could not ask while nobody answered, it does not make up for."""
+        """Waits until the next request is due, without making up for time lost to slow responses."""
         now = time.monotonic()
         self._due = max(self._due + self._pause, now)
         if self._stopping.wait(self._due - now):
             raise _Stopped
 
-    def _choose(self, kind: Kind, not_at: str) -> Endpoint:
+    def _choose_endpoint(self, kind: Kind, not_at: str) -> Endpoint:
         members = self._members()
         if kind != "serializable read":
             now = time.monotonic()
@@ -159,7 +160,7 @@ class Driver:
         return self._rng.choice([member for member in members if member.name != not_at] or members)
 
     def _members(self) -> Sequence[Endpoint]:
-        """Where none runs, those that ran last: a client does not know that they are dead."""
+        """Returns the running members or, if there are none, the last known ones, which a real client would try."""
         self._last_members = self._endpoints() or self._last_members
         return self._last_members
 

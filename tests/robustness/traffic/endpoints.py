@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The members that clients can ask, while members come and go."""
+"""The client endpoints of a cluster whose membership changes."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from dataclasses import dataclass
 
 from etcd_testbed import Cluster
 
-SECONDS_BETWEEN_LOOKS = 0.1
+CACHE_SECONDS = 0.1
 
 
 @dataclass(frozen=True)
@@ -24,17 +24,17 @@ class Endpoint:
 
 
 def live_members(cluster: Cluster) -> Callable[[], Sequence[Endpoint]]:
-    """The members that run, looked up ten times a second at the most, for any number of threads."""
+    """Returns a thread-safe function that lists the running members, refreshed at most ten times a second."""
     lock = threading.Lock()
-    found: list[Endpoint] = []
-    looked_at = 0.0
+    cached: list[Endpoint] = []
+    refreshed_at = 0.0
 
     def endpoints() -> Sequence[Endpoint]:
-        nonlocal found, looked_at
+        nonlocal cached, refreshed_at
         with lock:
-            if time.monotonic() > looked_at + SECONDS_BETWEEN_LOOKS:
-                found = [Endpoint(member.name, member.client_url) for member in cluster.live]
-                looked_at = time.monotonic()
-            return found
+            if time.monotonic() > refreshed_at + CACHE_SECONDS:
+                cached = [Endpoint(member.name, member.client_url) for member in cluster.live]
+                refreshed_at = time.monotonic()
+            return cached
 
     return endpoints

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What was seen of a cluster: the operations of its clients, what watches delivered, what each voter has at the end."""
+"""The observations of a run: client operations, watch events, and the final data of each voter."""
 
 from __future__ import annotations
 
@@ -14,61 +14,61 @@ from typing import Any, Literal
 
 Kind = Literal["put", "cas", "delete", "read", "serializable read", "grant", "revoke", "keep alive"]
 Outcome = Literal["acknowledged", "failed", "unknown"]
-"""Failed: it was certainly not carried out. Unknown: it may have been, or may still be."""
+"""The result of a request. `failed` was certainly not applied; `unknown` may have been, or may still be."""
 
 
 @dataclass(frozen=True, slots=True)
 class Operation:
-    """One request and what became of it; times are ``time.monotonic`` of the machine."""
+    """A request and its result. Times are ``time.monotonic`` values."""
 
     kind: Kind
     driver: str
     number: int
-    """Counts the operations of its driver."""
+    """The sequence number within the driver."""
     member: str
-    """The member that was asked, by name."""
+    """The name of the member that the request was sent to."""
     key: str
     called: float
     answered: float | None = None
-    """When the answer came, or was given up."""
+    """The time at which the response arrived or the driver gave up."""
     outcome: Outcome = "unknown"
     revision: int = 0
     """The store's revision that the answer carried; 0 without an answer."""
     wrote: str = ""
     """The value to write, which no other operation writes."""
     expected: int = 0
-    """Of a ``cas``: the key's modification revision that it demands; 0 for no such key."""
+    """The modification revision that a ``cas`` requires, or 0 if the key must not exist."""
     changed: bool = False
     """Whether an acknowledged ``put``, ``cas`` or ``delete`` changed the store, by its answer."""
     found: str | None = None
-    """The value that was read; ``None`` if there was no such key, which is an answer like any other."""
+    """The value that was read, or None if the key did not exist. Both are checked."""
     found_at: int = 0
     """The modification revision of what was read; 0 if there was no such key."""
     lease: int = 0
     ttl: int = 0
-    """Of a ``grant`` or ``keep alive``: how many seconds the lease lives on; 0 where it had ended."""
+    """The lease's remaining seconds after a ``grant`` or ``keep alive``, or 0 if it had expired."""
     problem: str = ""
-    """Why it was not acknowledged."""
+    """The error, if the request was not acknowledged."""
 
     @property
     def seconds(self) -> float:
-        """How long it took; 0 where its driver ended before the answer."""
+        """The duration of the request, or 0 if the driver exited before the response."""
         return 0.0 if self.answered is None else self.answered - self.called
 
 
 @dataclass(frozen=True, slots=True)
 class Change:
-    """What a transaction made of one key."""
+    """A transaction's change to one key."""
 
     key: str
     value: str | None
-    """``None``: it was deleted."""
+    """The new value, or None if the key was deleted."""
     lease: int = 0
 
 
 @dataclass(frozen=True, slots=True)
 class Transaction:
-    """All that changed at one revision, as one message of a watch told it."""
+    """The changes at one revision, as delivered in one watch message."""
 
     revision: int
     changes: tuple[Change, ...]
@@ -76,74 +76,76 @@ class Transaction:
 
 @dataclass(frozen=True, slots=True)
 class Watch:
-    """What one watch of all keys delivered, in its order."""
+    """The transactions that one watch on all keys delivered, in order of arrival."""
 
     member: str
     start: int
-    """The revision from which on it was asked for."""
+    """The requested start revision."""
     transactions: tuple[Transaction, ...]
 
 
 @dataclass(frozen=True, slots=True)
 class Stored:
-    """A key as a store has it."""
+    """One version of a key in the store."""
 
     value: str
     revision: int
-    """Its modification revision."""
+    """The key's modification revision."""
     lease: int = 0
 
 
 @dataclass(frozen=True, slots=True)
 class Replica:
-    """What one voter has at the end: a compacted store, all transactions since, and hashes at its last revision."""
+    """A voter's final data: the compacted store, all later transactions, and hashes at the last revision."""
 
     compacted: int
-    """0: nothing was compacted."""
+    """The compacted revision, or 0 if nothing was compacted."""
     base: Mapping[str, Stored]
     """The store at the compacted revision."""
     watch: Watch
     hashes: Mapping[str, str]
-    """By method, since not every release has each."""
+    """The hashes of the store by method. Not every etcd version supports every method."""
 
 
 @dataclass(frozen=True)
 class History:
-    """All that is known of a run."""
+    """The operations, watches and final voter data of a run."""
 
     prefix: str
-    """Of the drivers' keys. Nobody else writes there."""
+    """The key prefix under which only the drivers write."""
     operations: tuple[Operation, ...]
-    """By the time of their call."""
+    """The operations, sorted by start time."""
     watches: tuple[Watch, ...] = ()
-    """What was delivered while the run went on."""
+    """The watches that ran during the traffic."""
     replicas: tuple[Replica, ...] = ()
     begins: int = 1
-    """The drivers' keys did not exist at this revision; a new store has revision 1."""
+    """A revision at which none of the drivers' keys existed yet. A new store has revision 1."""
 
     @property
     def acknowledged_writes(self) -> tuple[Operation, ...]:
-        """By the time of their acknowledgement: the pauses between them are what users of the cluster notice."""
-        writes = [one for one in self.operations if one.outcome == "acknowledged" and one.changed]
-        return tuple(sorted(writes, key=lambda one: one.answered or one.called))
+        """The successful writes, sorted by response time. The gaps between them are the outages that users notice."""
+        writes = [
+            operation for operation in self.operations if operation.outcome == "acknowledged" and operation.changed
+        ]
+        return tuple(sorted(writes, key=lambda operation: operation.answered or operation.called))
 
 
 def as_line(operation: Operation) -> str:
-    """One line of JSON, without what is left at its default."""
+    """Returns the operation as one line of JSON, omitting fields that have their default value."""
     return json.dumps(
         {
-            one.name: value
-            for one in dataclasses.fields(operation)
-            if (value := getattr(operation, one.name)) != one.default
+            field.name: value
+            for field in dataclasses.fields(operation)
+            if (value := getattr(operation, field.name)) != field.default
         }
     )
 
 
 def read_operations(paths: Iterable[Path]) -> tuple[Operation, ...]:
-    """The operations that drivers noted in files.
+    """Returns the operations in the drivers' history files, sorted by start time.
 
-    A driver notes a write when it asks for it and again when it is answered, so that the writes of a driver that was
-    killed are known: the last line of each operation counts.
+    A driver logs a write before sending it and again after the response, so that the writes of a killed driver are
+    known. The last line for each operation wins.
     """
     operations: dict[tuple[str, int], Operation] = {}
     for path in paths:
@@ -152,4 +154,4 @@ def read_operations(paths: Iterable[Path]) -> tuple[Operation, ...]:
             if line.endswith("\n"):
                 record: dict[str, Any] = json.loads(line)
                 operations[record["driver"], record["number"]] = Operation(**record)
-    return tuple(sorted(operations.values(), key=lambda one: one.called))
+    return tuple(sorted(operations.values(), key=lambda operation: operation.called))

@@ -1,10 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether the answers of etcd fit the store as it was at their revision, and time. No search: O(n log n).
+"""Checks etcd's responses against the store at their revision and against real-time order, in O(n log n).
 
-etcd tells its own order: each answer carries the store's revision, and a watch tells what happened at each. An unknown
-outcome needs no branching: the operation is in the order, or not.
+No search is needed, because etcd reveals its own order: each response carries the store's revision, and a watch reports
+the changes at each revision. That order also shows whether an operation with an unknown outcome was applied.
 """
 
 from __future__ import annotations
@@ -24,48 +24,52 @@ LINEARIZABLE = "P1"
 SAME_DATA = "P20"
 WATCHES = "P30"
 LEASES = "leases"
-"""etcd breaks this one when a leader stood still for longer than a lease lasts: it may then revoke what others have
-kept alive since (issue 15247, still so in 3.5.30).
+"""The property that leases last for their TTL and expire atomically.
+
+etcd violates it if a leader is paused for longer than the TTL: the leader may then revoke leases that were renewed in
+the meantime (etcd issue 15247, still present in 3.5.30).
 """
 ENOUGH = "enough traffic"
 
 LEAST_WRITES = 20
-IN_ORDER = frozenset(("put", "cas", "delete", "read", "grant", "revoke"))
-"""What must see all that was known when it was asked; a serializable read and a lease's renewal need not."""
+LINEARIZABLE_KINDS = frozenset(("put", "cas", "delete", "read", "grant", "revoke"))
+"""The operations that must see every revision acknowledged before they started."""
 
 
 @dataclass(frozen=True)
 class Violation:
-    """One thing that etcd must not do."""
+    """A breach of one of etcd's guarantees."""
 
     property: str
-    """``P1`` reads and writes are linearizable, ``P20`` all members' data are equal, ``P30`` watches are ordered,
-    unique, atomic and resumable, ``leases``: they last as long as was promised, and end as a whole; ``enough traffic``:
-    the run proves something.
+    """The code of the violated property.
+
+    ``P1``: reads and writes are linearizable. ``P20``: all members have the same data. ``P30``: watches are ordered,
+    unique, atomic and resumable. ``leases``: leases last for their TTL and expire atomically. ``enough traffic``: the
+    run has enough writes to be meaningful.
     """
     text: str
-    """With revisions, and times in seconds since the first operation."""
+    """The description, with revisions and with times in seconds since the first operation."""
 
     def __str__(self) -> str:
         return f"{self.property}: {self.text}"
 
 
 def check(history: History, least_writes: int = LEAST_WRITES) -> list[Violation]:
-    """All that is wrong. ``least_writes``: with fewer acknowledged writes a run proves nothing, and fails."""
+    """Returns all violations in the history. Having fewer than ``least_writes`` acknowledged writes is one too."""
     if not history.replicas:
         raise ValueError("this history has no replicas: without what the voters have, there is nothing to judge by")
     judgement = _Judgement(history)
     return [
-        *_enough_traffic(history, judgement.store, least_writes),
-        *_equal_replicas(history, judgement.store),
-        *_watches(history, judgement.store),
+        *_check_write_count(history, judgement.store, least_writes),
+        *_check_replicas(history, judgement.store),
+        *_check_watches(history, judgement.store),
         *judgement.violations(),
     ]
 
 
-def _enough_traffic(history: History, store: Store, least: int) -> Iterator[Violation]:
-    """What was compacted, and not watched before, cannot be judged, and does not count."""
-    writes = sum(one.revision > store.first for one in history.acknowledged_writes)
+def _check_write_count(history: History, store: Store, least: int) -> Iterator[Violation]:
+    """Yields a violation if too few writes can be checked. Those compacted before any watch saw them do not count."""
+    writes = sum(op.revision > store.first for op in history.acknowledged_writes)
     if writes < least:
         yield Violation(
             ENOUGH, f"{writes} acknowledged writes can be judged, and a run needs {least} to prove anything"
@@ -75,7 +79,7 @@ def _enough_traffic(history: History, store: Store, least: int) -> Iterator[Viol
 # -- members and watches -----------------------------------------------------------------------------------------------
 
 
-def _equal_replicas(history: History, store: Store) -> Iterator[Violation]:
+def _check_replicas(history: History, store: Store) -> Iterator[Violation]:
     first = history.replicas[0]
     for replica in history.replicas[1:]:
         for method, value in replica.hashes.items():
@@ -86,18 +90,18 @@ def _equal_replicas(history: History, store: Store) -> Iterator[Violation]:
                     f"{value} at {replica.watch.member}",
                 )
     for replica in history.replicas:
-        yield from _differences(SAME_DATA, replica.watch, store)
-        yield from _gaps(replica.watch)
+        yield from _check_watch_contents(SAME_DATA, replica.watch, store)
+        yield from _check_watch_order(replica.watch)
 
 
-def _watches(history: History, store: Store) -> Iterator[Violation]:
+def _check_watches(history: History, store: Store) -> Iterator[Violation]:
     for watch in history.watches:
-        yield from _gaps(watch)
-        yield from _differences(WATCHES, watch, store)
+        yield from _check_watch_order(watch)
+        yield from _check_watch_contents(WATCHES, watch, store)
 
 
-def _gaps(watch: Watch) -> Iterator[Violation]:
-    """It watched all keys, so each revision comes once, as a whole and in its turn."""
+def _check_watch_order(watch: Watch) -> Iterator[Violation]:
+    """Yields a violation for each revision that a watch on all keys skipped, repeated, split or reordered."""
     # A new store begins with revision 1, at which nothing happened.
     revisions = [max(watch.start, 2) - 1, *(transaction.revision for transaction in watch.transactions)]
     for earlier, later in pairwise(revisions):
@@ -110,24 +114,24 @@ def _gaps(watch: Watch) -> Iterator[Violation]:
             )
 
 
-def _differences(property_id: str, watch: Watch, store: Store) -> Iterator[Violation]:
-    for transaction in watch.transactions:
-        known = store.transaction(transaction.revision)
-        if transaction.revision > store.last:
+def _check_watch_contents(property_id: str, watch: Watch, store: Store) -> Iterator[Violation]:
+    for txn in watch.transactions:
+        known = store.transaction(txn.revision)
+        if txn.revision > store.last:
             yield Violation(
                 property_id,
-                f"{watch.member} delivered revision {transaction.revision}, {_words(transaction)}, and the voters end "
+                f"{watch.member} delivered revision {txn.revision}, {_format_txn(txn)}, and the voters end "
                 f"with revision {store.last}",
             )
-        elif known is not None and known != transaction:
+        elif known is not None and known != txn:
             yield Violation(
                 property_id,
-                f"at revision {transaction.revision} {watch.member} has {_words(transaction)}, and other members have "
-                f"{_words(known)}",
+                f"at revision {txn.revision} {watch.member} has {_format_txn(txn)}, and other members have "
+                f"{_format_txn(known)}",
             )
 
 
-def _words(transaction: Transaction) -> str:
+def _format_txn(transaction: Transaction) -> str:
     return ", ".join(
         f"{change.key} deleted" if change.value is None else f"{change.key}={change.value}"
         for change in transaction.changes
@@ -138,12 +142,14 @@ def _words(transaction: Transaction) -> str:
 
 
 class _Judgement:
+    """The checks of each client operation against the replayed store."""
+
     def __init__(self, history: History) -> None:
         self.store = Store(history)
         self._operations = history.operations
         self._began = history.operations[0].called if history.operations else 0.0
-        self._told = ToldRevisions(
-            (one.answered or one.called, one.revision) for one in history.operations if one.outcome == "acknowledged"
+        self._observed_revisions = ToldRevisions(
+            (op.answered or op.called, op.revision) for op in history.operations if op.outcome == "acknowledged"
         )
         self._written: defaultdict[str, list[tuple[int, Change]]] = defaultdict(list)
         self._deleted: dict[tuple[str, int], Change] = {}
@@ -154,120 +160,126 @@ class _Judgement:
                 self._written[change.value].append((revision, change))
 
     def violations(self) -> Iterator[Violation]:
-        for one in self._operations:
-            if one.outcome == "acknowledged":
-                yield from self._in_time(one)
-            if one.wrote:
-                yield from self._write(one)
-            if one.outcome == "acknowledged" and self.store.first < one.revision <= self.store.last:
-                yield from _RULES.get(one.kind, _nothing)(self, one)
-        yield from self._phantoms()
-        yield from self._unasked_deletions()
+        for op in self._operations:
+            if op.outcome == "acknowledged":
+                yield from self._check_revision(op)
+            if op.wrote:
+                yield from self._check_write(op)
+            if op.outcome == "acknowledged" and self.store.first < op.revision <= self.store.last:
+                yield from _RULES.get(op.kind, _no_check)(self, op)
+        yield from self._check_phantom_writes()
+        yield from self._check_unexplained_deletions()
 
-    def _violation(self, one: Operation, text: str, property_id: str = LINEARIZABLE) -> Violation:
-        answered = "unanswered" if one.answered is None else f"to {one.answered - self._began:.3f} s"
+    def _violation(self, op: Operation, text: str, property_id: str = LINEARIZABLE) -> Violation:
+        answered = "unanswered" if op.answered is None else f"to {op.answered - self._began:.3f} s"
         return Violation(
             property_id,
-            f"{one.kind} of {one.key or f'lease {one.lease}'} by {one.driver} at {one.member}, "
-            f"{one.called - self._began:.3f} {answered}: {text}",
+            f"{op.kind} of {op.key or f'lease {op.lease}'} by {op.driver} at {op.member}, "
+            f"{op.called - self._began:.3f} {answered}: {text}",
         )
 
-    def _in_time(self, one: Operation) -> Iterator[Violation]:
-        """An answer is never older than what anybody knew when it was asked for."""
-        known = self._told.before(one.called)
-        if one.kind in IN_ORDER and one.revision < known + one.changed:
-            yield self._violation(one, f"answered at revision {one.revision}, after revision {known} was known")
-        if one.revision > self.store.last:
+    def _check_revision(self, op: Operation) -> Iterator[Violation]:
+        """Yields a violation if the response's revision was already outdated at the request, or no voter has it."""
+        known = self._observed_revisions.before(op.called)
+        if op.kind in LINEARIZABLE_KINDS and op.revision < known + op.changed:
+            yield self._violation(op, f"answered at revision {op.revision}, after revision {known} was known")
+        if op.revision > self.store.last:
             yield self._violation(
-                one, f"answered at revision {one.revision}, and the voters end with revision {self.store.last}"
+                op,
+                f"answered at revision {op.revision}, and the voters end with revision {self.store.last}",
             )
 
-    def _write(self, one: Operation) -> Iterator[Violation]:
-        """Carried out as it was answered, once at the most, and not before it was asked for."""
-        revisions = [revision for revision, change in self._written.get(one.wrote, ()) if change.key == one.key]
+    def _check_write(self, op: Operation) -> Iterator[Violation]:
+        """Yields violations unless the write was applied as reported, at most once, and not before it was sent."""
+        revisions = [revision for revision, change in self._written.get(op.wrote, ()) if change.key == op.key]
         if len(revisions) > 1:
-            yield self._violation(one, f"carried out {len(revisions)} times, at revisions {_listed(revisions)}")
-        if one.outcome == "acknowledged" and one.revision > self.store.first:
-            expected = [one.revision] if one.changed else []
+            yield self._violation(op, f"carried out {len(revisions)} times, at revisions {_joined(revisions)}")
+        if op.outcome == "acknowledged" and op.revision > self.store.first:
+            expected = [op.revision] if op.changed else []
             if revisions[:1] != expected:
                 yield self._violation(
-                    one,
-                    f"acknowledged {'at' if one.changed else 'as not carried out, at'} revision {one.revision}, and "
-                    f"the voters have it {'at revision ' + _listed(revisions) if revisions else 'nowhere'}",
+                    op,
+                    f"acknowledged {'at' if op.changed else 'as not carried out, at'} revision {op.revision}, and "
+                    f"the voters have it {'at revision ' + _joined(revisions) if revisions else 'nowhere'}",
                 )
-        if one.outcome == "failed" and revisions:
+        if op.outcome == "failed" and revisions:
             yield self._violation(
-                one, f"refused ({one.problem}), and carried out all the same at revision {_listed(revisions)}"
+                op,
+                f"refused ({op.problem}), and carried out all the same at revision {_joined(revisions)}",
             )
-        known = self._told.before(one.called)
+        known = self._observed_revisions.before(op.called)
         for revision in revisions:
             if revision <= known:
-                yield self._violation(one, f"carried out at revision {revision}, when revision {known} was known")
-            if one.kind == "cas":
-                yield from self._comparison(one, revision)
+                yield self._violation(op, f"carried out at revision {revision}, when revision {known} was known")
+            if op.kind == "cas":
+                yield from self._check_applied_cas(op, revision)
 
-    def _comparison(self, one: Operation, revision: int) -> Iterator[Violation]:
-        before = self.store.at(one.key, revision - 1)
-        found = before.revision if before else 0
-        if found != one.expected:
+    def _check_applied_cas(self, op: Operation, revision: int) -> Iterator[Violation]:
+        before = self.store.at(op.key, revision - 1)
+        actual = before.revision if before else 0
+        if actual != op.expected:
             yield self._violation(
-                one, f"carried out at revision {revision} on revision {found} of the key, and demanded {one.expected}"
+                op,
+                f"carried out at revision {revision} on revision {actual} of the key, and demanded {op.expected}",
             )
 
-    def _read(self, one: Operation) -> Iterator[Violation]:
-        """A key that is not found is an answer like any other."""
-        stored = self.store.at(one.key, one.revision)
+    def _check_read(self, op: Operation) -> Iterator[Violation]:
+        """Yields a violation if the result, including a missing key, differs from the store at that revision."""
+        stored = self.store.at(op.key, op.revision)
         value, revision = (stored.value, stored.revision) if stored else (None, 0)
-        if (one.found, one.found_at) != (value, revision):
+        if (op.found, op.found_at) != (value, revision):
             yield self._violation(
-                one,
-                f"found {_version(one.found, one.found_at)} at revision {one.revision}, where the key was "
+                op,
+                f"found {_version(op.found, op.found_at)} at revision {op.revision}, where the key was "
                 f"{_version(value, revision)}",
             )
 
-    def _refused_comparison(self, one: Operation) -> Iterator[Violation]:
-        if one.changed:
+    def _check_rejected_cas(self, op: Operation) -> Iterator[Violation]:
+        if op.changed:
             return
-        yield from self._read(one)
-        if one.found_at == one.expected:
-            yield self._violation(one, f"refused, though the key had the demanded revision {one.expected}")
+        yield from self._check_read(op)
+        if op.found_at == op.expected:
+            yield self._violation(op, f"refused, though the key had the demanded revision {op.expected}")
 
-    def _deletion(self, one: Operation) -> Iterator[Violation]:
-        if one.changed and (one.key, one.revision) not in self._deleted:
-            yield self._violation(one, f"acknowledged at revision {one.revision}, and the voters do not have it there")
-        stored = self.store.at(one.key, one.revision)
-        if not one.changed and stored:
+    def _check_delete(self, op: Operation) -> Iterator[Violation]:
+        if op.changed and (op.key, op.revision) not in self._deleted:
+            yield self._violation(op, f"acknowledged at revision {op.revision}, and the voters do not have it there")
+        stored = self.store.at(op.key, op.revision)
+        if not op.changed and stored:
             yield self._violation(
-                one, f"found no key at revision {one.revision}, where it was {_version(stored.value, stored.revision)}"
+                op,
+                f"found no key at revision {op.revision}, where it was {_version(stored.value, stored.revision)}",
             )
 
-    def _phantoms(self) -> Iterator[Violation]:
-        asked = {(one.key, one.wrote) for one in self._operations if one.wrote}
+    def _check_phantom_writes(self) -> Iterator[Violation]:
+        requested = {(op.key, op.wrote) for op in self._operations if op.wrote}
         for value, written in self._written.items():
             for revision, change in written:
-                if (change.key, value) not in asked:
+                if (change.key, value) not in requested:
                     yield Violation(LINEARIZABLE, f"revision {revision} has {change.key}={value}, which nobody wrote")
 
     # -- deletions that no acknowledged delete made --------------------------------------------------------------------
 
-    def _unasked_deletions(self) -> Iterator[Violation]:
-        """Each comes from a lease that ended, or from a delete whose outcome is unknown."""
+    def _check_unexplained_deletions(self) -> Iterator[Violation]:
+        """Yields a violation for each deletion that no ended lease and no acknowledged or unknown delete explains."""
         answered = {
-            (one.key, one.revision)
-            for one in self._operations
-            if one.kind == "delete" and one.outcome == "acknowledged" and one.changed
+            (op.key, op.revision)
+            for op in self._operations
+            if op.kind == "delete" and op.outcome == "acknowledged" and op.changed
         }
         unknown: defaultdict[str, list[int]] = defaultdict(list)
-        for one in self._operations:
-            if one.kind == "delete" and one.outcome == "unknown":
-                unknown[one.key].append(self._told.before(one.called))  # in ascending order, as the calls are
+        for op in self._operations:
+            if op.kind == "delete" and op.outcome == "unknown":
+                unknown[op.key].append(
+                    self._observed_revisions.before(op.called)
+                )  # in ascending order, as the calls are
         used: Counter[str] = Counter()
-        leases = _Leases(self._operations, self._told)
+        leases = _Leases(self._operations, self._observed_revisions)
         for key, revision in self._deleted:
             if (key, revision) in answered:
                 continue
             before = self.store.at(key, revision - 1)
-            problem = leases.may_not_have_ended(before.lease, revision) if before and before.lease else "no lease"
+            problem = leases.why_still_alive(before.lease, revision) if before and before.lease else "no lease"
             if not problem:
                 continue
             # Each unknown delete happens once at the most; the order of revisions makes this greedy choice right.
@@ -279,52 +291,52 @@ class _Judgement:
                     f"revision {revision} deletes {key}, which nobody asked for: {problem}",
                 )
 
-    def _revocation(self, one: Operation) -> Iterator[Violation]:
-        """All keys of the lease are gone."""
-        for key, revision in self.store.attached.get(one.lease, ()):
-            stored = self.store.at(key, one.revision)
-            if revision <= one.revision and stored and stored.lease == one.lease:
-                yield self._violation(one, f"acknowledged at revision {one.revision}, where it still has {key}", LEASES)
+    def _check_revoke(self, op: Operation) -> Iterator[Violation]:
+        """Yields a violation for each key that is still attached to the revoked lease."""
+        for key, revision in self.store.attached.get(op.lease, ()):
+            stored = self.store.at(key, op.revision)
+            if revision <= op.revision and stored and stored.lease == op.lease:
+                yield self._violation(op, f"acknowledged at revision {op.revision}, where it still has {key}", LEASES)
 
 
 class _Leases:
-    """When the leases of the drivers may have ended."""
+    """The earliest time and revision at which each of the drivers' leases can have ended."""
 
-    def __init__(self, operations: Iterable[Operation], told: ToldRevisions) -> None:
-        self._told = told
+    def __init__(self, operations: Iterable[Operation], observed_revisions: ToldRevisions) -> None:
+        self._observed_revisions = observed_revisions
         self._revoked: dict[int, int] = {}
         self._lasts_until: dict[int, float] = {}
-        for one in operations:
-            if one.kind == "revoke" and one.outcome != "failed":
-                self._revoked.setdefault(one.lease, told.before(one.called))
-            elif one.kind in ("grant", "keep alive") and one.outcome == "acknowledged" and one.ttl:
-                self._lasts_until[one.lease] = one.called + one.ttl
+        for op in operations:
+            if op.kind == "revoke" and op.outcome != "failed":
+                self._revoked.setdefault(op.lease, observed_revisions.before(op.called))
+            elif op.kind in ("grant", "keep alive") and op.outcome == "acknowledged" and op.ttl:
+                self._lasts_until[op.lease] = op.called + op.ttl
 
-    def may_not_have_ended(self, lease: int, revision: int) -> str:
-        """Why a lease cannot have ended at that revision; empty if it can."""
+    def why_still_alive(self, lease: int, revision: int) -> str:
+        """Returns why the lease cannot have ended at this revision, or an empty string if it can have."""
         if lease in self._revoked and self._revoked[lease] < revision:
             return ""
-        seen = self._told.first_told(revision)
-        ends = self._lasts_until.get(lease)
-        if seen is None or ends is None or seen >= ends:
+        observed_at = self._observed_revisions.first_told(revision)
+        expires_at = self._lasts_until.get(lease)
+        if observed_at is None or expires_at is None or observed_at >= expires_at:
             return ""
-        return f"lease {lease} was promised to last {ends - seen:.3f} s longer, and nobody revoked it"
+        return f"lease {lease} was promised to last {expires_at - observed_at:.3f} s longer, and nobody revoked it"
 
 
-def _nothing(_judgement: _Judgement, _one: Operation) -> Iterable[Violation]:
+def _no_check(_judgement: _Judgement, _operation: Operation) -> Iterable[Violation]:
     return ()
 
 
 _RULES: Mapping[str, Callable[[_Judgement, Operation], Iterable[Violation]]] = {
-    "read": _Judgement._read,
-    "serializable read": _Judgement._read,
-    "cas": _Judgement._refused_comparison,
-    "delete": _Judgement._deletion,
-    "revoke": _Judgement._revocation,
+    "read": _Judgement._check_read,
+    "serializable read": _Judgement._check_read,
+    "cas": _Judgement._check_rejected_cas,
+    "delete": _Judgement._check_delete,
+    "revoke": _Judgement._check_revoke,
 }
 
 
-def _listed(revisions: Iterable[int]) -> str:
+def _joined(revisions: Iterable[int]) -> str:
     return " and ".join(map(str, revisions))
 
 

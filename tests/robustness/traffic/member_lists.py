@@ -1,11 +1,11 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether the lists that members tell fit one order of the changes that were asked for.
+"""Checks that member lists and membership changes are linearizable.
 
-The list of members has no revision that would tell the order. So all orders that time allows are followed at once, as
-the set of the lists that they lead to (just-in-time linearization). Few changes run at the same time, and each list
-that somebody was told leaves few possibilities: the set stays small.
+The member list has no revision that reveals the order. The checker therefore follows all orders that the timing allows,
+as the set of the lists that they produce (just-in-time linearization). The set stays small, because few changes overlap
+and each returned list rules out most possibilities.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ Kind = Literal["add", "update", "promote", "remove", "list"]
 
 @dataclass(frozen=True, slots=True)
 class Listed:
-    """A member as the list has it. Names are left out: members tell them by themselves."""
+    """An entry of the member list. The name is omitted, because members publish it on their own."""
 
     member_id: int
     peer_urls: tuple[str, ...]
@@ -38,36 +38,36 @@ MemberList = frozenset[Listed]
 
 @dataclass(frozen=True, slots=True)
 class Request:
-    """A change that was asked for and not refused, or a list that was told; times are ``time.monotonic``."""
+    """A membership change that was not refused, or a successful list request. Times are ``time.monotonic`` values."""
 
     kind: Kind
     asked: str = ""
-    """The member that was asked, by name."""
+    """The name of the member that the request was sent to."""
     called: float = 0.0
     answered: float = math.inf
-    """Infinite where no answer came: the change may have been made, may still be, or never."""
+    """The time of the response. Infinite without one, since the change may then be applied at any time or never."""
     member_id: int = 0
-    """0 where nobody told the id of the member that was added."""
+    """The ID of the affected member, or 0 if an addition returned none."""
     peer_urls: tuple[str, ...] = ()
     is_learner: bool = False
-    """Of the member to add."""
+    """Whether the member is added as a learner."""
     found: MemberList = frozenset()
-    """The list that was told."""
+    """The members that a list request returned."""
 
 
 def member_list_of(records: Iterable[Mapping[str, Any]]) -> MemberList:
-    """``records``: with etcd's own field names."""
+    """Converts member entries with etcd's field names to a MemberList."""
     return frozenset(Listed(record["ID"], tuple(record["peerURLs"]), record["isLearner"]) for record in records)
 
 
 def check_member_lists(before: MemberList, requests: Sequence[Request]) -> list[Violation]:
-    """The first answer that no order explains, if there is one. ``before``: the list before the first request."""
-    asked = list(_with_ids(before, requests))
-    began = min((one.called for one in asked), default=0.0)
-    # What ends at the moment at which something else begins may come after it.
+    """Returns a violation for the first response that no order explains, if any. ``before`` is the initial list."""
+    identified = list(_with_ids(before, requests))
+    began = min((request.called for request in identified), default=0.0)
+    # A request that ends exactly when another starts counts as concurrent with it.
     moments = sorted(
-        [(one.called, False, number) for number, one in enumerate(asked)]
-        + [(one.answered, True, number) for number, one in enumerate(asked) if one.answered < math.inf]
+        [(request.called, False, number) for number, request in enumerate(identified)]
+        + [(request.answered, True, number) for number, request in enumerate(identified) if request.answered < math.inf]
     )
     possible: set[_Possibility] = {(before, frozenset())}
     running: set[int] = set()
@@ -75,49 +75,54 @@ def check_member_lists(before: MemberList, requests: Sequence[Request]) -> list[
         if not is_answer:
             running.add(number)
             continue
-        explained = _after(number, possible, running, asked)
+        explained = _possibilities_after(number, possible, running, identified)
         if not explained:
-            return [Violation(MEMBER_LIST, _words(asked[number], began, {members for members, _ in possible}))]
+            return [Violation(MEMBER_LIST, _describe(identified[number], began, {members for members, _ in possible}))]
         possible = explained
         running.remove(number)
     return []
 
 
 _Possibility = tuple[MemberList, frozenset[int]]
-"""A list, and which of the running requests led to it."""
+"""A possible member list, and the indexes of the pending requests that were applied to reach it."""
 
 
-def _after(
-    number: int, possible: Iterable[_Possibility], running: Iterable[int], asked: Sequence[Request]
+def _possibilities_after(
+    number: int, possible: Iterable[_Possibility], running: Iterable[int], requests: Sequence[Request]
 ) -> set[_Possibility]:
-    """What is possible once that request is carried out, and any of the other running ones before it."""
-    found = set()
-    seen = set(possible)
-    left = list(seen)
-    while left:
-        members, done = left.pop()
+    """Returns the possible states after request `number`, which any of the other running requests may precede."""
+    results = set()
+    visited = set(possible)
+    stack = list(visited)
+    while stack:
+        members, done = stack.pop()
         if number in done:
-            found.add((members, done - {number}))
+            results.add((members, done - {number}))
             continue
-        for other in set(running) - done:
-            outcome = _RULES[asked[other].kind](members, asked[other])
-            if outcome is not None and (next_one := (outcome, done | {other})) not in seen:
-                seen.add(next_one)
-                left.append(next_one)
-    return found
+        for pending in set(running) - done:
+            outcome = _RULES[requests[pending].kind](members, requests[pending])
+            if outcome is not None and (successor := (outcome, done | {pending})) not in visited:
+                visited.add(successor)
+                stack.append(successor)
+    return results
 
 
 def _with_ids(before: MemberList, requests: Sequence[Request]) -> Iterator[Request]:
-    """An addition that was not acknowledged gets its id from a list that has its URLs; without one it is left out."""
-    known = {member.member_id for member in before} | {one.member_id for one in requests if one.kind == "add"}
-    told = {
-        member.peer_urls: member.member_id for one in requests for member in one.found if member.member_id not in known
+    """Yields the requests. An unacknowledged addition gets its ID from a list with its URLs, or is dropped."""
+    known = {member.member_id for member in before} | {
+        request.member_id for request in requests if request.kind == "add"
     }
-    for one in requests:
-        if one.kind != "add" or one.member_id:
-            yield one
-        elif one.peer_urls in told:
-            yield replace(one, member_id=told[one.peer_urls])
+    ids_by_urls = {
+        member.peer_urls: member.member_id
+        for request in requests
+        for member in request.found
+        if member.member_id not in known
+    }
+    for request in requests:
+        if request.kind != "add" or request.member_id:
+            yield request
+        elif request.peer_urls in ids_by_urls:
+            yield replace(request, member_id=ids_by_urls[request.peer_urls])
 
 
 def _add(members: MemberList, request: Request) -> MemberList | None:
@@ -128,8 +133,8 @@ def _list(members: MemberList, request: Request) -> MemberList | None:
     return members if members == request.found else None
 
 
-def _changed(change: Callable[[Listed, Request], MemberList]) -> Callable[[MemberList, Request], MemberList | None]:
-    """The rule of a change that is impossible where there is no such member."""
+def _member_rule(change: Callable[[Listed, Request], MemberList]) -> Callable[[MemberList, Request], MemberList | None]:
+    """Returns a rule that applies `change` to the request's member. The rule returns None if it is not listed."""
 
     def rule(members: MemberList, request: Request) -> MemberList | None:
         for member in members:
@@ -143,16 +148,16 @@ def _changed(change: Callable[[Listed, Request], MemberList]) -> Callable[[Membe
 _RULES: Mapping[Kind, Callable[[MemberList, Request], MemberList | None]] = {
     "add": _add,
     "list": _list,
-    "remove": _changed(lambda _member, _request: frozenset()),
-    "promote": _changed(lambda member, _request: frozenset({replace(member, is_learner=False)})),
-    "update": _changed(lambda member, request: frozenset({replace(member, peer_urls=request.peer_urls)})),
+    "remove": _member_rule(lambda _member, _request: frozenset()),
+    "promote": _member_rule(lambda member, _request: frozenset({replace(member, is_learner=False)})),
+    "update": _member_rule(lambda member, request: frozenset({replace(member, peer_urls=request.peer_urls)})),
 }
 
 
-def _words(request: Request, began: float, possible: Iterable[MemberList]) -> str:
+def _describe(request: Request, began: float, possible: Iterable[MemberList]) -> str:
     when = f"{request.called - began:.3f} to {request.answered - began:.3f} s"
-    told = _names(request.found) if request.kind == "list" else f"done for member {request.member_id:x}"
-    return f"{request.kind} by {request.asked}, {when}: {told}; possible was {' or '.join(map(_names, possible))}"
+    result = _names(request.found) if request.kind == "list" else f"done for member {request.member_id:x}"
+    return f"{request.kind} by {request.asked}, {when}: {result}; possible was {' or '.join(map(_names, possible))}"
 
 
 def _names(members: MemberList) -> str:

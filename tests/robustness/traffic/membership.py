@@ -1,10 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Random changes of membership that cost no quorum, and lists of members meanwhile.
+"""Random membership changes that never endanger the quorum, interleaved with list requests.
 
-Learners are added, get other URLs and are removed; none of these is ever started, and nobody listens at their URLs. A
-learner that runs before gets its vote.
+Learners are added, updated and removed. They never start, and nothing listens on their URLs. A learner that was already
+running is promoted.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ from .endpoints import Endpoint, live_members
 from .member_lists import Kind, Request, member_list_of
 
 REQUEST_SECONDS = 0.5
-"""etcd drops a change that is asked for while another one is under way, and its client waits in vain."""
+"""The request timeout. etcd drops a change, without responding, while another one is in progress."""
 SHARE_OF_LISTS = 0.5
 SHARE_OF_PROMOTIONS = 0.2
 REFUSALS = (
@@ -35,12 +35,13 @@ REFUSALS = (
     "in sync with leader",
     "can only promote a learner",
 )
-"""Parts of etcd's messages after which nothing has changed."""
+"""Substrings of the etcd errors which guarantee that nothing has changed."""
 
 
 class MembershipDriver:
-    """One client; ``number``, up to 255, tells its URLs from those of others. ``running`` is the id of a learner that
-    follows, which it promotes; 0 for none.
+    """A client that sends random membership requests.
+
+    ``number``, at most 255, makes its peer URLs unique. ``running`` is the ID of a running learner to promote, or 0.
     """
 
     def __init__(
@@ -57,31 +58,31 @@ class MembershipDriver:
         self._connect = connect
         self._rng = rng
         self._learner: int | None = 0
-        """Its id; 0 without one, ``None`` where only a list can tell."""
+        """The ID of this driver's learner: 0 if it has none, or None if unknown until the next list request."""
         self._count = 0
 
     def work(self, requests: int) -> list[Request]:
-        """Asks so often, and returns what was not refused."""
-        asked = (self._ask(self._next()) for _ in range(requests))
-        return [one for one in asked if one is not None]
+        """Sends this number of requests, and returns those that were not refused."""
+        sent = (self._send(self._next_request()) for _ in range(requests))
+        return [request for request in sent if request is not None]
 
-    def _next(self) -> Request:
+    def _next_request(self) -> Request:
         if self._running and self._rng.random() < SHARE_OF_PROMOTIONS:
             return Request("promote", member_id=self._running)
         if self._learner is None or self._rng.random() < SHARE_OF_LISTS:
             return Request("list")
         if not self._learner:
-            return Request("add", peer_urls=self._url(), is_learner=True)
+            return Request("add", peer_urls=self._new_peer_urls(), is_learner=True)
         if self._rng.random() < 0.5:
-            return Request("update", member_id=self._learner, peer_urls=self._url())
+            return Request("update", member_id=self._learner, peer_urls=self._new_peer_urls())
         return Request("remove", member_id=self._learner)
 
-    def _url(self) -> tuple[str, ...]:
-        """One that nobody had before."""
+    def _new_peer_urls(self) -> tuple[str, ...]:
         self._count += 1
         return (f"http://127.{self._number}.{self._count // 250}.{self._count % 250 + 1}:1",)
 
-    def _ask(self, request: Request) -> Request | None:
+    def _send(self, request: Request) -> Request | None:
+        """Sends the request to a random member. Returns it with its result, or None if it failed without any effect."""
         endpoint = self._rng.choice(self._endpoints())
         intent = replace(request, asked=endpoint.name, called=time.monotonic())
         try:
@@ -138,9 +139,10 @@ _REQUESTS: Mapping[Kind, Callable[[Gateway, Request], Request]] = {
 def change_members(
     cluster: Cluster, drivers: int, requests: int, seed: int = 7, halfway: Callable[[], object] = lambda: None
 ) -> list[Request]:
-    """What ``drivers`` clients saw that sent so many requests each, all at once. The strict check has to be off.
+    """Runs concurrent clients that send ``requests`` requests each, and returns the requests that were not refused.
 
-    Once the first of them has sent half of its requests, it calls ``halfway``, while the others go on.
+    etcd's strict reconfiguration check must be off. The first client calls ``halfway`` after half of its requests,
+    while the others continue.
     """
     endpoints = live_members(cluster)
     learners = [learner.status()["member_id"] for learner in cluster.learners]
@@ -150,10 +152,10 @@ def change_members(
     ]
 
     def work(client: MembershipDriver) -> list[Request]:
-        begun = client.work(requests // 2)
+        first_half = client.work(requests // 2)
         if client is clients[0]:
             halfway()
-        return begun + client.work(requests - requests // 2)
+        return first_half + client.work(requests - requests // 2)
 
     with ThreadPoolExecutor(drivers) as pool:
-        return [one for asked in pool.map(work, clients) for one in asked]
+        return [request for sent in pool.map(work, clients) for request in sent]

@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Histories of a store in memory that answers drivers as etcd does, but for one planted fault: what a checker must
-convict.
-"""
+"""Generates histories from an in-memory etcd with one injected fault, which a checker must detect."""
 
 from __future__ import annotations
 
@@ -21,11 +19,11 @@ from .history import Change, History, Operation, Replica, Transaction, Watch
 Fault = Literal["lost write", "stale read", "double application"]
 PREFIX = "planted/"
 EVERY = 40
-"""One of so many writes, or reads, goes wrong."""
+"""The average number of writes or reads per injected fault."""
 
 
 class PlantedStore:
-    """The calls of the drivers, but for leases: those last for ever, and are never attached."""
+    """An in-memory fake of the gateway calls that drivers make. Leases never expire and are never attached to keys."""
 
     def __init__(self, fault: Fault | None, rng: random.Random) -> None:
         self._fault = fault
@@ -33,16 +31,16 @@ class PlantedStore:
         self._lock = threading.Lock()
         self._records: dict[str, dict[str, Any]] = {}
         self._older: dict[str, tuple[int, dict[str, Any]]] = {}
-        """What a stale read finds: a version that was overwritten, and the revision before it was."""
+        """The data for stale reads: the last revision before each key was overwritten, and its version at that time."""
         self.transactions: list[Transaction] = []
 
     @property
     def revision(self) -> int:
-        """A new store begins with 1."""
+        """The current revision, which is 1 for a new store."""
         return len(self.transactions) + 1
 
     def close(self) -> None:
-        """There is no connection."""
+        """Does nothing, because the fake has no connection."""
 
     def call(self, path: str, body: Mapping[str, Any], _timeout: float) -> dict[str, Any]:
         with self._lock:
@@ -58,16 +56,16 @@ class PlantedStore:
         }
         return answers.get(path, lambda _body: {"TTL": 0})(body)
 
-    def _is_planted(self, fault: Fault) -> bool:
+    def _should_inject(self, fault: Fault) -> bool:
         return self._fault == fault and self._rng.randrange(EVERY) == 0
 
     def _put(self, record: Mapping[str, Any]) -> dict[str, Any]:
-        if self._is_planted("lost write"):
+        if self._should_inject("lost write"):
             return {"header": {"revision": self.revision + 1}}
         before = self._records.get(record["key"])
         self._write(record["key"], record["value"])
         answer = {"header": {"revision": self.revision}}
-        if before and self._is_planted("double application"):
+        if before and self._should_inject("double application"):
             self._write(record["key"], before["value"])
         return answer
 
@@ -81,16 +79,16 @@ class PlantedStore:
         (compare,) = body["compare"]
         if self._records.get(compare["key"], {}).get("mod_revision", 0) == compare["mod_revision"]:
             return {"succeeded": True, **self._put(body["success"][0]["request_put"])}
-        return {"responses": [{"response_range": self._found(compare["key"])}]}
+        return {"responses": [{"response_range": self._range_response(compare["key"])}]}
 
     def _range(self, body: Mapping[str, Any]) -> dict[str, Any]:
         key = body["key"]
-        if key in self._older and not body.get("serializable") and self._is_planted("stale read"):
+        if key in self._older and not body.get("serializable") and self._should_inject("stale read"):
             revision, record = self._older[key]
             return {"header": {"revision": revision}, "kvs": [record]}
-        return self._found(key)
+        return self._range_response(key)
 
-    def _found(self, key: str) -> dict[str, Any]:
+    def _range_response(self, key: str) -> dict[str, Any]:
         return {"kvs": [self._records[key]]} if key in self._records else {}
 
     def _delete(self, body: Mapping[str, Any]) -> dict[str, Any]:
@@ -105,14 +103,14 @@ class PlantedStore:
 
 
 def planted_history(fault: Fault | None, operations: int, seed: int = 7, drivers: int = 4) -> History:
-    """What that many operations of real drivers saw; without a fault they have nothing to complain of."""
+    """Runs real drivers against a fake store with this fault, and returns the history. It is valid without a fault."""
     store = PlantedStore(fault, random.Random(seed))
-    seen: dict[tuple[str, int], Operation] = {}
+    recorded: dict[tuple[str, int], Operation] = {}
     stopping = threading.Event()
 
     def note(operation: Operation) -> None:
-        seen[operation.driver, operation.number] = operation
-        if len(seen) >= operations:
+        recorded[operation.driver, operation.number] = operation
+        if len(recorded) >= operations:
             stopping.set()
 
     members = [Endpoint("etcd1", "1"), Endpoint("etcd2", "2")]
@@ -135,4 +133,4 @@ def planted_history(fault: Fault | None, operations: int, seed: int = 7, drivers
     for thread in threads:
         thread.join()
     replica = Replica(0, {}, Watch("etcd1", 1, tuple(store.transactions)), {})
-    return History(PREFIX, tuple(sorted(seen.values(), key=lambda one: one.called)), replicas=(replica,))
+    return History(PREFIX, tuple(sorted(recorded.values(), key=lambda finished: finished.called)), replicas=(replica,))

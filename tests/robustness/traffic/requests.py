@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The requests of a driver in the words of etcd's JSON gateway, and what their answers mean."""
+"""Builds a driver's requests for etcd's JSON gateway, and parses the responses."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ from .history import Kind, Operation, Outcome
 
 REQUEST_SECONDS = 0.5
 WRITES = frozenset[Kind](("put", "cas", "delete", "grant", "revoke"))
-"""What may have been carried out though nobody answered."""
+"""The operations that may have been applied even if no response arrived."""
 REFUSALS = (
     "not supported for learner", "lease not found", "lease already exists", "too many requests", "space exceeded",
     "permission denied", "user name is empty", "invalid auth token", "auth: revision", "not capable",
 )  # fmt: skip
-"""Parts of etcd's messages (api/v3rpc/rpctypes/error.go) after which a request is certainly not carried out."""
+"""Substrings of the etcd errors (api/v3rpc/rpctypes/error.go) which guarantee that a request was not applied."""
 
 
 def carry_out(intent: Operation, gateway: Gateway) -> Operation:
@@ -39,7 +39,7 @@ def carry_out(intent: Operation, gateway: Gateway) -> Operation:
         answered=answered,
         outcome="acknowledged",
         revision=int(answer["header"]["revision"]),
-        **_MEANINGS[intent.kind](answer),
+        **_RESPONSE_PARSERS[intent.kind](answer),
     )
 
 
@@ -50,22 +50,22 @@ def _outcome(intent: Operation, problem: Exception) -> Outcome:
     return "failed" if refused else "unknown"
 
 
-def _put(intent: Operation) -> dict[str, Any]:
+def _put_body(intent: Operation) -> dict[str, Any]:
     return {"key": encoded(intent.key), "value": encoded(intent.wrote), "lease": intent.lease}
 
 
-def _cas(intent: Operation) -> dict[str, Any]:
+def _cas_body(intent: Operation) -> dict[str, Any]:
     key = encoded(intent.key)
     return {
         "compare": [{"key": key, "target": "MOD", "result": "EQUAL", "mod_revision": intent.expected}],
-        "success": [{"request_put": _put(intent)}],
+        "success": [{"request_put": _put_body(intent)}],
         "failure": [{"request_range": {"key": key}}],
     }
 
 
 _REQUESTS: Mapping[Kind, Callable[[Operation], tuple[str, dict[str, Any]]]] = {
-    "put": lambda intent: ("/kv/put", _put(intent)),
-    "cas": lambda intent: ("/kv/txn", _cas(intent)),
+    "put": lambda intent: ("/kv/put", _put_body(intent)),
+    "cas": lambda intent: ("/kv/txn", _cas_body(intent)),
     "delete": lambda intent: ("/kv/deleterange", {"key": encoded(intent.key)}),
     "read": lambda intent: ("/kv/range", {"key": encoded(intent.key)}),
     "serializable read": lambda intent: ("/kv/range", {"key": encoded(intent.key), "serializable": True}),
@@ -75,22 +75,22 @@ _REQUESTS: Mapping[Kind, Callable[[Operation], tuple[str, dict[str, Any]]]] = {
 }
 
 
-def _read(answer: Mapping[str, Any]) -> dict[str, Any]:
+def _parse_range(answer: Mapping[str, Any]) -> dict[str, Any]:
     for record in answer.get("kvs", []):
         return {"found": decoded(record.get("value", "")), "found_at": int(record["mod_revision"])}
     return {}
 
 
-def _cas_meaning(answer: Mapping[str, Any]) -> dict[str, Any]:
-    return {"changed": True} if answer.get("succeeded") else _read(answer["responses"][0]["response_range"])
+def _parse_cas(answer: Mapping[str, Any]) -> dict[str, Any]:
+    return {"changed": True} if answer.get("succeeded") else _parse_range(answer["responses"][0]["response_range"])
 
 
-_MEANINGS: Mapping[Kind, Callable[[Mapping[str, Any]], dict[str, Any]]] = {
+_RESPONSE_PARSERS: Mapping[Kind, Callable[[Mapping[str, Any]], dict[str, Any]]] = {
     "put": lambda answer: {"changed": True},
-    "cas": _cas_meaning,
+    "cas": _parse_cas,
     "delete": lambda answer: {"changed": int(answer.get("deleted", 0)) > 0},
-    "read": _read,
-    "serializable read": _read,
+    "read": _parse_range,
+    "serializable read": _parse_range,
     "grant": lambda answer: {"ttl": int(answer["TTL"])},
     "revoke": lambda answer: {},
     "keep alive": lambda answer: {"ttl": int(answer.get("TTL", 0))},

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The store at each revision, replayed from what the voters have."""
+"""The store at each revision, replayed from the voters' data."""
 
 from __future__ import annotations
 
@@ -16,17 +16,17 @@ class Store:
     """All versions of the drivers' keys: after revision ``first``, up to revision ``last``."""
 
     def __init__(self, history: History) -> None:
-        """The first voter's transactions are the order; watches of the run fill in what was compacted since."""
+        """Replays the first voter's transactions. The run's watches supply those that have been compacted since."""
         voter = history.replicas[0]
-        told = {one.revision: one for watch in history.watches for one in watch.transactions}
-        told.update((one.revision, one) for one in voter.watch.transactions)
+        by_revision = {txn.revision: txn for watch in history.watches for txn in watch.transactions}
+        by_revision.update((txn.revision, txn) for txn in voter.watch.transactions)
         self.last = voter.watch.transactions[-1].revision if voter.watch.transactions else max(voter.compacted, 1)
         first = self.last
-        while first in told:
+        while first in by_revision:
             first -= 1
         is_whole = first <= max(history.begins, 1)
         self.first = first if is_whole else voter.compacted
-        self._told = told
+        self._by_revision = by_revision
         self._prefix = history.prefix
         self._revisions: defaultdict[str, list[int]] = defaultdict(list)
         self._versions: defaultdict[str, list[Stored | None]] = defaultdict(list)
@@ -47,24 +47,28 @@ class Store:
             self._versions[key].append(stored)
 
     def transactions(self) -> Iterator[Transaction]:
-        """In their order, without what was compacted."""
-        return (self._told[revision] for revision in range(self.first + 1, self.last + 1) if revision in self._told)
+        """Yields the transactions in revision order, except those lost to compaction."""
+        return (
+            self._by_revision[revision]
+            for revision in range(self.first + 1, self.last + 1)
+            if revision in self._by_revision
+        )
 
     def changes(self) -> Iterator[tuple[int, Change]]:
-        """Of the drivers' keys, each with its revision."""
+        """Yields the revision and the change for each change to the drivers' keys."""
         for transaction in self.transactions():
             for change in transaction.changes:
                 if change.key.startswith(self._prefix):
                     yield transaction.revision, change
 
     def at(self, key: str, revision: int) -> Stored | None:
-        """What the key was at that revision, which is not before ``first``."""
+        """Returns the key's version at `revision`, or None if it was absent. `revision` must be at least ``first``."""
         position = bisect_right(self._revisions[key], revision) if key in self._revisions else 0
         return self._versions[key][position - 1] if position else None
 
     def transaction(self, revision: int) -> Transaction | None:
-        """``None`` where it was compacted, or is not there."""
-        return self._told.get(revision) if self.first < revision <= self.last else None
+        """Returns the transaction at this revision, or None if it was compacted or does not exist."""
+        return self._by_revision.get(revision) if self.first < revision <= self.last else None
 
 
 def _stored(change: Change, revision: int) -> Stored | None:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Drivers and a watcher beside a cluster of the test bed, from ``start`` to ``stop``."""
+"""Runs drivers and watchers in the background against a test bed cluster."""
 
 from __future__ import annotations
 
@@ -22,20 +22,20 @@ from .watching import READ_SECONDS, Watcher, read_replica
 
 OPERATIONS_A_SECOND = 50.0
 END_SECONDS = 1.5
-"""The longest for a request that is under way."""
+"""The time allowed for requests in flight to finish."""
 READABLE_SECONDS = 20.0
-"""The longest for every voter to serve, once the traffic has ended."""
+"""The time allowed for every voter to serve reads after the traffic has stopped."""
 
 
 class DriverFailed(Exception):
-    """A driver ended before it was told to: a fault of the traffic, not of etcd."""
+    """A driver exited early, which indicates a bug in the test code and not in etcd."""
 
 
 class Traffic:
-    """``drivers`` clients, each with ``rate`` operations a second at the most, and one that watches.
+    """Background load from watchers and from ``drivers`` clients, each with up to ``rate`` operations per second.
 
-    They ask the members that run, and go on through kills, pauses and partitions. The same seed gives the same choices
-    where the members answer alike. After a restore from a snapshot the store is another one: stop before it.
+    The clients use the running members, and continue through kills, pauses and partitions. The same seed gives the same
+    choices if the responses are the same. Stop the traffic before restoring a snapshot, which replaces the store.
     """
 
     def __init__(
@@ -80,11 +80,11 @@ class Traffic:
     def __exit__(
         self, kind: type[BaseException] | None, problem: BaseException | None, trace: TracebackType | None
     ) -> None:
-        self._end()
+        self._stop_threads()
 
     def start(self) -> None:
-        """Returns at once; :attr:`acknowledged` tells how far they are."""
-        self._begins = self._revision()
+        """Starts the clients without waiting for them. :attr:`acknowledged` shows their progress."""
+        self._begins = self._initial_revision()
         for watcher in self._watchers:
             watcher.start(self._begins + 1)
         for thread in self._threads:
@@ -93,20 +93,20 @@ class Traffic:
     @property
     def acknowledged(self) -> int:
         """How many operations were acknowledged so far."""
-        return sum(one.outcome == "acknowledged" for one in self.operations)
+        return sum(operation.outcome == "acknowledged" for operation in self.operations)
 
     @property
     def operations(self) -> tuple[Operation, ...]:
-        """What was asked so far, by the time of its call."""
-        return tuple(sorted(self._operations.copy().values(), key=lambda one: one.called))
+        """The operations so far, sorted by start time."""
+        return tuple(sorted(self._operations.copy().values(), key=lambda operation: operation.called))
 
     def stop(self) -> History:
-        """Ends the traffic, and reads what each voter that runs has; asked again, the same history.
+        """Stops the traffic and returns its history with each running voter's data. Later calls return the same.
 
-        Raises ``NotInTime``, within half a minute, where such a voter cannot be read: heal or kill it before.
+        Raises ``NotInTime`` within half a minute if a running voter cannot be read, so heal or kill such a voter first.
         """
         if self._history is None:
-            self._end()
+            self._stop_threads()
             if self._problems:
                 raise DriverFailed("a driver of the traffic ended early") from self._problems[0]
             self._history = History(
@@ -118,27 +118,27 @@ class Traffic:
             )
         return self._history
 
-    def _end(self) -> None:
+    def _stop_threads(self) -> None:
         self._stopping.set()
         for watcher in self._watchers:
             watcher.stop()
-        ends = time.monotonic() + END_SECONDS
+        deadline = time.monotonic() + END_SECONDS
         running: list[threading.Thread | Watcher] = [*self._threads, *self._watchers]
         # A driver that still tries to log in, without a quorum, is left behind: it sends nothing more.
-        for one in running:
-            one.join(max(0.0, ends - time.monotonic()))
+        for worker in running:
+            worker.join(max(0.0, deadline - time.monotonic()))
 
     def _drive(self, driver: Driver, rate: float) -> None:
         try:
             driver.work(rate, self._stopping)
-        except Exception as problem:  # noqa: BLE001 - told by stop(), not by a thread that nobody hears
+        except Exception as problem:  # noqa: BLE001 - stop() raises it, since it would go unnoticed in this thread
             self._problems.append(problem)
 
     def _note(self, operation: Operation) -> None:
         self._operations[operation.driver, operation.number] = operation
 
-    def _revision(self) -> int:
-        """Of any member, however far behind: none has a key of this traffic yet."""
+    def _initial_revision(self) -> int:
+        """Returns the revision of any member. A stale one will do, because no member has a key of this traffic yet."""
         for member in self._cluster.live:
             try:
                 return member.gateway.range("\0", serializable=True, timeout=1.0)[0]
@@ -148,7 +148,7 @@ class Traffic:
 
 
 def replicas_of(cluster: Cluster | RemoteCluster, seconds: float = writer.READABLE_SECONDS) -> tuple[Replica, ...]:
-    """What each voter that runs has, all up to the same revision. ``seconds``: the longest until they can be read."""
+    """Returns the data of each running voter up to a common revision. Waits up to ``seconds`` for them to serve."""
     voters = writer.readable_voters(cluster, seconds)
 
     def newest() -> int:

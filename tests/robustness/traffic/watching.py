@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Watches of all keys, so that a missing revision shows: while the traffic runs, and of each voter at the end."""
+"""Watches all keys, which exposes any missing revision, during the traffic and on each voter at the end."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from .history import Change, Replica, Stored, Transaction, Watch
 
 ALL_KEYS = {"key": encoded("\0"), "range_end": encoded("\0")}
 QUIET_SECONDS = 0.5
-"""A watch that delivers nothing for so long goes on at another member."""
+"""The idle time after which a watch moves to another member."""
 LONGEST_WATCH_SECONDS = 3.0
 PAUSE_AFTER_REFUSAL = 0.05
 READ_SECONDS = 10.0
@@ -37,7 +37,7 @@ class Compacted(Exception):
 
 
 def messages(gateway: Gateway, start: int, timeout: float) -> Iterator[list[Transaction]]:
-    """What a watch of all keys delivers from a revision on, message by message; the first may be empty."""
+    """Watches all keys from revision `start`, and yields each message's transactions. The first list may be empty."""
     for message in gateway.stream("/watch", {"create_request": {**ALL_KEYS, "start_revision": start}}, timeout):
         if "compact_revision" in message:
             raise Compacted(int(message["compact_revision"]))
@@ -60,7 +60,7 @@ def _change(event: Mapping[str, Any]) -> Change:
 
 
 class Watcher:
-    """Watches through one member, then through another, from where it was on."""
+    """A background client that watches random members in turn, resuming each time at the next revision."""
 
     def __init__(
         self, endpoints: Callable[[], Sequence[Endpoint]], connect: Callable[[str], Gateway], rng: random.Random
@@ -74,7 +74,7 @@ class Watcher:
         self.watches: list[Watch] = []
 
     def start(self, revision: int) -> None:
-        """Begins with that revision."""
+        """Starts watching from `revision`."""
         self._next = revision
         self._thread.start()
 
@@ -92,16 +92,16 @@ class Watcher:
             else:
                 self._stopping.wait(PAUSE_AFTER_REFUSAL)
 
-    def _watch(self, endpoint: Endpoint, ends: float) -> None:
+    def _watch(self, endpoint: Endpoint, deadline: float) -> None:
         start = self._next
         delivered: list[Transaction] = []
         gateway = self._connect(endpoint.url)
         try:
-            # This logs in, where the cluster wants that.
+            # This request logs in if the cluster requires authentication.
             gateway.range("\0", serializable=True, timeout=QUIET_SECONDS)
             for message in messages(gateway, start, QUIET_SECONDS):
                 delivered += message
-                if self._stopping.is_set() or time.monotonic() > ends:
+                if self._stopping.is_set() or time.monotonic() > deadline:
                     break
         except Compacted as compacted:
             self._next = compacted.revision + 1
@@ -110,12 +110,12 @@ class Watcher:
         except (OSError, GatewayError):
             self._stopping.wait(PAUSE_AFTER_REFUSAL)
         if delivered:
-            self._next = max(one.revision for one in delivered) + 1
+            self._next = max(transaction.revision for transaction in delivered) + 1
             self.watches.append(Watch(endpoint.name, start, tuple(delivered)))
 
 
 def read_replica(name: str, gateway: Gateway, last: int) -> Replica:
-    """What that member has, up to a revision. Raises ``NotInTime`` where it does not tell it."""
+    """Returns the member's data up to revision `last`. Raises ``NotInTime`` if the member does not deliver it."""
     compacted, base = 0, dict[str, Stored]()
     while True:
         start = compacted + 1
@@ -126,10 +126,10 @@ def read_replica(name: str, gateway: Gateway, last: int) -> Replica:
                     delivered += message
                     if delivered and delivered[-1].revision >= last:
                         break
-            watch = Watch(name, start, tuple(one for one in delivered if one.revision <= last))
+            watch = Watch(name, start, tuple(transaction for transaction in delivered if transaction.revision <= last))
             return Replica(compacted, base, watch, _hashes(gateway, last))
-        except Compacted as found:
-            compacted = found.revision
+        except Compacted as compaction:
+            compacted = compaction.revision
             base = {
                 decoded(record["key"]): Stored(
                     decoded(record.get("value", "")), int(record["mod_revision"]), int(record.get("lease", 0))
@@ -137,22 +137,22 @@ def read_replica(name: str, gateway: Gateway, last: int) -> Replica:
                 for record in _records(gateway, compacted)
             }
         except (OSError, GatewayError) as problem:
-            seen = delivered[-1].revision if delivered else compacted
+            reached = delivered[-1].revision if delivered else compacted
             raise NotInTime(
-                f"waited {READ_SECONDS:g} s for {name} to deliver revision {last}; last saw: revision {seen}, "
+                f"waited {READ_SECONDS:g} s for {name} to deliver revision {last}; last saw: revision {reached}, "
                 f"{type(problem).__name__}: {problem}"
             ) from problem
 
 
 def _records(gateway: Gateway, revision: int) -> list[dict[str, Any]]:
-    """All keys at a revision, as this member has them."""
+    """Returns all keys at a revision from the member's local store."""
     request = {**ALL_KEYS, "revision": revision, "serializable": True}
-    found: list[dict[str, Any]] = gateway.call("/kv/range", request, READ_SECONDS).get("kvs", [])
-    return found
+    records: list[dict[str, Any]] = gateway.call("/kv/range", request, READ_SECONDS).get("kvs", [])
+    return records
 
 
 def _hashes(gateway: Gateway, revision: int) -> dict[str, str]:
-    """etcd's own ``HashKV`` where the JSON gateway has it, since 3.6, and one over all keys with their revisions."""
+    """Returns a hash of all keys with their revisions, and etcd's ``HashKV`` if the gateway has it (since 3.6)."""
     records = json.dumps(_records(gateway, revision), sort_keys=True)
     hashes = {"of all keys": hashlib.sha256(records.encode()).hexdigest()[:16]}
     try:
@@ -161,6 +161,6 @@ def _hashes(gateway: Gateway, revision: int) -> dict[str, str]:
         if refusal.http_status != 404:
             raise
     else:
-        # Which revisions it covers depends on the compaction, which members carry out one after the other.
+        # The revisions that the hash covers depend on compaction, which members perform at different times.
         hashes[f"HashKV since revision {answer.get('compact_revision', 0)}"] = str(answer["hash"])
     return hashes

@@ -2,10 +2,10 @@
 // GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-// Judges histories of the traffic by porcupine, whose authors know nothing of etcd: each key is a register, and only
-// values and times count. For each file that was named it prints Ok, Illegal or Unknown, and how much it judged.
+// Checks traffic histories with Porcupine, which is independent of etcd: each key is a register, and only values and
+// times count. For each file, prints Ok, Illegal or Unknown, and the number of operations checked.
 //
-// Left out are what need not be linearizable, and keys that leases may have deleted.
+// Skips operations that need not be linearizable, and keys that leases may have deleted.
 package main
 
 import (
@@ -21,7 +21,7 @@ import (
 
 const longest = 60 * time.Second
 
-// operation is a line of a history, in the words of history.py.
+// operation is a line of a history, with the field names of history.py.
 type operation struct {
 	Kind     string
 	Driver   string
@@ -55,7 +55,7 @@ func main() {
 	}
 }
 
-// read takes the last line of each operation: a write is noted when it is asked for, and again when it is answered.
+// read keeps the last line of each operation: a write is logged before it is sent, and again after the response.
 func read(path string) ([]operation, error) {
 	file, err := os.Open(path)
 	if err != nil {
@@ -133,7 +133,7 @@ var model = porcupine.Model{
 	},
 }
 
-// step tells whether a register with this value can answer so, and its next value; it is empty where no key is.
+// step returns whether a register with this value can give this response, and its next value (empty for no key).
 func step(value string, one operation) (bool, string) {
 	isKnown := one.Outcome == "acknowledged"
 	found := ""
