@@ -1,15 +1,15 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Random histories of membership changes on real clusters, with faults and traffic, and what has to hold in them.
+"""Randomized tests of membership changes on real clusters, with faults and client traffic.
 
-plan        a history as a list of steps in words, drawn from one integer seed
-model       what the cluster should be, by all that was done to it
-actions     what a step can be: membership changes, upkeep, faults
-operator    who carries changes out: the collection, or etcd's plain interface, as other tools use it
-properties  what must always hold, and what must happen at least sometimes, with counts
-refusals    which refusals of the collection are not justified
+plan        a cluster configuration and a list of steps, generated from an integer seed
+model       the expected state of the cluster after the steps so far
+actions     the available steps: membership changes, maintenance and faults
+operator    makes membership changes, through the collection or directly through etcd's API
+properties  the properties that must hold always or at least once, and their counters
+refusals    detects unjustified refusals by the collection
 tolerance   stops as many voters as the collection says may fail, and writes
-run         carries a plan out on a cluster, writes the record and checks the properties
-shrink      makes a plan that found something short
+run         applies changes and faults to the cluster and the model, and checks the properties
+shrink      minimizes a failing plan
 """

@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`python -m tests.robustness`: random membership histories for as long as asked, replay of one, and its shortest
-form.
-"""
+"""`python -m tests.robustness`: runs random membership histories, replays them, and shrinks those that fail."""
 
 from __future__ import annotations
 
@@ -32,54 +30,70 @@ from .search import Total, comparisons, orders, records_of, search, shorten_find
 from .track_record_table import add_command as add_track_record
 
 WORKERS_PER_PROCESSOR = 4
-"""With the strict check on, most of the time is waiting."""
-ENOUGH_TO_CHECK = 40
-"""So many runs check each property that always has to hold: the rarest in one of six."""
-ENOUGH_TO_HAPPEN = 100
-"""In so many runs, all happens at least once that has to happen sometimes."""
+"""The default parallelism. With etcd's strict reconfiguration check, a worker mostly waits."""
+RUNS_TO_COVER_ALWAYS = 40
+"""The number of runs that must check every ALWAYS property. The rarest is checked in one run of six."""
+RUNS_TO_COVER_SOMETIMES = 100
+"""The number of runs in which every SOMETIMES property must be met at least once."""
 NO_SHORTER = "no shorter history found the same"
-TIMES = 2
-"""So often a shorter history is tried, unless told otherwise."""
+SHRINK_ATTEMPTS = 2
+"""The default number of attempts to reproduce a violation with each shorter history."""
 
 
-def run(asked: argparse.Namespace) -> int:
-    chosen = [releases.find(version).version for version in asked.release or releases.TESTED_MINORS]
-    print(f"seed {asked.seed}, etcd {', '.join(chosen)}, through {asked.through}, {asked.minutes:g} min", flush=True)
-    rules = releases.find(asked.rules).version if asked.rules else ""
-    drawn = orders(asked.seed, chosen, asked.through, asked.strict, rules, tuple(asked.ignore), asked.break_links)
-    todo = itertools.islice(drawn, asked.runs)
-    shutil.rmtree(records_of(asked.seed), ignore_errors=True)
-    total = search(todo, 60 * asked.minutes, asked.workers)
+def run(arguments: argparse.Namespace) -> int:
+    """Runs random histories, shrinks the failing ones and writes the report. Returns the exit code."""
+    versions = [releases.find(version).version for version in arguments.release or releases.TESTED_MINORS]
+    print(
+        f"seed {arguments.seed}, etcd {', '.join(versions)}, through {arguments.through}, {arguments.minutes:g} min",
+        flush=True,
+    )
+    rules = releases.find(arguments.rules).version if arguments.rules else ""
+    all_orders = orders(
+        arguments.seed,
+        versions,
+        arguments.through,
+        arguments.strict,
+        rules,
+        tuple(arguments.ignore),
+        arguments.break_links,
+    )
+    todo = itertools.islice(all_orders, arguments.runs)
+    shutil.rmtree(records_of(arguments.seed), ignore_errors=True)
+    total = search(todo, 60 * arguments.minutes, arguments.workers)
     tell(total)
-    proves_too_little = tell_unmet(total, asked.through)
-    if total.findings and asked.shrink:
-        print(f"\nlooking for shorter histories, for {asked.shrink:g} s", flush=True)
-        shortened = shorten_findings(total, TIMES, asked.shrink, asked.workers)
+    proves_too_little = tell_unmet(total, arguments.through)
+    if total.findings and arguments.shrink:
+        print(f"\nlooking for shorter histories, for {arguments.shrink:g} s", flush=True)
+        shortened = shorten_findings(total, SHRINK_ATTEMPTS, arguments.shrink, arguments.workers)
         for order, record in shortened.items():
             print(f"{order.name} ", end="")
-            tell_shortest(record)
+            print_shortest(record)
         if not shortened:
             print(NO_SHORTER)
-    show(records_of(asked.seed))
+    write_report(records_of(arguments.seed))
     return 1 if total.findings or total.broken or proves_too_little else 0
 
 
 def tell_unmet(total: Total, through: str) -> bool:
-    """What was never checked, or never happened; and whether so many runs should have shown it."""
+    """Prints the properties that were never met. Returns whether there were enough runs to make that a failure."""
     missing = unmet(total.counts, through)
     if missing:
         print(f"never seen in {total.runs} runs, so they prove nothing about it: {', '.join(missing)}")
-    return any(total.runs >= (ENOUGH_TO_CHECK if code in ALWAYS else ENOUGH_TO_HAPPEN) for code in missing)
+    return any(total.runs >= (RUNS_TO_COVER_ALWAYS if code in ALWAYS else RUNS_TO_COVER_SOMETIMES) for code in missing)
 
 
-def compare_releases(asked: argparse.Namespace) -> int:
-    one, other = (releases.find(version).version for version in asked.releases)
-    print(f"seed {asked.seed}, {asked.runs} runs on etcd {one}, the same steps on {other}", flush=True)
-    todo = list(itertools.islice(orders(asked.seed, [one], "etcd", asked.strict), asked.runs))
+def compare_releases(arguments: argparse.Namespace) -> int:
+    """Runs the same histories on two etcd versions. Returns 1 if no version rule explains a difference."""
+    first_version, second_version = (releases.find(version).version for version in arguments.releases)
+    print(
+        f"seed {arguments.seed}, {arguments.runs} runs on etcd {first_version}, the same steps on {second_version}",
+        flush=True,
+    )
+    todo = list(itertools.islice(orders(arguments.seed, [first_version], "etcd", arguments.strict), arguments.runs))
     unexplained = 0
-    for order, found in comparisons(todo, other, asked.workers):
-        print(f"  {order.name}: {found}", flush=True)
-        unexplained += found.difference is not None and found.difference.rule is None
+    for order, comparison in comparisons(todo, second_version, arguments.workers):
+        print(f"  {order.name}: {comparison}", flush=True)
+        unexplained += comparison.difference is not None and comparison.difference.rule is None
     return 1 if unexplained else 0
 
 
@@ -96,37 +110,40 @@ def tell(total: Total) -> None:
         print(f"  {page.replay_command(order.record)}")
 
 
-def report(asked: argparse.Namespace) -> int:
-    show(asked.record, asked.output)
+def report(arguments: argparse.Namespace) -> int:
+    write_report(arguments.record, arguments.output)
     return 0
 
 
-def show(record: Path, folder: Path | None = None) -> None:
-    """Makes the pages and pictures of a record, or of a folder of them, and says where the first one is."""
+def write_report(record: Path, folder: Path | None = None) -> None:
+    """Writes the pages and images for a record or a directory of records, and prints the path of the first page."""
     first, *others = page.write(record, folder)
     print(f"{first}" + (f" and {len(others)} more" if others else ""), flush=True)
 
 
-def replay(asked: argparse.Namespace) -> int:
-    """On another release, it also tells what that one answers differently from the recorded one."""
-    first, seed = recorded(asked.record)
-    plan = first.plan.on(releases.find(asked.release).version) if asked.release else first.plan
-    found = None
-    for number in range(asked.times):
+def replay(arguments: argparse.Namespace) -> int:
+    """Replays a recorded history, and returns 1 if it violates a property.
+
+    With --release, also prints how the outcomes on that version differ from the recorded ones.
+    """
+    original, seed = recorded(arguments.record)
+    plan = original.plan.on(releases.find(arguments.release).version) if arguments.release else original.plan
+    failed_report = None
+    for number in range(arguments.times):
         report = carry_out(plan.setting, steps_of(plan), seed)
-        found = report if report.violation else found
+        failed_report = report if report.violation else failed_report
         print(f"{number + 1}: {report.violation or 'every property held'}", flush=True)
-        if asked.release:
-            print(f"   {compare(first, report)}", flush=True)
-    if found and asked.shrink:
-        if record := shorten(found, seed, asked.record, max(TIMES, asked.times), math.inf):
-            tell_shortest(record)
+        if arguments.release:
+            print(f"   {compare(original, report)}", flush=True)
+    if failed_report and arguments.shrink:
+        if record := shorten(failed_report, seed, arguments.record, max(SHRINK_ATTEMPTS, arguments.times), math.inf):
+            print_shortest(record)
         else:
             print(NO_SHORTER)
-    return 1 if found else 0
+    return 1 if failed_report else 0
 
 
-def tell_shortest(record: Path) -> None:
+def print_shortest(record: Path) -> None:
     print("shortest: " + ", ".join(map(str, recorded(record)[0].plan.steps)))
     print(f"  {page.replay_command(record)}", flush=True)
 
@@ -134,47 +151,51 @@ def tell_shortest(record: Path) -> None:
 def main() -> int:
     parser = argparse.ArgumentParser(prog="python -m tests.robustness", description=__doc__)
     commands = parser.add_subparsers(required=True)
-    running = commands.add_parser("run", help="random plans for as long as asked")
-    running.add_argument("--minutes", type=float, default=1.0)
-    running.add_argument("--runs", type=int, help="no more than so many")
-    running.add_argument("--release", action="append", help="may be repeated; the newest of each minor otherwise")
-    running.add_argument("--through", choices=("collection", "etcd"), default="collection")
-    running.add_argument("--rules", metavar="RELEASE", help="judge changes as if this release ran; with --through etcd")
-    running.add_argument(
+    run_parser = commands.add_parser("run", help="random plans for as long as asked")
+    run_parser.add_argument("--minutes", type=float, default=1.0)
+    run_parser.add_argument("--runs", type=int, help="no more than so many")
+    run_parser.add_argument("--release", action="append", help="may be repeated; the newest of each minor otherwise")
+    run_parser.add_argument("--through", choices=("collection", "etcd"), default="collection")
+    run_parser.add_argument(
+        "--rules", metavar="RELEASE", help="judge changes as if this release ran; with --through etcd"
+    )
+    run_parser.add_argument(
         "--ignore", metavar="PROPERTY", action="append", default=[], help="a known fault, such as P26; may be repeated"
     )
-    running.add_argument(
+    run_parser.add_argument(
         "--shrink", metavar="SECONDS", type=float, default=60, help="look so long for shorter histories of findings"
     )
-    running.add_argument(
+    run_parser.add_argument(
         "--break-links", action="store_true", help="wrong peer URLs and blocked peer ports in every history"
     )
-    running.set_defaults(act=run)
-    comparing = commands.add_parser("compare", help="random plans on two releases: what they answer differently")
-    comparing.add_argument("releases", nargs=2, metavar="RELEASE")
-    comparing.add_argument("--runs", type=int, default=10)
-    comparing.set_defaults(act=compare_releases)
-    for drawing in (running, comparing):
-        drawing.add_argument("--seed", type=int, default=SystemRandom().randrange(10**6))
-        drawing.add_argument("--strict", action=argparse.BooleanOptionalAction, help="drawn for each run otherwise")
-        drawing.add_argument("--workers", type=int, default=WORKERS_PER_PROCESSOR * (os.cpu_count() or 1))
-    again = commands.add_parser("replay", help="a record's plan again")
-    again.add_argument("record", type=Path)
-    again.add_argument("--release")
-    again.add_argument("--times", type=int, default=1)
-    again.add_argument("--shrink", action="store_true", help="look for the shortest plan that finds the same")
-    again.set_defaults(act=replay)
+    run_parser.set_defaults(act=run)
+    compare_parser = commands.add_parser("compare", help="random plans on two releases: what they answer differently")
+    compare_parser.add_argument("releases", nargs=2, metavar="RELEASE")
+    compare_parser.add_argument("--runs", type=int, default=10)
+    compare_parser.set_defaults(act=compare_releases)
+    for subparser in (run_parser, compare_parser):
+        subparser.add_argument("--seed", type=int, default=SystemRandom().randrange(10**6))
+        subparser.add_argument("--strict", action=argparse.BooleanOptionalAction, help="drawn for each run otherwise")
+        subparser.add_argument("--workers", type=int, default=WORKERS_PER_PROCESSOR * (os.cpu_count() or 1))
+    replay_parser = commands.add_parser("replay", help="a record's plan again")
+    replay_parser.add_argument("record", type=Path)
+    replay_parser.add_argument("--release")
+    replay_parser.add_argument("--times", type=int, default=1)
+    replay_parser.add_argument("--shrink", action="store_true", help="look for the shortest plan that finds the same")
+    replay_parser.set_defaults(act=replay)
     compose.add_arguments(commands.add_parser("compose", help="the test template, without the Antithesis platform"))
     side_by_side.add_arguments(commands.add_parser("mirror", help="two clusters, of which one follows the other"))
-    showing = commands.add_parser("report", help="a page and a picture of a record, or one page about a folder of them")
-    showing.add_argument("record", type=Path)
-    showing.add_argument("--output", type=Path, help="the folder to write to; beside the record otherwise")
-    showing.set_defaults(act=report)
+    report_parser = commands.add_parser(
+        "report", help="a page and a picture of a record, or one page about a folder of them"
+    )
+    report_parser.add_argument("record", type=Path)
+    report_parser.add_argument("--output", type=Path, help="the folder to write to; beside the record otherwise")
+    report_parser.set_defaults(act=report)
     add_track_record(commands)
     life_cycles.add_arguments(commands.add_parser("life-cycles", help="playbooks, inventory changes and faults"))
-    asked = parser.parse_args()
+    arguments = parser.parse_args()
     try:
-        return int(asked.act(asked))
+        return int(arguments.act(arguments))
     except (ReleaseMissing, RecordUnreadable) as problem:
         print(f"robustness: {problem}", file=sys.stderr)
         return 2

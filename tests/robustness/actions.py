@@ -1,9 +1,9 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a step can be. Each action says when it makes sense by the model, and what it does to the cluster.
+"""The actions that a step can perform, each with its precondition on the model.
 
-A plan names members by what they are and how new they are, so that it means the same when earlier steps are left out.
+A plan selects members by role and age, so that a step keeps its meaning when earlier steps are dropped.
 """
 
 from __future__ import annotations
@@ -22,12 +22,15 @@ MOST_KEYS = 20
 
 
 class NotNow(Exception):
-    """By what the cluster is at this moment, the step makes no sense; a plan goes on without it."""
+    """The step does not apply to the cluster's current state. The plan continues without it."""
 
 
 @dataclass(frozen=True)
 class Action:
-    """`candidates` are the members that it can be about, newest first; None for what is about the whole cluster."""
+    """A kind of step, with its precondition and its weight in random plans.
+
+    `candidates` returns the members that the action can target, newest first. It is None for cluster-wide actions.
+    """
 
     name: str
     weight: float
@@ -35,14 +38,14 @@ class Action:
     candidates: Callable[[Model], list[Node]] | None
     act: Callable[..., None]
     most: int = 1
-    """The greatest number that a random step has."""
+    """The upper limit of `Step.number` in random plans."""
 
 
 ACTIONS: dict[str, Action] = {}
 
 
 def about_a_member(name: str, weight: float, candidates: Callable[[Model], list[Node]]) -> Callable:
-    """Registers what is done to one member: `act(run, node)`."""
+    """Returns a decorator that registers `act(run, node)` as an action on one member."""
 
     def register(act: Callable[[Run, Node], None]) -> Callable[[Run, Node], None]:
         ACTIONS[name] = Action(name, weight, lambda model: bool(candidates(model)), candidates, act, most=3)
@@ -54,7 +57,7 @@ def about_a_member(name: str, weight: float, candidates: Callable[[Model], list[
 def about_the_cluster(
     name: str, weight: float, is_possible: Callable[[Model], bool] = lambda model: model.has_quorum, most: int = 1
 ) -> Callable:
-    """Registers what is done to the cluster as a whole: `act(run, number)`."""
+    """Returns a decorator that registers `act(run, number)` as an action on the whole cluster."""
 
     def register(act: Callable[[Run, int], None]) -> Callable[[Run, int], None]:
         ACTIONS[name] = Action(name, weight, is_possible, None, act, most)
@@ -64,11 +67,12 @@ def about_the_cluster(
 
 
 def special(name: str) -> Callable:
-    """Registers what no random plan draws, since the cluster is not to survive it, or since it takes long."""
+    """Returns a decorator that registers an action that is too destructive or too slow for random plans."""
     return about_the_cluster(name, 0, lambda _model: True)
 
 
 def with_quorum(fits: Callable[[Node], bool]) -> Callable[[Model], list[Node]]:
+    """Returns a function that selects the matching members, or none if the cluster has no quorum."""
     return lambda model: model.members(fits) if model.has_quorum else []
 
 
@@ -80,6 +84,7 @@ def _up_voters(model: Model) -> list[Node]:
 
 
 def has_room(model: Model) -> bool:
+    """Returns whether the cluster has a quorum and is below the size limit of these tests."""
     return model.has_quorum and len(model.members()) < MOST_MEMBERS
 
 

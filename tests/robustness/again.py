@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a record tells of its run, and the shortest history that finds the same."""
+"""Loads the result of a run from its record, and shrinks a failing history."""
 
 from __future__ import annotations
 
@@ -16,13 +16,13 @@ from .report.history import entries_of
 from .shrink import shrink
 
 SHORTEST = ".shortest.jsonl"
-"""How the record of a shorter history ends, beside the first one."""
+"""The file name suffix for the record of a shrunk history."""
 
 
 def recorded(record: Path) -> tuple[Report, str]:
-    """What came of a run, also of an unfinished one, and its seed. Raises RecordUnreadable."""
+    """Returns the report and the seed of a recorded run, even an unfinished one. Raises RecordUnreadable."""
     entries = entries_of(record)
-    ended = [entry for entry in entries if "outcome" in entry]
+    finished_steps = [entry for entry in entries if "outcome" in entry]
     violation = next((entry["violation"] for entry in entries if entry.get("violation")), None)
     steps = tuple(Step.parse(entry["step"]) for entry in entries if "step" in entry)
     report = Report(
@@ -30,30 +30,30 @@ def recorded(record: Path) -> tuple[Report, str]:
         Violation.parse(violation) if violation else None,
         Properties(),
         entries[-1]["at"],
-        [entry["outcome"] for entry in ended],
-        [entry["members"] for entry in ended],
+        [entry["outcome"] for entry in finished_steps],
+        [entry["members"] for entry in finished_steps],
     )
     return report, entries[0]["seed"]
 
 
-def shorten(found: Report, seed: str, record: Path, times: int, seconds: float) -> Path | None:
-    """The record of the shortest history that violates the same, beside `record`; None where no shorter one did.
+def shorten(failed_report: Report, seed: str, record: Path, times: int, seconds: float) -> Path | None:
+    """Shrinks a failing history. Returns the new record, next to `record`, or None if no shorter history fails alike.
 
-    Each is tried up to `times` times, since chance may decide, and none is begun after so many seconds.
+    Each candidate is tried up to `times` times, because a failure may be random. No attempt starts after `seconds`.
     """
-    assert found.violation
-    kind = found.violation.kind
+    assert failed_report.violation
+    kind = failed_report.violation.kind
     shortest = record.with_name(record.stem + SHORTEST)
     shortest.unlink(missing_ok=True)
     attempt = shortest.with_suffix(".attempt")
-    ends = time.monotonic() + seconds
+    deadline = time.monotonic() + seconds
 
-    def finds_the_same(plan: Plan) -> bool:
+    def reproduces_violation(plan: Plan) -> bool:
         for _ in range(times):
-            if time.monotonic() > ends:
+            if time.monotonic() > deadline:
                 return False
             violation = None
-            # A step may need what one made that is left out, and a busy machine may start no cluster.
+            # A step may depend on a dropped step, and the cluster may fail to start on a busy machine.
             with suppress(Exception):
                 violation = carry_out(plan.setting, steps_of(plan), seed, attempt).violation
             if violation and violation.kind == kind:
@@ -61,6 +61,6 @@ def shorten(found: Report, seed: str, record: Path, times: int, seconds: float) 
                 return True
         return False
 
-    shrink(found.plan, finds_the_same)
+    shrink(failed_report.plan, reproduces_violation)
     attempt.unlink(missing_ok=True)
     return shortest if shortest.exists() else None

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Steps after which members cannot connect to a member, while its own connections work, and their repairs."""
+"""Steps that break and repair the incoming peer connections of a member. Its outgoing connections keep working."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def _can_add(model: Model) -> bool:
 
 
 def _can_join(model: Model) -> bool:
-    """One learner at a time, and a new member waits for those that hang."""
+    """Returns whether a learner can join: no other learner exists, and no member hangs that it would wait for."""
     return _can_add(model) and not model.learners and not model.hanging
 
 
@@ -31,7 +31,7 @@ def _can_block(model: Model) -> bool:
     return model.can_break_links and model.has_quorum and len(model.members()) > 1
 
 
-def _unblocked(model: Model) -> list[Node]:
+def _blockable_members(model: Model) -> list[Node]:
     return model.members(lambda node: EVERYBODY not in node.blocked_callers) if _can_block(model) else []
 
 
@@ -39,7 +39,7 @@ def _unblocked(model: Model) -> list[Node]:
 
 
 def join(run: Run, _number: int, wrong_url: str = "", is_blocked: bool = False) -> None:
-    """The three steps of a join. The learner catches up over its own connections."""
+    """Adds, starts and promotes a learner, which catches up over its outgoing connections."""
     if node := run.add(learner=True, wrong_url=wrong_url):
         if is_blocked:
             run.block(node)
@@ -48,7 +48,7 @@ def join(run: Run, _number: int, wrong_url: str = "", is_blocked: bool = False) 
 
 
 def join_as_voter(run: Run, _number: int, wrong_url: str) -> None:
-    """There is no promotion that could be refused."""
+    """Adds and starts a voter with a wrong peer URL, so that there is no promotion that could be refused."""
     if node := run.add(learner=False, wrong_url=wrong_url):
         run.start(node)
 
@@ -66,21 +66,21 @@ def correct_peer_url(run: Run, node: Node) -> None:
 
 @about_a_member("remove unreachable learner", 12, with_quorum(lambda node: bool(node.peer_fault) and not node.is_voter))
 def remove_unreachable_learner(run: Run, node: Node) -> None:
-    """Frequent, because most other changes are refused while a learner waits for its promotion."""
+    """Removes the learner. The weight is high because most other changes are refused while a learner exists."""
     run.remove(node)
 
 
 # -- blocked peer ports ------------------------------------------------------------------------------------------------
 
 
-@about_a_member("block peer port", 3, _unblocked)
+@about_a_member("block peer port", 3, _blockable_members)
 def block_peer_port(run: Run, node: Node) -> None:
     run.block(node)
 
 
 @about_the_cluster("block one caller", 3, _can_block, MOST_PAIRS)
 def block_one_caller(run: Run, number: int) -> None:
-    """The number counts through the pairs of a blocked member and its caller, the newest members first."""
+    """Blocks one member's connections to another. `number` selects the pair, starting with the newest members."""
     pairs = list(permutations(run.model.members(), 2))
     run.block(*pairs[(number - 1) % len(pairs)])
 

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Steps that no careful tool takes: etcd takes these requests, or should."""
+"""Steps that send unsafe requests directly to etcd, which a careful tool would avoid."""
 
 from __future__ import annotations
 
@@ -24,33 +24,33 @@ if TYPE_CHECKING:
     from .run import Run
 
 END_SECONDS = 2.0
-"""A member that a change kills has applied it by then."""
+"""The time within which a member applies a change that crashes it."""
 ANSWER_SECONDS = 4.0
 ALONE_SECONDS = 10.0
 RESTORE_SECONDS = 30.0
 SECONDS_BETWEEN_COMPARISONS = 1
 COMPARISONS = 4
 OTHER_KEYS = 10
-"""More than the others have: what is older than the leader's own data is not compared."""
+"""The number of writes that put the foreign cluster ahead. The leader does not compare data older than its own."""
 
 
 @special("judge by the newest rules")
 def judge_by_the_newest_rules(run: Run, _number: int) -> None:
-    """From now on changes have to be accepted as the newest release accepts them."""
+    """Expects the behavior of the newest etcd version for all further membership changes."""
     run.model.rules = etcd.RELEASES[-1].version
 
 
 @special("update to no url")
 def update_to_no_url(run: Run, _number: int) -> None:
-    """The newest member gets an empty list of peer URLs; those who cannot bear that end soon."""
+    """Gives the newest member an empty list of peer URLs, which crashes affected etcd versions."""
     member_id = run.model.members()[0].member_id
     with suppress(OSError, GatewayError):
         run.leader.member.gateway.member_update(member_id, [], ANSWER_SECONDS)
-    _wait_for_an_end(run)
+    _wait_for_crash(run)
 
 
-def _wait_for_an_end(run: Run) -> None:
-    """Gives etcd the time to apply what kills a member; the check after the step tells which."""
+def _wait_for_crash(run: Run) -> None:
+    """Waits up to END_SECONDS for any member to exit. The checks after the step report the crash."""
     deadline = time.monotonic() + END_SECONDS
     while time.monotonic() < deadline and all(node.member.is_running for node in run.model.members()):
         time.sleep(0.02)
@@ -58,16 +58,16 @@ def _wait_for_an_end(run: Run) -> None:
 
 @special("remove the only voter")
 def remove_the_only_voter(run: Run, _number: int) -> None:
-    """Etcd should refuse."""
+    """Requests the removal of the only voter, which etcd should refuse."""
     voter = run.leader
     with suppress(OSError, GatewayError):
         voter.member.gateway.member_remove(voter.member_id, ANSWER_SECONDS)
-    _wait_for_an_end(run)
+    _wait_for_crash(run)
 
 
 @special("shrink to one and crash")
 def shrink_to_one_and_crash(run: Run, _number: int) -> None:
-    """Of two members one is removed, and the other one starts again before anything was written."""
+    """Removes one of two members, then kills and restarts the other before any further write."""
     survivor = run.leader
     leaving = run.follower(survivor)
     survivor.member.gateway.member_remove(leaving.member_id, ANSWER_SECONDS)
@@ -79,7 +79,7 @@ def shrink_to_one_and_crash(run: Run, _number: int) -> None:
 
 @special("update to a wrong url")
 def update_to_a_wrong_url(run: Run, number: int) -> None:
-    """So many followers get URLs where nobody listens; one starts again, and all go on as if nothing were wrong."""
+    """Gives `number` followers peer URLs on which nothing listens, and restarts one. The cluster still looks fine."""
     leader = run.leader
     for port, node in enumerate([node for node in run.model.healthy_voters if node is not leader][:number], 1):
         url = f"http://127.0.0.1:{port}"
@@ -90,24 +90,24 @@ def update_to_a_wrong_url(run: Run, number: int) -> None:
 
 @special("promote through a follower")
 def promote_through_a_follower(run: Run, _number: int) -> None:
-    """Once the learner has what the leader has."""
+    """Sends the promotion of the newest learner to a follower, and retries while the learner catches up."""
     node = run.model.learners[0]
     follower = run.follower(run.model.voters[0]).member
 
-    def look() -> str | None:
+    def poll() -> str | None:
         try:
             follower.gateway.member_promote(node.member_id, ANSWER_SECONDS)
             return None
         except (OSError, GatewayError) as refusal:
             return str(refusal)
 
-    has_to_come(run, "P9", f"{follower.name} to have {node.name} promoted", look, ANSWER_SECONDS / 2)
+    has_to_come(run, "P9", f"{follower.name} to have {node.name} promoted", poll, ANSWER_SECONDS / 2)
     node.is_voter = True
 
 
 @special("send to the learner")
 def send_to_the_learner(run: Run, _number: int) -> None:
-    """What is for a dead voter now goes to the learner's address: in other letters, since no URL is allowed twice."""
+    """Points a dead voter's peer URL at the learner. Uses `localhost`, because etcd rejects duplicate URLs."""
     learner = run.model.learners[0]
     voter = next(node for node in run.model.voters if not node.is_up)
     url = learner.member.peer_url.replace("127.0.0.1", "localhost")
@@ -117,8 +117,8 @@ def send_to_the_learner(run: Run, _number: int) -> None:
 
 @special("start as another cluster")
 def start_as_another_cluster(run: Run, _number: int) -> None:
-    """The newest member's host begins a cluster of its own, while the others compare their data with its data."""
-    flags = _comparing_every(SECONDS_BETWEEN_COMPARISONS, run.model.release)
+    """Bootstraps a separate cluster on the newest member's host, and checks that no corruption alarm is raised."""
+    flags = _corruption_check_flags(SECONDS_BETWEEN_COMPARISONS, run.model.release)
     for voter in run.model.healthy_voters:
         voter.member.restart(**flags)
     node = run.model.members()[0]
@@ -133,7 +133,7 @@ def start_as_another_cluster(run: Run, _number: int) -> None:
     run.remove(node)
 
 
-def _comparing_every(seconds: int, release: str) -> dict[str, Any]:
+def _corruption_check_flags(seconds: int, release: str) -> dict[str, Any]:
     name = "corrupt_check_time" if numbers(release) >= (3, 6) else "experimental_corrupt_check_time"
     return {name: f"{seconds}s"}
 
@@ -143,64 +143,64 @@ def _comparing_every(seconds: int, release: str) -> dict[str, Any]:
 
 @special("force anew")
 def force_anew(run: Run, _number: int) -> None:
-    """All members are killed, and the one that led goes on alone by etcd's flag --force-new-cluster."""
+    """Kills all members and restarts the former leader alone with --force-new-cluster."""
     survivor = run.leader
-    # The last entry of the log gets lost: so it is one that nobody misses.
+    # The last log entry is lost, so make it one that no check depends on.
     survivor.member.gateway.put("last", "")
-    _force_anew(run, survivor)
+    _force_new_cluster(run, survivor)
 
 
 @special("force anew at rest")
 def force_anew_at_rest(run: Run, _number: int) -> None:
-    """The same once the survivor has all that was written in its database."""
+    """Restarts the leader alone with --force-new-cluster once all writes have reached its database."""
     survivor = run.leader
     stored_members(survivor, survivor.member.gateway.put("last", ""))
-    _force_anew(run, survivor)
+    _force_new_cluster(run, survivor)
 
 
 @special("put and force anew")
 def put_and_force_anew(run: Run, number: int) -> None:
-    """The same in the moment after the last key was acknowledged."""
+    """Writes `number` keys, then immediately restarts the leader alone with --force-new-cluster."""
     survivor = run.leader
     run.clients.put(number)
-    _force_anew(run, survivor)
+    _force_new_cluster(run, survivor)
 
 
-def _force_anew(run: Run, survivor: Node) -> None:
+def _force_new_cluster(run: Run, survivor: Node) -> None:
     for node in sorted(run.model.members(), key=lambda node: node is not survivor):
         node.member.kill()
     for is_forced in (True, False):
         survivor.member.restart(force_new_cluster=is_forced)
-        _has_to_be_alone(run, survivor)
+        _require_single_member(run, survivor)
     for node in run.model.members():
         if node is not survivor:
             run.forget(node)
 
 
-def _has_to_be_alone(run: Run, survivor: Node) -> None:
-    """It writes without the others, and neither its list nor its database names them."""
+def _require_single_member(run: Run, survivor: Node) -> None:
+    """Checks that the survivor accepts writes, and that its member list and database contain no other member."""
     gateway = survivor.member.gateway
     revisions: list[int] = []
 
-    def look() -> str | None:
+    def poll() -> str | None:
         try:
             revisions.append(gateway.put("alone", "", ANSWER_SECONDS))
         except (OSError, GatewayError) as refusal:
             return f"{refusal}; it lists {[record['name'] for record in survivor.member.own_list()]}"
         return None
 
-    has_to_come(run, "P29", f"{survivor.name} to write alone", look, ALONE_SECONDS)
+    has_to_come(run, "P29", f"{survivor.name} to write alone", poll, ALONE_SECONDS)
     listed = {record["ID"] for record in gateway.member_list()}
     stored = set(stored_members(survivor, revisions[-1]).present)
     names = {node.member_id: node.name for node in run.model.members()}
-    for place, found in (("lists", listed), ("has stored", stored)):
-        others = [names.get(member_id, f"{member_id:x}") for member_id in found - {survivor.member_id}]
+    for place, member_ids in (("lists", listed), ("has stored", stored)):
+        others = [names.get(member_id, f"{member_id:x}") for member_id in member_ids - {survivor.member_id}]
         run.properties.always("P29", not others, f"{survivor.name} {place} {', '.join(sorted(others))} as well")
 
 
 @special("restore one")
 def restore_one(run: Run, _number: int) -> None:
-    """All members end, and the data of the one that led begins a new cluster, by etcd's own tool."""
+    """Stops all members and restores the leader's database as a one-member cluster with etcd's own tool."""
     survivor = run.leader
     member = survivor.member
     members = run.model.members()

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Plans carried out on real clusters, step by step, until there is no step left or a property is violated."""
+"""Executes a plan on a real cluster until the steps run out or a property is violated."""
 
 from __future__ import annotations
 
@@ -34,14 +34,14 @@ from .record import Record
 from .run import Run
 
 PASSED_OVER = "passed over"
-"""How the outcome of a step begins that made no sense."""
+"""The prefix of a skipped step's outcome."""
 Source = Callable[[Model], Step | None]
-"""Tells the next step, knowing what the cluster should be by now; None ends the plan."""
+"""A function that returns the next step for the current model, or None to end the plan."""
 
 
 @dataclass
 class Report:
-    """What came of a plan."""
+    """The result of executing a plan."""
 
     plan: Plan
     violation: Violation | None
@@ -49,11 +49,11 @@ class Report:
     seconds: float
     outcomes: list[str] = field(default_factory=list)
     members: list[dict[str, dict[str, Any]]] = field(default_factory=list)
-    """After each step, as in the record."""
+    """The role and state of each host after each step, in the format of the record."""
 
 
 def carry_out(setting: Setting, source: Source, seed: str, record_at: Path | None = None) -> Report:
-    """Makes the cluster, takes steps from `source` until there is none or a property is violated."""
+    """Creates a cluster and executes steps from `source` until they run out or a property is violated."""
     record = Record(record_at, setting, seed)
     began = time.monotonic()
     taken: list[Step] = []
@@ -76,7 +76,7 @@ def carry_out(setting: Setting, source: Source, seed: str, record_at: Path | Non
                 taken.append(step)
                 record.write(step=str(step))
                 run.outcome, run.fault_tolerance = "done", None
-                _take(run, step)
+                _execute_step(run, step)
                 outcomes.append(run.outcome)
                 members.append(dict(run.members()))
                 record.write(
@@ -88,23 +88,24 @@ def carry_out(setting: Setting, source: Source, seed: str, record_at: Path | Non
                 )
                 run.properties.always(STEP_ENDS, True)
             run.finish()
-        except Violated as found:
-            violation = found.violation
-        except MemberExited as found:
-            violation = Violation("P25", str(found))
-        except (waiting.NotInTime, OSError, GatewayError) as found:
-            violation = Violation(STEP_ENDS, f"{type(found).__name__}: {found}")
+        except Violated as error:
+            violation = error.violation
+        except MemberExited as error:
+            violation = Violation("P25", str(error))
+        except (waiting.NotInTime, OSError, GatewayError) as error:
+            violation = Violation(STEP_ENDS, f"{type(error).__name__}: {error}")
         finally:
             record.write_traffic(run.clients.end())
     record.write(
-        violation=violation and str(violation), counts={c: asdict(n) for c, n in run.properties.counts.items()}
+        violation=violation and str(violation),
+        counts={code: asdict(count) for code, count in run.properties.counts.items()},
     )
     record.close()
     return Report(Plan(setting, tuple(taken)), violation, run.properties, time.monotonic() - began, outcomes, members)
 
 
-def _take(run: Run, step: Step) -> None:
-    """A step that makes no sense now is passed over: so a plan stays one when others are left out of it."""
+def _execute_step(run: Run, step: Step) -> None:
+    """Executes a step and its checks. Skips a step that does not apply, so that shrunk plans remain valid."""
     action = ACTIONS[step.action]
     if not action.is_possible(run.model):
         run.outcome = PASSED_OVER
@@ -125,18 +126,18 @@ def _take(run: Run, step: Step) -> None:
 
 
 def steps_of(plan: Plan) -> Source:
-    """The plan's own steps."""
+    """Returns a source that replays the plan's steps."""
     steps = iter(plan.steps)
     return lambda _model: next(steps, None)
 
 
 def random_steps(rng: Random, most: int) -> Source:
-    """Steps drawn by weight from those that are possible; each run prefers some of the actions (swarm testing)."""
+    """Returns a source of up to `most` random applicable steps. The weights vary between runs (swarm testing)."""
     weights = {name: action.weight * rng.choice((0.25, 1, 4)) for name, action in ACTIONS.items() if action.weight}
-    left = iter(range(most))
+    remaining = iter(range(most))
 
     def draw(model: Model) -> Step | None:
-        if next(left, None) is None:
+        if next(remaining, None) is None:
             return None
         possible = [name for name in weights if ACTIONS[name].is_possible(model)]
         if not possible:

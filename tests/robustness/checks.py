@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What has to hold after each step, by what was done to the cluster so far."""
+"""Compares the cluster with the model after each step."""
 
 from __future__ import annotations
 
@@ -16,15 +16,15 @@ from .properties import Properties
 
 REQUEST_SECONDS = 3.0
 SETTLE_SECONDS = 15.0
-"""The longest that elections, a restart and catching up together take on a busy machine."""
+"""The time allowed for elections, a restart and catching up on a busy machine."""
 SYNC_SECONDS = 4.0
-"""A member that takes longer to catch up is only not relied on."""
+"""The time allowed for catching up. A slower member counts as out of sync, which is not a violation."""
 STATUS_SECONDS = 0.5
-"""A member that waits for its first snapshot accepts connections and does not respond."""
+"""The status request timeout. A member that waits for its first snapshot accepts connections but does not respond."""
 
 
 class Checks:
-    """`leader_id` is the leader as a member told it last."""
+    """The checks of a cluster against its model. `leader_id` is the leader that a member most recently reported."""
 
     def __init__(self, cluster: Cluster, model: Model, properties: Properties) -> None:
         self._cluster = cluster
@@ -34,7 +34,8 @@ class Checks:
         self.leader_id = 0
 
     def after_a_step(self) -> None:
-        self._nobody_ended()
+        """Checks that no member has crashed and, given a quorum, that the member list and roles match the model."""
+        self._require_no_crash()
         self.observe_replication()
         if not self._model.has_quorum:
             self._lost_quorum = True
@@ -43,11 +44,11 @@ class Checks:
         if self._lost_quorum:
             self._lost_quorum = False
             self._properties.sometimes("S6")
-        self._list_is_the_model(records)
-        self._statuses_agree()
+        self._require_expected_members(records)
+        self._require_expected_roles()
 
     def observe_replication(self) -> None:
-        """Notes which members are in sync. With broken links, that depends on who leads and who needs a snapshot."""
+        """Records which members are in sync. With broken links, that depends on who leads and who needs a snapshot."""
         model = self._model
         for node in model.nodes:
             if not (node.is_up and model.has_broken_links):
@@ -62,7 +63,7 @@ class Checks:
             node.is_in_sync = _catches_up(node, index) if node.is_linked_with(leader) else None
 
     def _leader_and_index(self) -> tuple[Node, int]:
-        """The leader that a majority confirms, and how much of the log it has applied."""
+        """Returns the leader, confirmed by a linearizable read, and its applied index."""
         for node in self._model.healthy_voters:
             with suppress(OSError, GatewayError):
                 status = node.member.status()
@@ -71,34 +72,34 @@ class Checks:
                     return node, status["applied"]
         raise ConnectionError("no voter leads a majority")
 
-    def _nobody_ended(self) -> None:
+    def _require_no_crash(self) -> None:
         for node in self._model.nodes:
             if node.is_up or node.is_cut_off:
                 self.require_running(node)
 
     def require_running(self, node: Node, where: str = "") -> None:
-        last_words = "" if node.member.is_running else node.member.log_tail(3)
-        self._properties.always("P25", node.member.is_running, f"{node.name} ended {where}: {last_words}")
+        log_tail = "" if node.member.is_running else node.member.log_tail(3)
+        self._properties.always("P25", node.member.is_running, f"{node.name} ended {where}: {log_tail}")
 
     def member_list(self) -> list[dict[str, Any]]:
-        """The linearizable list. A quorum is there by all that was done: so somebody has to lead, and to answer."""
-        found: list[list[dict[str, Any]]] = []
+        """Returns the linearizable member list. The caller expects a quorum, so a timeout is a violation."""
+        member_lists: list[list[dict[str, Any]]] = []
 
-        def look() -> str | None:
+        def poll() -> str | None:
             try:
-                found.append(self._cluster.member_list())
+                member_lists.append(self._cluster.member_list())
                 return None
             except (OSError, GatewayError) as problem:
                 return str(problem)
 
         try:
-            waiting.until("a list of the members", look, SETTLE_SECONDS)
-        except waiting.NotInTime as silence:
-            self._properties.always("P10", False, str(silence))
+            waiting.until("a list of the members", poll, SETTLE_SECONDS)
+        except waiting.NotInTime as error:
+            self._properties.always("P10", False, str(error))
         self._properties.always("P10", True)
-        return found[0]
+        return member_lists[0]
 
-    def _list_is_the_model(self, records: list[dict[str, Any]]) -> None:
+    def _require_expected_members(self, records: list[dict[str, Any]]) -> None:
         listed = {record["ID"]: record for record in records}
         wanted = {node.member_id: node for node in self._model.members()}
         names = {record["name"] or record["peerURLs"][0] for record in records}
@@ -114,11 +115,11 @@ class Checks:
     def _names(nodes: dict[int, Node]) -> set[str]:
         return {node.name for node in nodes.values()}
 
-    def _statuses_agree(self) -> None:
-        """A member learns of its own promotion when it applies it."""
+    def _require_expected_roles(self) -> None:
+        """Waits for each serving member to report its expected role, which changes when it applies its promotion."""
         for node in self._model.serving:
 
-            def look(node: Node = node) -> str | None:
+            def poll(node: Node = node) -> str | None:
                 try:
                     status = node.member.status()
                 except (OSError, GatewayError) as problem:
@@ -127,7 +128,7 @@ class Checks:
                 return None if status["is_learner"] != node.is_voter else f"is_learner={status['is_learner']}"
 
             try:
-                waiting.until(f"{node.name} to be a {node.role}", look, SETTLE_SECONDS)
+                waiting.until(f"{node.name} to be a {node.role}", poll, SETTLE_SECONDS)
             except waiting.NotInTime as disagreement:
                 self._properties.always("P5", False, str(disagreement))
             self._properties.always("P5", True)
@@ -140,9 +141,9 @@ class Checks:
 
 
 def _catches_up(node: Node, index: int) -> bool:
-    """Does not wait again for a member that has already failed to catch up."""
+    """Returns whether the member applies `index` in time. Does not wait for one that is known to be out of sync."""
 
-    def look() -> str | None:
+    def poll() -> str | None:
         try:
             status = node.member.gateway.status(timeout=STATUS_SECONDS)
         except (OSError, GatewayError) as problem:
@@ -150,7 +151,7 @@ def _catches_up(node: Node, index: int) -> bool:
         return None if status["leader"] and status["applied"] >= index else str(status)
 
     try:
-        waiting.until(f"{node.name} to catch up", look, 0 if node.is_in_sync is False else SYNC_SECONDS)
+        waiting.until(f"{node.name} to catch up", poll, 0 if node.is_in_sync is False else SYNC_SECONDS)
     except waiting.NotInTime:
         return False
     return True

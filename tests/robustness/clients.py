@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What clients do to a cluster while its members change: single keys through any voter, and traffic without a pause."""
+"""The client load during a run: individual keys through random voters, and continuous background traffic."""
 
 from __future__ import annotations
 
@@ -20,22 +20,21 @@ from .traffic.traffic import replicas_of
 
 REQUEST_SECONDS = 3.0
 OPERATIONS_A_SECOND = 10.0
-"""Of each driver: the steps are to have most of the processor."""
+"""The request rate of each driver, kept low to leave most of the CPU to the steps."""
 SECONDS_FOR_A_WRITE = 2.0
-"""Each driver writes so often, on average, on a very busy machine and with members that hang; four times a second else.
-"""
+"""A driver's average time per write on a very busy machine with hanging members. It is normally 0.25 s."""
 SECONDS_OF_PROOF = 60.0
-"""In so long there are enough writes for a judgement, once all faults have ended."""
+"""The time allowed for collecting enough writes to check, once all faults have ended."""
 SECONDS_TO_BEGIN = 5.0
-"""For an election, and for a driver that logs in."""
+"""The startup allowance for an election and for the drivers' login."""
 NO_TRAFFIC = "no traffic/"
-"""Where no key is."""
-JUDGED = {LINEARIZABLE: "P1", SAME_DATA: "P20", WATCHES: "P30", LEASES: "P33"}
-"""The properties of a run, by those of its traffic."""
+"""A prefix under which no key exists."""
+RUN_PROPERTY_CODES = {LINEARIZABLE: "P1", SAME_DATA: "P20", WATCHES: "P30", LEASES: "P33"}
+"""The property code of the run for each property of the traffic checker."""
 
 
 class Clients:
-    """`drivers` of them write and read without a pause, from `begin` on."""
+    """The clients of a run. After `begin`, `drivers` background clients write and read continuously."""
 
     def __init__(self, cluster: Cluster, model: Model, drivers: int, properties: Properties, rng: Random) -> None:
         self._cluster = cluster
@@ -44,18 +43,18 @@ class Clients:
         self._properties = properties
         self._rng = rng
         self._written: dict[str, int] = {}
-        """The keys whose writing was acknowledged, and the revision of it."""
+        """The revision of each key whose write was acknowledged."""
         self._count = 0
         self._quorum_seconds = 0.0
-        """So long clients could write, since the traffic began."""
+        """The time for which the cluster has had a quorum since the traffic started."""
         self._began = 0.0
         self.has_stood_still = False
-        """Whether a member was paused, ever."""
+        """Whether any member was ever paused."""
         self._traffic: list[Traffic] = []
         self._running = ExitStack()
 
     def put(self, number: int) -> None:
-        """New keys, each through any voter. What is not acknowledged may be there or not."""
+        """Writes `number` new keys through random voters. Only acknowledged writes are checked later."""
         for _ in range(number):
             self._count += 1
             key = f"k/{self._count:06}"
@@ -63,38 +62,39 @@ class Clients:
                 self._written[key] = self.any_voter().gateway.put(key, key, REQUEST_SECONDS)
 
     def read(self, number: int) -> None:
-        """Acknowledged keys, each through any voter."""
+        """Reads up to `number` acknowledged keys through random voters, and checks their values and revisions."""
         for key in self._rng.sample(sorted(self._written), min(number, len(self._written))):
             with suppress(OSError, GatewayError):
-                asked = self.any_voter()
-                _revision, found = asked.gateway.range(key, timeout=REQUEST_SECONDS)
-                self._require(asked, key, found.get(key))
+                voter = self.any_voter()
+                _revision, entries = voter.gateway.range(key, timeout=REQUEST_SECONDS)
+                self._require_as_written(voter, key, entries.get(key))
 
     def require_all_at(self, member: Member) -> None:
-        """All that was acknowledged is there, and as it was written."""
-        found: dict[str, tuple[str, int]] = {}
+        """Checks that the member returns every acknowledged key with the right value and revision."""
+        entries: dict[str, tuple[str, int]] = {}
 
-        def look() -> str | None:
+        def poll() -> str | None:
             try:
-                found.update(member.gateway.range("k/", prefix=True, timeout=REQUEST_SECONDS)[1])
+                entries.update(member.gateway.range("k/", prefix=True, timeout=REQUEST_SECONDS)[1])
                 return None
             except (OSError, GatewayError) as refusal:
-                # Right after an election etcd turns reads down (`leader changed`).
+                # etcd rejects reads right after an election (`leader changed`).
                 return str(refusal)
 
-        waiting.until(f"{member.name} to answer a read", look, 3 * REQUEST_SECONDS)
+        waiting.until(f"{member.name} to answer a read", poll, 3 * REQUEST_SECONDS)
         for key in self._written:
-            self._require(member, key, found.get(key))
+            self._require_as_written(member, key, entries.get(key))
 
-    def _require(self, asked: Member, key: str, found: tuple[str, int] | None) -> None:
-        wanted = (key, self._written[key])
-        self._properties.always("P1", found == wanted, f"{asked.name} has {found} under {key}, not {wanted}")
+    def _require_as_written(self, member: Member, key: str, actual: tuple[str, int] | None) -> None:
+        expected = (key, self._written[key])
+        self._properties.always("P1", actual == expected, f"{member.name} has {actual} under {key}, not {expected}")
 
     def any_voter(self) -> Member:
         serving = [node for node in self._model.serving if node.is_voter]
         return self._rng.choice(serving or self._model.healthy_voters).member
 
     def begin(self) -> None:
+        """Starts the background traffic, if the run has drivers."""
         if self._drivers:
             self._quorum_seconds = 0.0
             self._began = time.monotonic()
@@ -102,30 +102,33 @@ class Clients:
             self._traffic.append(self._running.enter_context(traffic))
 
     def end(self) -> list[Operation]:
-        """All that clients asked for in this run."""
+        """Stops the background traffic and returns all of its operations in this run."""
         self._running.close()
         return [operation for traffic in self._traffic for operation in traffic.operations]
 
     def count_seconds(self, seconds: float) -> None:
-        """A step took so long, and the cluster had a quorum before and after it."""
+        """Adds the duration of a step that began and ended with a quorum to the time in which writes are expected."""
         self._quorum_seconds += min(seconds, time.monotonic() - self._began)
 
     def judge(self) -> None:
-        """Whether all voters have the same, and what clients saw fits it. Ends the traffic; every voter has to be up.
+        """Stops the traffic, and checks that all voters have the same data and that the responses match it.
 
-        To be done also before the store becomes another one. What was never used proves nothing: so it waits for some
-        writes first.
+        Every voter must be up. Also call this before the store is replaced. It first waits for a minimum number of
+        writes, because an idle cluster proves nothing.
         """
         if self._traffic:
             self._wait_for_writes(self._traffic[-1])
         history = (
             self._traffic[-1].stop() if self._traffic else History(NO_TRAFFIC, (), replicas=replicas_of(self._cluster))
         )
-        violations = {JUDGED[one.property]: one.text for one in reversed(check(history, least_writes=0))}
+        violations = {
+            RUN_PROPERTY_CODES[violation.property]: violation.text
+            for violation in reversed(check(history, least_writes=0))
+        }
         writes = len(history.acknowledged_writes)
-        checked = {*violations, *(JUDGED.values() if self._traffic else ["P20"] if self._written else [])}
+        checked = {*violations, *(RUN_PROPERTY_CODES.values() if self._traffic else ["P20"] if self._written else [])}
         if self.has_stood_still:
-            # A leader that stood still longer than a lease lasts revokes what others kept alive (etcd issue 15247).
+            # A leader paused for longer than a lease's TTL revokes it even if it was renewed (etcd issue 15247).
             checked -= {"P33"}
         for code in sorted(checked):
             self._properties.always(code, code not in violations, violations.get(code, ""))
@@ -135,11 +138,11 @@ class Clients:
             self._properties.always("P34", writes >= int(self._drivers * seconds / SECONDS_FOR_A_WRITE), details)
 
     def _wait_for_writes(self, traffic: Traffic) -> None:
-        def look() -> str | None:
-            writes = sum(one.outcome == "acknowledged" and one.changed for one in traffic.operations)
+        def poll() -> str | None:
+            writes = sum(operation.outcome == "acknowledged" and operation.changed for operation in traffic.operations)
             return None if writes >= LEAST_WRITES else str(writes)
 
         try:
-            waiting.until(f"{LEAST_WRITES} acknowledged writes", look, SECONDS_OF_PROOF)
+            waiting.until(f"{LEAST_WRITES} acknowledged writes", poll, SECONDS_OF_PROOF)
         except waiting.NotInTime as too_few:
             self._properties.always("P34", False, str(too_few))

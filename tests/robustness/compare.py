@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The same history on two releases: how far it is the same, where they first answer differently, and which rule of the
-collection's own table says so.
-"""
+"""Finds the first step at which a history differs on two etcd versions, and the version rule that explains it."""
 
 from __future__ import annotations
 
@@ -25,14 +23,14 @@ RULES: dict[str, tuple[VersionRule, ...]] = {
     "update": (versions.UPDATE_TURNS_LEARNER_INTO_VOTER,),
     "replace dead": (versions.ADD_NEEDS_EVERY_VOTER, versions.LEARNERS_UNSUPPORTED),
 }
-"""What may make releases differ, by the action that shows it."""
-TELLING_NOTHING = (PASSED_OVER, *UNKNOWN_OUTCOME)
-"""Words of an outcome that says nothing of the release."""
+"""The version rules that can explain different outcomes, by action."""
+INCONCLUSIVE_OUTCOMES = (PASSED_OVER, *UNKNOWN_OUTCOME)
+"""Substrings of outcomes that reveal nothing about the etcd version."""
 
 
 @dataclass(frozen=True)
 class Difference:
-    """The first step that ended differently. `rule` is None where the collection knows nothing of it."""
+    """The first step with different outcomes. `rule` is None if no version rule of the collection explains it."""
 
     step: Step
     releases: tuple[str, str]
@@ -40,15 +38,15 @@ class Difference:
     rule: VersionRule | None
 
     def __str__(self) -> str:
-        said = "; ".join(
+        descriptions = "; ".join(
             f"etcd {release}: {outcome}" for release, outcome in zip(self.releases, self.outcomes, strict=True)
         )
-        return f"{self.step}: {said} ({self.rule.summary if self.rule else 'no rule says so'})"
+        return f"{self.step}: {descriptions} ({self.rule.summary if self.rule else 'no rule says so'})"
 
 
 @dataclass(frozen=True)
 class Comparison:
-    """`compared` are the first steps, which were the same question to both releases."""
+    """The result of comparing two runs. `compared` counts the initial steps that ran in equivalent cluster states."""
 
     compared: int
     steps: int
@@ -58,37 +56,39 @@ class Comparison:
         return f"{self.compared} of {self.steps} steps compared, {self.difference or 'no difference'}"
 
 
-def compare(one: Report, other: Report) -> Comparison:
-    """Who leads is chance, and a step may be about the leader: once another kind of member is down, or gone, nothing is
-    to be learned from the rest. The same is so after a difference.
+def compare(first: Report, second: Report) -> Comparison:
+    """Compares two runs of the same plan, up to the first difference in outcome or cluster state.
+
+    Elections are random and a step may target the leader, so the states can diverge. Later steps are not comparable.
     """
-    releases = one.plan.setting.release, other.plan.setting.release
-    pairs = zip_longest(map(_kinds, one.members), map(_kinds, other.members))
-    compared, steps = 0, len(one.plan.steps)
-    for step, *outcomes in zip(one.plan.steps, _outcomes(one), _outcomes(other), strict=False):
+    releases = first.plan.setting.release, second.plan.setting.release
+    pairs = zip_longest(map(_roles_and_states, first.members), map(_roles_and_states, second.members))
+    compared, steps = 0, len(first.plan.steps)
+    for step, *outcomes in zip(first.plan.steps, _outcomes(first), _outcomes(second), strict=False):
         if outcomes[0] != outcomes[1]:
-            if any(words in outcome for words in TELLING_NOTHING for outcome in outcomes):
+            if any(words in outcome for words in INCONCLUSIVE_OUTCOMES for outcome in outcomes):
                 break
-            difference = Difference(step, releases, (outcomes[0], outcomes[1]), _rule(step, releases))
+            difference = Difference(step, releases, (outcomes[0], outcomes[1]), _explaining_rule(step, releases))
             return Comparison(compared + 1, steps, difference)
         compared += 1
-        mine, its = next(pairs, (None, None))
-        if mine != its:
+        first_state, second_state = next(pairs, (None, None))
+        if first_state != second_state:
             break
     return Comparison(compared, steps)
 
 
-def _kinds(members: Mapping[str, Mapping[str, str]]) -> list[tuple[str, str]]:
-    """How many members are in which role and state. Which of several followers was killed makes no difference."""
+def _roles_and_states(members: Mapping[str, Mapping[str, str]]) -> list[tuple[str, str]]:
+    """Returns the sorted (role, state) pairs of the members, so that it does not matter which follower was killed."""
     return sorted((host["role"], host["state"]) for host in members.values() if host["role"])
 
 
 def _outcomes(report: Report) -> Iterator[str]:
-    """In etcd's words: the number of an error may change with a release, and the collection does not go by it."""
+    """Yields each outcome, then any violation. Strips error codes, which vary by version and the collection ignores."""
     yield from (re.sub(r" \(HTTP \d+, code \d+\)", "", outcome) for outcome in report.outcomes)
     if report.violation:
         yield str(report.violation)
 
 
-def _rule(step: Step, releases: tuple[str, str]) -> VersionRule | None:
+def _explaining_rule(step: Step, releases: tuple[str, str]) -> VersionRule | None:
+    """Returns the rule for this step that affects exactly one of the two versions, or None."""
     return next((rule for rule in RULES.get(step.action, ()) if len(versions.affected(rule, releases)) == 1), None)

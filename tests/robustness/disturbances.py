@@ -1,10 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Steps that disturb the network, disks, clocks and addresses, and the runs of the module itself.
+"""Steps that disturb the network, disks, clocks, addresses and module runs.
 
-After most of them the model is as it was: what is slow, lossy, broken off or mistyped may change nothing. A member that
-hears nobody, or that nobody hears, counts as cut off, and one whose disk was full as dead.
+Most leave the model unchanged, because slow or lossy links, interrupted runs and typos must have no effect. A member
+that cannot send or cannot receive counts as cut off, and one whose disk was full counts as dead.
 """
 
 from __future__ import annotations
@@ -30,22 +30,22 @@ if TYPE_CHECKING:
 
 DAY = 86400
 SECONDS = 15.0
-"""For an election and a restart on a busy machine."""
+"""The time allowed for an election and a restart on a busy machine."""
 WRITES_AT_WRONG_ADDRESSES = 3
 FIRST_WITH_LONG_LOGS = (3, 6)
-"""Since then a member keeps 5000 entries beside its snapshot, whatever its settings."""
+"""The first etcd version that keeps 5000 log entries after a snapshot, regardless of its settings."""
 MOST_REQUESTS = 20
-"""An addition takes about as many."""
+"""The approximate number of requests that the module sends to add a member."""
 
 
-# -- when they make sense ----------------------------------------------------------------------------------------------
+# -- preconditions -----------------------------------------------------------------------------------------------------
 
 
-def _links_can_be_bad(model: Model) -> bool:
+def _can_degrade_links(model: Model) -> bool:
     return model.is_partitionable
 
 
-def _up(model: Model) -> list[Node]:
+def _running_members(model: Model) -> list[Node]:
     return model.members(lambda node: node.is_up)
 
 
@@ -53,8 +53,8 @@ def _up_with_quorum(model: Model) -> list[Node]:
     return model.serving if model.has_quorum else []
 
 
-def _up_on_such_links(model: Model) -> list[Node]:
-    return _up(model) if model.is_partitionable else []
+def _partitionable_members(model: Model) -> list[Node]:
+    return _running_members(model) if model.is_partitionable else []
 
 
 def _voters_to_spare(model: Model) -> list[Node]:
@@ -62,7 +62,7 @@ def _voters_to_spare(model: Model) -> list[Node]:
 
 
 def _voters_that_can_be_replaced(model: Model) -> list[Node]:
-    """One at a time: nobody else is about to join, and nobody hangs for whom a new member would wait."""
+    """Returns the voters that the quorum does not need, or none while another member is joining or hangs."""
     is_busy = model.learners or model.hanging or model.members(lambda node: not node.is_started)
     return [] if is_busy else _voters_to_spare(model)
 
@@ -78,32 +78,32 @@ def _has_voter_to_spare(model: Model) -> bool:
 # -- the network -------------------------------------------------------------------------------------------------------
 
 
-@about_the_cluster("slow links", 1, _links_can_be_bad)
+@about_the_cluster("slow links", 1, _can_degrade_links)
 def slow_links(run: Run, _number: int) -> None:
     run.degrade_links("slow")
 
 
-@about_the_cluster("lossy links", 1, _links_can_be_bad)
+@about_the_cluster("lossy links", 1, _can_degrade_links)
 def lossy_links(run: Run, _number: int) -> None:
     run.degrade_links("lossy")
 
 
-@about_the_cluster("steady links", 2, _links_can_be_bad)
+@about_the_cluster("steady links", 2, _can_degrade_links)
 def steady_links(run: Run, _number: int) -> None:
-    """Who is cut off stays so."""
+    """Removes delay and packet loss from all links. Members that are cut off stay cut off."""
     run.degrade_links("steady")
 
 
-@about_a_member("deafen", 1, _up_on_such_links)
+@about_a_member("deafen", 1, _partitionable_members)
 def deafen(run: Run, node: Node) -> None:
-    """Nothing of its peers gets to it."""
+    """Drops all peer traffic to the member."""
     run.cluster.cut_off(node.member, "to")
     node.is_up, node.is_cut_off = False, True
 
 
-@about_a_member("mute", 1, _up_on_such_links)
+@about_a_member("mute", 1, _partitionable_members)
 def mute(run: Run, node: Node) -> None:
-    """Nothing of it gets to its peers."""
+    """Drops all peer traffic from the member."""
     run.cluster.cut_off(node.member, "from")
     node.is_up, node.is_cut_off = False, True
 
@@ -113,36 +113,34 @@ def mute(run: Run, node: Node) -> None:
 
 @about_a_member("fill disk", 1, _up_with_quorum)
 def fill_disk(run: Run, node: Node) -> None:
-    """The next write ends it; then there is room again."""
+    """Fills the member's disk, writes until the member exits, and frees the disk again."""
     node.member.fill_disk()
 
-    def look() -> str | None:
+    def poll() -> str | None:
         run.clients.put(1)
         return "it runs" if node.member.is_running else None
 
-    waiting.until(f"{node.name} to end on a full disk", look, SECONDS)
+    waiting.until(f"{node.name} to end on a full disk", poll, SECONDS)
     node.member.free_disk()
     run.kill(node)
 
 
-@about_a_member("set clock", 1, _up)
+@about_a_member("set clock", 1, _running_members)
 def set_clock(run: Run, node: Node) -> None:
-    """Right again when it is restarted."""
+    """Sets the member's clock a day ahead until its next restart."""
     node.member.set_clock(ahead=DAY)
     node.pid_with_clock_ahead = node.member.pid
 
 
 @about_a_member("wipe disk", 1, _voters_that_can_be_replaced)
 def wipe_disk(run: Run, node: Node) -> None:
-    """A voter has forgotten what it acknowledged, and is still listed. It may not come back as who it was: it leaves,
-    and a host with an empty disk joins.
-    """
+    """Deletes a voter's data and replaces the voter. Having lost acknowledged writes, it must not keep its ID."""
     run.kill(node)
     disk = node.member.copy_data()
     node.member.wipe()
     run.remove(node)
     if node.member_id:
-        # Nobody let it leave. Without its data it could elect who lacks a write.
+        # The removal was refused. Without its data, the voter could elect a leader that lacks a write.
         node.member.roll_back(disk)
     else:
         run.join()
@@ -150,32 +148,32 @@ def wipe_disk(run: Run, node: Node) -> None:
 
 @about_the_cluster("exchange addresses", 0.5, _has_voter_to_spare)
 def exchange_addresses(run: Run, _number: int) -> None:
-    """Two followers come up at each other's address, and later at their own.
+    """Restarts two followers at each other's address, and then at their own.
 
-    Meanwhile clients can write or not: who is at a wrong address still reaches the others, and may lead them.
+    Writes in between may succeed or fail: a member at a wrong address still reaches the others, and may lead them.
     """
     leader = run.leader
-    one, other = [node for node in run.model.healthy_voters if node is not leader][:2]
-    _exchange(one, other)
+    first, second = [node for node in run.model.healthy_voters if node is not leader][:2]
+    _exchange(first, second)
     run.clients.put(WRITES_AT_WRONG_ADDRESSES)
-    for node in (one, other):
+    for node in (first, second):
         run.checks.require_running(node, "at a wrong address")
-    _exchange(one, other)
-    for node in (one, other):
+    _exchange(first, second)
+    for node in (first, second):
         node.member.wait_ready()
 
 
-def _exchange(one: Node, other: Node) -> None:
-    one.member.kill()
-    other.member.kill()
-    one.member.exchange_addresses(other.member)
-    one.member.restart(wait=False)
-    other.member.restart(wait=False)
+def _exchange(first: Node, second: Node) -> None:
+    first.member.kill()
+    second.member.kill()
+    first.member.exchange_addresses(second.member)
+    first.member.restart(wait=False)
+    second.member.restart(wait=False)
 
 
 @about_a_member("crash while joining", 2, _unstarted)
 def crash_while_joining(run: Run, node: Node) -> None:
-    """Between the receipt of a snapshot and its use."""
+    """Crashes a joining member after it has received a snapshot and before it applies the snapshot."""
     if run.setting.snapshot_count is None or numbers(run.model.release) >= FIRST_WITH_LONG_LOGS:
         raise NotNow("the log is never so short that a joiner gets a snapshot")
     if run.setting.drivers:
@@ -192,8 +190,8 @@ def crash_while_joining(run: Run, node: Node) -> None:
 
 @about_the_cluster("add after a killed run", 0.5, has_room, most=MOST_REQUESTS)
 def add_after_a_killed_run(run: Run, number: int) -> None:
-    """A run that adds a learner is killed at one of its requests, and the next one finishes what it began."""
-    _needs_the_collection(run)
+    """Kills a module run that adds a learner at request `number`, and lets a second run finish the addition."""
+    _skip_without_collection(run)
     host = _next_host(run)
     with contextlib.ExitStack() as stack:
         proxies = {
@@ -201,14 +199,14 @@ def add_after_a_killed_run(run: Run, number: int) -> None:
         }
         recording = Recording(proxies)
 
-        def kill(met: int, _request: Recorded) -> None:
-            if met == number:
+        def kill(request_count: int, _request: Recorded) -> None:
+            if request_count == number:
                 process.kill()
 
         recording.at_each(kill, path="", forwarded=False)
         process = ModuleProcess("etcd_member", arguments_of(run.cluster, host.member, **recording.connection))
         process.wait()
-    # A killed run cannot give its lock back, and the next would wait for its end.
+    # A killed run cannot release its lock, and the next run would wait for the lock to expire.
     with contextlib.suppress(GatewayError):
         run.leader.member.gateway.call("/kv/lease/revoke", {"ID": str(LEASE_ID)})
     run.add(learner=True)
@@ -216,21 +214,21 @@ def add_after_a_killed_run(run: Run, number: int) -> None:
 
 @about_the_cluster("add by two runs", 0.5, has_room)
 def add_by_two_runs(run: Run, _number: int) -> None:
-    """Two controllers add the same learner at once."""
-    _needs_the_collection(run)
+    """Adds the same learner from two concurrent module runs."""
+    _skip_without_collection(run)
     arguments = arguments_of(run.cluster, _next_host(run).member, wait_timeout=3)
     for process in [ModuleProcess("etcd_member", arguments) for _ in range(2)]:
         process.wait()
     run.add(learner=True)
 
 
-def _needs_the_collection(run: Run) -> None:
+def _skip_without_collection(run: Run) -> None:
     if run.setting.through == "etcd":
         raise NotNow("only the collection can be asked for this")
 
 
 def _next_host(run: Run) -> Node:
-    """The one that is added next."""
+    """Returns the host that `Run.add` will use next, and creates it if necessary."""
     for node in run.model.nodes:
         if not node.member_id:
             return node
@@ -240,6 +238,6 @@ def _next_host(run: Run) -> Node:
 
 @about_a_member("mistype peer url", 0.5, _up_with_quorum)
 def mistype_peer_url(run: Run, node: Node) -> None:
-    """Nobody listens there. Etcd would take it, and fail at the next fault."""
-    _needs_the_collection(run)
+    """Requests a peer URL on which nothing listens. etcd itself would accept it, and fail at the next fault."""
+    _skip_without_collection(run)
     run.outcome = run.operator.update(node, [run.closed_url()]).words

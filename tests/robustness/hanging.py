@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Steps beside a member that hangs: it takes connections, and never answers."""
+"""Steps that run while a member hangs: it accepts connections but never responds."""
 
 from __future__ import annotations
 
@@ -16,34 +16,35 @@ from .inspections import has_to_come
 if TYPE_CHECKING:
     from .run import Run
 
-SECONDS_BETWEEN_LOOKS = 4.0
-"""The leader asks all members for their versions so often (etcd server/etcdserver/server.go monitorVersions)."""
+VERSION_POLL_SECONDS = 4.0
+"""The interval at which the leader polls the members' versions (etcd server/etcdserver/server.go monitorVersions)."""
 END_SECONDS = 5.0
 START_SECONDS = 3.0
-"""Thirty times what it takes otherwise."""
+"""The time allowed for a start, which is thirty times the usual duration."""
 
 
-def _follower_hangs(run: Run) -> None:
+def _pause_follower(run: Run) -> None:
     run.pause(run.follower(run.leader))
 
 
 @special("end the leader beside one that hangs")
 def end_the_leader(run: Run, _number: int) -> None:
-    _follower_hangs(run)
+    """Checks that the leader shuts down in time while a follower hangs."""
+    _pause_follower(run)
     leader = run.leader
-    time.sleep(SECONDS_BETWEEN_LOOKS + 1)
+    time.sleep(VERSION_POLL_SECONDS + 1)
     try:
         leader.member.stop(END_SECONDS)
-    except waiting.NotInTime as still_there:
-        run.properties.always("P35", False, str(still_there))
+    except waiting.NotInTime as error:
+        run.properties.always("P35", False, str(error))
     run.properties.always("P35", True)
     leader.is_up = False
 
 
 @special("start beside one that hangs")
 def start(run: Run, _number: int) -> None:
-    """The newest member for the first time."""
-    _follower_hangs(run)
+    """Checks that the newest member completes its first start while a follower hangs."""
+    _pause_follower(run)
     node = run.model.members()[0]
     node.member.start(run.operator.environment(node, run.model), wait=False)
     has_to_come(run, "P36", f"{node.name} to join", node.member.not_ready_because, START_SECONDS)

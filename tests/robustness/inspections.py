@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Steps that only look, where the checks after each step do not: what members have stored, tell and still do."""
+"""Steps that check more than the checks after each step do: stored members, metrics, writes and logins."""
 
 from __future__ import annotations
 
@@ -26,61 +26,64 @@ if TYPE_CHECKING:
 Record = dict[str, Any]
 """A member in etcd's list."""
 COMMIT_SECONDS = 15.0
-"""Etcd writes to its database ten times a second, but on a busy machine."""
+"""The time allowed for a database commit on a busy machine. etcd normally commits ten times a second."""
 METRIC_SECONDS = 3.0
 STORAGE_VERSION_SECONDS = 10.0
-"""It follows the cluster's version at the next look, which are four seconds apart."""
+"""The time allowed for the storage version to follow the cluster version, which etcd polls every four seconds."""
 WRITE_SECONDS = 3.0
-"""Ten elections."""
+"""The time allowed for a write, enough for ten elections."""
 METRIC = "etcd_server_is_learner"
 
 
-def has_to_come(run: Run, code: str, what: str, look: Callable[[], str | None], seconds: float) -> None:
-    """The property is violated where it does not come in this time."""
+def has_to_come(run: Run, code: str, what: str, poll: Callable[[], str | None], seconds: float) -> None:
+    """Polls until `poll` returns None. Reports a violation of property `code` if that takes longer than `seconds`."""
     try:
-        waiting.until(what, look, seconds)
-    except waiting.NotInTime as absent:
-        run.properties.always(code, False, str(absent))
+        waiting.until(what, poll, seconds)
+    except waiting.NotInTime as error:
+        run.properties.always(code, False, str(error))
     run.properties.always(code, True)
 
 
 def stored_members(node: Node, revision: int) -> Members:
-    """Of its database, once this revision is in it, and so all that came before."""
-    found: list[Members] = []
+    """Waits until the member's database contains `revision`, and returns the membership stored in it."""
+    readings: list[Members] = []
 
-    def look() -> str | None:
+    def poll() -> str | None:
         content = read_database(str(node.member.data_dir))
         if content is None or content.known_members is None:
             return "no members that can be read"
-        found.append(content.known_members)
+        readings.append(content.known_members)
         return None if (content.revision or 0) >= revision else f"revision {content.revision}"
 
-    waiting.until(f"{node.name} to have stored revision {revision}", look, COMMIT_SECONDS)
-    return found[-1]
+    waiting.until(f"{node.name} to have stored revision {revision}", poll, COMMIT_SECONDS)
+    return readings[-1]
 
 
 def _compare_stored(
     run: Run,
     _number: int,
-    told: Callable[[Record], Any],
-    stored: Callable[[StoredMember], Any],
+    listed_value: Callable[[Record], Any],
+    stored_value: Callable[[StoredMember], Any],
     only_at_the_newest: bool = False,
 ) -> None:
-    """Each member that is listed with what the database of each one that runs has of it, and each that has left."""
+    """Checks that the database of each running member matches the member list and records all removed members.
+
+    `listed_value` and `stored_value` extract the value to compare from a list entry and from a stored member.
+    """
     revision = run.cluster.put("compared", "")
-    listed = {record["ID"]: told(record) for record in run.cluster.member_list()}
-    asked = run.model.members(lambda node: node.is_up)
-    for node in asked[:1] if only_at_the_newest else asked:
+    listed = {record["ID"]: listed_value(record) for record in run.cluster.member_list()}
+    running = run.model.members(lambda node: node.is_up)
+    for node in running[:1] if only_at_the_newest else running:
         members = stored_members(node, revision)
-        found = {member_id: stored(member) for member_id, member in members.present.items()}
-        details = f"{node.name} has stored {_by_hex(found)}, and the list has {_by_hex(listed)}"
-        run.properties.always("P26", found == listed, details)
+        in_database = {member_id: stored_value(member) for member_id, member in members.present.items()}
+        details = f"{node.name} has stored {_by_hex(in_database)}, and the list has {_by_hex(listed)}"
+        run.properties.always("P26", in_database == listed, details)
         forgotten = [f"{member_id:x}" for member_id in run.removed - members.removed]
         run.properties.always("P26", not forgotten, f"{node.name} does not know that {forgotten} have left")
 
 
 def compare_all_that_is_stored(run: Run) -> None:
-    """Names, roles and URLs at once."""
+    """Checks that the names, roles and peer URLs in each running member's database match the member list."""
     _compare_stored(
         run,
         1,
@@ -99,44 +102,44 @@ COMPARED: dict[str, tuple[Callable[[Record], Any], Callable[[StoredMember], Any]
     "names": (lambda record: record["name"], lambda member: member.name),
     "urls": (lambda record: record["peerURLs"], lambda member: list(member.peer_urls)),
 }
-"""By what `compare stored …` looks at: of a record of the list, and of a stored member."""
-for _what, (_told, _stored) in COMPARED.items():
-    _compare = partial(_compare_stored, told=_told, stored=_stored)
+"""The functions that extract the value for each `compare stored` step from a list entry and from a stored member."""
+for _what, (_listed, _stored) in COMPARED.items():
+    _compare = partial(_compare_stored, listed_value=_listed, stored_value=_stored)
     about_the_cluster(f"compare stored {_what}", 0)(_compare)
     about_the_cluster(f"compare stored {_what} at the newest", 0)(partial(_compare, only_at_the_newest=True))
 
 
 @special("compare storage versions")
 def compare_storage_versions(run: Run, _number: int) -> None:
-    """Each member has to note in its database that it was upgraded: nobody goes to the next minor without."""
+    """Checks that each member records the upgrade in its database, which the next minor upgrade requires."""
     wanted = f'"storage":"{minor(run.model.release)}.'
     for node in run.model.members(lambda node: node.is_up):
 
-        def look(gateway: Gateway = node.member.gateway) -> str | None:
+        def poll(gateway: Gateway = node.member.gateway) -> str | None:
             text = gateway.get("/version", WRITE_SECONDS)[1]
             return None if wanted in text else text
 
-        has_to_come(run, "P39", f"{node.name} to note the upgrade", look, STORAGE_VERSION_SECONDS)
+        has_to_come(run, "P39", f"{node.name} to note the upgrade", poll, STORAGE_VERSION_SECONDS)
 
 
 @special("compare metrics")
 def compare_metrics(run: Run, _number: int) -> None:
-    """Each member tells in its metrics whether it is a learner."""
+    """Checks that the learner metric of each running member matches its role."""
     for node in run.model.members(lambda node: node.is_up):
         wanted = f"{METRIC} {0 if node.is_voter else 1}"
 
-        def look(gateway: Gateway = node.member.gateway, wanted: str = wanted) -> str | None:
+        def poll(gateway: Gateway = node.member.gateway, wanted: str = wanted) -> str | None:
             lines = gateway.get("/metrics", WRITE_SECONDS)[1].splitlines()
             return None if wanted in lines else str([line for line in lines if line.startswith(METRIC)])
 
-        has_to_come(run, "P5", f"{node.name} to tell {wanted}", look, METRIC_SECONDS)
+        has_to_come(run, "P5", f"{node.name} to tell {wanted}", poll, METRIC_SECONDS)
 
 
 @special("write")
 def write(run: Run, _number: int) -> None:
-    """Some voter that runs acknowledges a new key."""
+    """Checks that at least one running voter acknowledges a write."""
 
-    def look() -> str | None:
+    def poll() -> str | None:
         problem = "no voter runs"
         for node in run.model.healthy_voters:
             try:
@@ -146,28 +149,28 @@ def write(run: Run, _number: int) -> None:
                 problem = f"{node.name}: {refusal}"
         return problem
 
-    has_to_come(run, "P10", "a write to be acknowledged", look, WRITE_SECONDS)
+    has_to_come(run, "P10", "a write to be acknowledged", poll, WRITE_SECONDS)
 
 
 @special("write without the leader")
 def write_without_the_leader(run: Run, number: int) -> None:
-    """It is killed, and the others go on."""
+    """Kills the leader and checks that the remaining voters accept a write."""
     run.kill(run.leader)
     write(run, number)
 
 
 @special("log in")
 def log_in(run: Run, _number: int) -> None:
-    """At the newest member, which then serves with the token that it gave."""
+    """Logs in at the newest member and checks that it accepts the token that it issued."""
     member = run.model.members()[0].member
     token = member.gateway.authenticate("root", PASSWORD)
     with_token = Gateway(member.client_url, run.cluster.minor, login=lambda _refused: token)
 
-    def look() -> str | None:
+    def poll() -> str | None:
         try:
             with_token.range("k/")
         except GatewayError as refusal:
             return str(refusal)
         return None
 
-    has_to_come(run, "P23", f"{member.name} to serve with its own token", look, 0)
+    has_to_come(run, "P23", f"{member.name} to serve with its own token", poll, 0)

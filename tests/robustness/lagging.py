@@ -22,39 +22,39 @@ if TYPE_CHECKING:
     from .run import Run
 
 ENTRIES = 5600
-"""Etcd keeps 5000 entries beside its snapshot for those who lag behind."""
+"""The number of writes that forces a snapshot transfer. etcd keeps 5000 log entries for lagging followers."""
 WRITERS = 16
 SILENCE_SECONDS = 180.0
-"""The watch delivers nothing while its member is cut off."""
+"""The watch timeout, which must cover the whole time for which the member is cut off."""
 LAST = "watched/last"
 LARGE = "x" * 700_000
 LARGE_KEYS = 192
-"""So much that a defragmentation takes longer than a snapshot needs to come."""
+"""The number of large keys that makes a defragmentation take longer than a snapshot transfer."""
 SECONDS_WITH_LARGE_KEYS = 60.0
 
 
 @special("catch up while watched")
 def catch_up_while_watched(run: Run, _number: int) -> None:
-    """A client watches a follower that is cut off, lags behind and is healed."""
+    """Checks that a watch on a follower neither skips nor repeats revisions when the follower gets a snapshot."""
     leader = run.leader
     node = run.follower(leader)
     before = run.cluster.put("watched/first", "")
     with ThreadPoolExecutor(WRITERS + 1) as pool:
-        watched = pool.submit(_revisions, node, before + 1)
-        # What the watch has delivered by now is what it may deliver once more.
-        _write(run, leader, pool, WRITERS)
+        watched = pool.submit(_watch_revisions, node, before + 1)
+        # These are the events that the watch might deliver a second time.
+        _write_in_parallel(run, leader, pool, WRITERS)
         run.cut_off(node)
-        _write(run, leader, pool, ENTRIES)
+        _write_in_parallel(run, leader, pool, ENTRIES)
         run.heal(node)
         run.cluster.put(LAST, "")
         revisions = watched.result()
-    jumps = [(one, other) for one, other in itertools.pairwise(revisions) if other != one + 1]
+    jumps = [(previous, current) for previous, current in itertools.pairwise(revisions) if current != previous + 1]
     run.properties.always("P30", not jumps, f"the watch of {node.name} went from revision to revision: {jumps[:3]}")
 
 
 @special("defragment while catching up")
 def defragment_while_catching_up(run: Run, _number: int) -> None:
-    """A follower that lags behind is defragmented again and again while it gets a snapshot. Then it starts again."""
+    """Defragments a follower repeatedly while it gets a snapshot, then restarts it and checks its revision."""
     leader = run.leader
     node = run.follower(leader)
     has_caught_up = threading.Event()
@@ -65,9 +65,9 @@ def defragment_while_catching_up(run: Run, _number: int) -> None:
                 node.member.gateway.call("/maintenance/defragment", timeout=SECONDS_WITH_LARGE_KEYS)
 
     with ThreadPoolExecutor(WRITERS + 1) as pool:
-        _write(run, leader, pool, LARGE_KEYS, LARGE)
+        _write_in_parallel(run, leader, pool, LARGE_KEYS, LARGE)
         run.cut_off(node)
-        _write(run, leader, pool, ENTRIES)
+        _write_in_parallel(run, leader, pool, ENTRIES)
         pool.submit(defragment)
         try:
             run.heal(node)
@@ -77,41 +77,43 @@ def defragment_while_catching_up(run: Run, _number: int) -> None:
     run.kill(node)
     run.start_again(node)
     revision = run.cluster.revision()
-    found = node.member.status()["revision"]
-    run.properties.always("P20", found >= revision, f"{node.name} is at revision {found} and not at {revision}")
-    # At the end all that members ever stored is read.
+    member_revision = node.member.status()["revision"]
+    run.properties.always(
+        "P20", member_revision >= revision, f"{node.name} is at revision {member_revision} and not at {revision}"
+    )
+    # Drop the large keys, because the final check reads each member's whole history.
     everything = {"key": encoded("written/"), "range_end": encoded("written0")}
     run.leader.member.gateway.call("/kv/deleterange", everything, SECONDS_WITH_LARGE_KEYS)
     run.compact()
 
 
 def _wait_for_revision(node: Node, revision: int) -> None:
-    def look() -> str | None:
+    def poll() -> str | None:
         try:
-            found = node.member.status()["revision"]
-        except (OSError, GatewayError) as silence:
-            return str(silence)
-        return None if found >= revision else f"revision {found}"
+            member_revision = node.member.status()["revision"]
+        except (OSError, GatewayError) as error:
+            return str(error)
+        return None if member_revision >= revision else f"revision {member_revision}"
 
-    waiting.until(f"{node.name} to be at revision {revision}", look, SECONDS_WITH_LARGE_KEYS)
+    waiting.until(f"{node.name} to be at revision {revision}", poll, SECONDS_WITH_LARGE_KEYS)
 
 
-def _revisions(node: Node, start: int) -> list[int]:
-    """What the watch delivers, up to the last key."""
-    seen: list[int] = []
+def _watch_revisions(node: Node, start: int) -> list[int]:
+    """Returns the revisions that a watch on the member delivers, from `start` until the key LAST is written."""
+    revisions: list[int] = []
     for transactions in messages(node.member.gateway, start, SILENCE_SECONDS):
         for transaction in transactions:
-            seen.append(transaction.revision)
+            revisions.append(transaction.revision)
             if any(change.key == LAST for change in transaction.changes):
-                return seen
-    return seen
+                return revisions
+    return revisions
 
 
-def _write(run: Run, leader: Node, pool: ThreadPoolExecutor, entries: int, value: str = "") -> None:
+def _write_in_parallel(run: Run, leader: Node, pool: ThreadPoolExecutor, entries: int, value: str = "") -> None:
     def write(writer: int) -> None:
         gateway = run.cluster.gateway_of(leader.member.client_url, keeps_alive=True)
         for number in range(entries // WRITERS):
-            # A busy machine may depose its leader meanwhile, and there are more entries than it takes.
+            # The leader may change on a busy machine. There are enough entries for some writes to fail.
             with suppress(OSError, GatewayError):
                 gateway.put(f"written/{writer}/{number if value else ''}", value, SECONDS_WITH_LARGE_KEYS)
         gateway.close()

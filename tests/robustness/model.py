@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the cluster should be, by all that was done to it: who is a member, with which role, and in which state."""
+"""The expected state of the cluster after the steps so far: its members, their roles and their states."""
 
 from __future__ import annotations
 
@@ -18,31 +18,31 @@ LINKS: dict[str, Conditions] = {
     "slow": Conditions(delay=0.01, jitter=0.02),
     "lossy": Conditions(loss=0.02),
 }
-"""How the links among the members can be. What is lost arrives after 0.2 s, which is less than an election."""
+"""The possible conditions of the peer links. A lost packet arrives after 0.2 s, within the election timeout."""
 EVERYBODY = "all"
-"""Stands for all present and future members among the callers that a peer port rejects."""
+"""The entry of `Node.blocked_callers` that stands for all present and future members."""
 CLIENT_PORT, CLOSED_PORT = "client port", "closed port"
 
 
 @dataclass(eq=False)
 class Node:
-    """A host, and what is known of the member that it runs, if it is one."""
+    """A host and the expected state of its etcd member, if it has one."""
 
     member: Member
     member_id: int = 0
-    """0 where it is no member."""
+    """The member ID, or 0 if the host is not a member."""
     is_voter: bool = False
     is_started: bool = False
-    """Whether it ever ran since it was registered."""
+    """Whether the member has ever run since it was added."""
     is_up: bool = False
-    """Its process runs, and is neither paused nor cut off."""
+    """Whether the process is running and is neither paused nor cut off."""
     is_paused: bool = False
     is_cut_off: bool = False
     peer_urls: list[str] = field(default_factory=list)
     is_clean: bool = True
-    """Its disk is empty, or holds the data of the member that it is now."""
+    """Whether the disk is empty or holds the data of the current member."""
     pid_with_clock_ahead: int | None = None
-    """The process whose clock was set; the next one has the right time again."""
+    """The ID of the process whose clock was set ahead. A restart resets the clock."""
     wrong_url: str = ""
     """What its peer URL points to instead of its peer port: CLIENT_PORT or CLOSED_PORT."""
     blocked_callers: set[str] = field(default_factory=set)
@@ -66,26 +66,30 @@ class Node:
 
     @property
     def peer_fault(self) -> str:
-        """Why other members cannot connect to it; empty if all can."""
+        """The reason why other members cannot connect to this one, or an empty string if all can."""
         blocked = f"blocked for {' '.join(sorted(self.blocked_callers))}" if self.blocked_callers else ""
         return ", ".join(filter(None, (self.wrong_url, blocked)))
 
-    def can_connect_to(self, other: Node) -> bool:
-        return self is other or not (other.wrong_url or other.blocked_callers & {self.name, EVERYBODY})
+    def can_connect_to(self, peer: Node) -> bool:
+        return self is peer or not (peer.wrong_url or peer.blocked_callers & {self.name, EVERYBODY})
 
-    def is_linked_with(self, other: Node) -> bool:
-        """Whether the two can exchange Raft messages. One direction suffices: a member receives a stream over the
-        connection that it opens, and sends over the same peer URL if the other has opened none (etcd's rafthttp).
-        """
-        return self.can_connect_to(other) or other.can_connect_to(self)
+    def is_linked_with(self, peer: Node) -> bool:
+        """Returns whether the two members can exchange Raft messages.
 
-    def replicates_with(self, other: Node) -> bool:
-        """Whether either is certain to follow the other. One direction suffices only for members that are in sync: a
-        snapshot needs a connection from the leader, and nobody connects to a member that it has not heard of.
+        One direction suffices: a member receives a stream over the connection that it opens, and sends over the same
+        peer URL if the other has opened none (etcd's rafthttp).
         """
-        if self.is_in_sync and other.is_in_sync:
-            return self.is_linked_with(other)
-        return self.can_connect_to(other) and other.can_connect_to(self)
+        return self.can_connect_to(peer) or peer.can_connect_to(self)
+
+    def replicates_with(self, peer: Node) -> bool:
+        """Returns whether each of the two members is certain to follow the other as its leader.
+
+        One direction suffices only for members that are in sync: a snapshot needs a connection from the leader, and no
+        member connects to a peer that it has not heard of.
+        """
+        if self.is_in_sync and peer.is_in_sync:
+            return self.is_linked_with(peer)
+        return self.can_connect_to(peer) and peer.can_connect_to(self)
 
     @property
     def role(self) -> str:
@@ -93,7 +97,7 @@ class Node:
 
     @property
     def condition(self) -> str:
-        """For the record: `up`, `paused`, `cut off`, `down` or `unstarted`."""
+        """The state as written to the record: `up`, `paused`, `cut off`, `down` or `unstarted`."""
         if self.is_up:
             return "up"
         if self.is_paused:
@@ -105,20 +109,20 @@ class Node:
 
 @dataclass
 class Model:
-    """The hosts, oldest first."""
+    """The expected state of the cluster. `nodes` holds the hosts, oldest first."""
 
     release: str
     is_strict: bool
     is_partitionable: bool = False
     rules: str = ""
-    """The release by whose rules changes are judged; `release` where empty."""
+    """The etcd version whose behavior is expected. Defaults to `release` if empty."""
     links: str = "steady"
     """One of LINKS."""
     can_break_links: bool = False
     nodes: list[Node] = field(default_factory=list)
 
     def members(self, fits: Callable[[Node], bool] = lambda node: True) -> list[Node]:
-        """The members that fit, the newest first."""
+        """Returns the members for which `fits` is true, newest first."""
         return [node for node in reversed(self.nodes) if node.member_id and fits(node)]
 
     @property
@@ -135,7 +139,7 @@ class Model:
 
     @property
     def hanging(self) -> list[Node]:
-        """They take connections, or seem to, and never answer."""
+        """The members that are paused or cut off, which appear to accept connections but never respond."""
         return self.members(lambda node: node.is_paused or node.is_cut_off)
 
     @property
@@ -152,7 +156,7 @@ class Model:
     def largest_groups(
         self, are_connected: Callable[[Node, Node], bool] = Node.replicates_with, without: Collection[Node] = ()
     ) -> list[tuple[Node, ...]]:
-        """The largest sets of running voters that are all connected with each other.
+        """Returns the largest sets of running voters that are all connected with each other.
 
         A majority of this kind always elects a leader. One that is connected only through a single member does so only
         if that member has the longest log.
@@ -160,8 +164,8 @@ class Model:
         voters = [node for node in self.healthy_voters if node not in without]
         for size in range(len(voters), 0, -1):
             groups = combinations(voters, size)
-            if found := [group for group in groups if all(are_connected(*pair) for pair in combinations(group, 2))]:
-                return found
+            if connected := [group for group in groups if all(are_connected(*pair) for pair in combinations(group, 2))]:
+                return connected
         return [()]
 
     @property
@@ -169,12 +173,12 @@ class Model:
         return etcd.majority(len(self.voters))
 
     def survives(self, stopped: Collection[Node]) -> bool:
-        """Whether the other voters are certain to have a quorum."""
+        """Returns whether the cluster is certain to keep its quorum without the `stopped` members."""
         return len(self.largest_groups(without=stopped)[0]) >= self.majority
 
     @property
     def spare(self) -> int:
-        """By how many the largest group exceeds a majority. Below 0, writes are not certain to succeed."""
+        """The number of connected voters beyond a majority. If negative, writes are not certain to succeed."""
         return len(self.largest_groups()[0]) - self.majority
 
     @property
@@ -182,9 +186,10 @@ class Model:
         return self.spare >= 0
 
     def as_etcd_has_it(self, group: Collection[Node] = ()) -> etcd.Cluster:
-        """For etcd's own rules; the leader is one of those that can lead, since no rule asks which.
+        """Returns the cluster as input for the model of etcd's rules in `tests.small_scope.etcd`.
 
-        A member that does not replicate with all of `group` counts as down.
+        The leader is any eligible voter, because no rule depends on which. A member that does not replicate with all of
+        `group` counts as down.
         """
 
         def state_of(node: Node) -> State:

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A history as a list of steps in words, such as ``add learner`` or ``remove follower 2``, and on what cluster."""
+"""A test plan: a cluster configuration and a list of steps such as ``add learner`` or ``remove follower 2``."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from etcd_testbed.state import Timing
 
 @dataclass(frozen=True)
 class Setting:
-    """What a run is made on. `through` says who carries the changes out: ``collection`` or ``etcd``."""
+    """The configuration of a run. `through` selects what makes the changes: ``collection`` or ``etcd``."""
 
     release: str
     size: int = 3
@@ -24,17 +24,17 @@ class Setting:
     checks_corruption: bool = False
     partitionable: bool = False
     drivers: int = 0
-    """So many clients write and read beside the steps."""
+    """The number of background clients that write and read during the steps."""
     compares_stored: bool = False
-    """In the end, the members that each database has have to be those of the list."""
+    """Whether the final check compares the members in each database with the member list."""
     upgrades_to: tuple[str, ...] = ()
-    """The releases that the steps `upgrade` go to, in this order."""
+    """The target versions of successive `upgrade` steps."""
     rules: str = ""
-    """The release as whose rules demand changes have to be answered; the one that runs where empty."""
+    """The etcd version whose behavior is expected. Defaults to the running version if empty."""
     ignored: tuple[str, ...] = ()
     """The codes of properties whose violations are counted, and do not end the run."""
     timing: Timing = "fast"
-    """The members' heartbeat and election time-out: a third of etcd's own, or ``default``."""
+    """The heartbeat interval and election timeout. ``fast`` is a third of etcd's ``default``."""
     breaks_links: bool = False
     """Whether members get wrong peer URLs and blocked peer ports. Requires `partitionable`."""
     checks_tolerance: bool = False
@@ -46,20 +46,20 @@ class Setting:
 
     @property
     def flags(self) -> dict[str, object]:
-        """The settings of each member."""
-        chosen: dict[str, object] = {}
+        """The etcd flags for every member."""
+        member_flags: dict[str, object] = {}
         if self.snapshot_count is not None:
-            chosen["snapshot_count"] = self.snapshot_count
+            member_flags["snapshot_count"] = self.snapshot_count
         if self.checks_corruption and self.minor < (3, 6):
-            chosen["experimental_initial_corrupt_check"] = True
+            member_flags["experimental_initial_corrupt_check"] = True
         elif self.checks_corruption:
-            chosen["feature_gates"] = "InitialCorruptCheck=true"
-        return chosen
+            member_flags["feature_gates"] = "InitialCorruptCheck=true"
+        return member_flags
 
 
 @dataclass(frozen=True)
 class Step:
-    """An action by its name. `number` counts keys, or says which member of those that it can be about, 1 the newest."""
+    """An action and its argument. `number` is a count, or selects among the candidate members (1 is the newest)."""
 
     action: str
     number: int = 1
@@ -69,22 +69,22 @@ class Step:
 
     @classmethod
     def parse(cls, words: str) -> Step:
-        """Raises ValueError where that is no step."""
-        found = re.fullmatch(r"([a-z][a-z -]*?)(?: (\d+))?", words)
-        if found is None:
+        """Parses text such as ``put 15``. Raises ValueError if it is malformed."""
+        match = re.fullmatch(r"([a-z][a-z -]*?)(?: (\d+))?", words)
+        if match is None:
             raise ValueError(f"{words!r} is no step; one reads like 'add learner' or 'put 15'")
-        return cls(found[1], int(found[2] or 1))
+        return cls(match[1], int(match[2] or 1))
 
 
 @dataclass(frozen=True)
 class Plan:
-    """What was, or will be, done to a cluster."""
+    """A cluster configuration and the steps to execute on it."""
 
     setting: Setting
     steps: tuple[Step, ...]
 
     def on(self, release: str) -> Plan:
-        """The same on another release."""
+        """Returns a copy of the plan for another etcd version."""
         return replace(self, setting=replace(self.setting, release=release))
 
     def with_steps(self, steps: tuple[Step, ...]) -> Plan:
@@ -99,7 +99,7 @@ def random_setting(
     upgrades_to: tuple[str, ...] = (),
     breaks_links: bool = False,
 ) -> Setting:
-    """Short logs, so that members catch up by snapshots, are as likely as etcd's own.
+    """Returns a random configuration, often with a short log so that members catch up from snapshots.
 
     Some histories do not check the fault tolerance, because its restarts would hide faults that need a long uptime.
     """

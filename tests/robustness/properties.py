@@ -1,8 +1,10 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What has to hold: always, or at least sometimes. Each property is counted here, and told to the SDK of the Antithesis
-platform, which does nothing unless it runs there or ANTITHESIS_SDK_LOCAL_OUTPUT names a file.
+"""The properties that must hold always, or at least once.
+
+Each check is counted and reported to the Antithesis SDK, which does nothing unless it runs on that platform or
+ANTITHESIS_SDK_LOCAL_OUTPUT names a file.
 """
 
 from __future__ import annotations
@@ -46,7 +48,7 @@ AFTER_SPECIAL_STEPS: dict[str, str] = {
     "P36": "a new member joins though another one hangs",
     "P39": "each member notes that it was upgraded",
 }
-"""What only steps check that no random plan has."""
+"""The properties that only scripted steps check. Random plans never contain those steps."""
 SOMETIMES: dict[str, str] = {
     "S1": "a change is refused",
     "S2": "a learner is promoted",
@@ -57,11 +59,11 @@ SOMETIMES: dict[str, str] = {
     "S7": "a change succeeds while a link is broken",
 }
 ONLY_THROUGH: dict[str, str] = {"P9": "etcd", **dict.fromkeys(("P31", "P32", "P37", "P40", "P41", "S7"), "collection")}
-"""What is checked only where the changes are carried out so."""
+"""The properties that apply to only one value of `Setting.through`, with that value."""
 
 
 def sentence(code: str) -> str:
-    """What a property says that always has to hold."""
+    """Returns the description of a property that must always hold."""
     return {**ALWAYS, **AFTER_SPECIAL_STEPS}[code]
 
 
@@ -82,13 +84,14 @@ class Violation:
 
     @classmethod
     def parse(cls, words: str) -> Violation:
-        """As a record has it."""
+        """Parses the string form of a violation, as stored in a record."""
         return cls(words.partition(",")[0], words.partition(": ")[2])
 
     @property
     def kind(self) -> str:
-        """The same for two violations that have the same cause. A step can come to no end for many reasons: what it
-        waited for tells them apart, but for the numbers, which chance decides.
+        """A key that is equal for violations with the same cause.
+
+        A step can fail to finish for many reasons, so its key includes what it waited for, without the random numbers.
         """
         cause = self.details.partition("; last saw")[0] if self.code == STEP_ENDS else ""
         return f"{self.code} {re.sub(r'[0-9]+', '', cause)}"
@@ -107,19 +110,20 @@ class Violated(Exception):
 
 @dataclass
 class Properties:
-    """The counts of one run. Where one of the `ignored` does not hold, the run goes on."""
+    """The property counters of one run. Violations of `ignored` properties do not end the run."""
 
     ignored: frozenset[str] = frozenset()
     counts: dict[str, Count] = field(default_factory=dict)
 
     def always(self, code: str, holds: bool, details: str = "") -> None:
-        """Raises Violated where it does not hold."""
+        """Counts a check of an invariant. Raises Violated if it does not hold, unless the property is ignored."""
         self._count(code, holds)
         antithesis.assertions.always(holds, sentence(code), {"details": details})
         if not holds and code not in self.ignored:
             raise Violated(Violation(code, details))
 
     def sometimes(self, code: str, is_met: bool = True) -> None:
+        """Counts a check of a property that must be met at least once across all runs."""
         self._count(code, is_met)
         antithesis.assertions.sometimes(is_met, SOMETIMES[code], {})
 
@@ -130,6 +134,6 @@ class Properties:
 
 
 def unmet(counts: Mapping[str, Count], through: str) -> list[str]:
-    """Of all runs together: what was never checked, or never happened."""
+    """Returns the codes of the applicable properties that were never checked or never met."""
     wanted = [code for code in (*ALWAYS, *SOMETIMES) if ONLY_THROUGH.get(code, through) == through]
     return [code for code in wanted if not counts.get(code) or not counts[code].met]

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Steps that ask again and again in the moment in which a change is being applied."""
+"""Steps that provoke races by sending requests while a change is being applied."""
 
 from __future__ import annotations
 
@@ -20,28 +20,28 @@ if TYPE_CHECKING:
     from .run import Run
 
 ANSWER_SECONDS = 1.0
-AT_ONCE = 6
-"""Enough that some request is always being served."""
+CONCURRENT_CLIENTS = 6
+"""The number of clients that keeps at least one request in flight at all times."""
 REMOVED_SECONDS = 5.0
-"""A removed member goes on for a second."""
+"""The time allowed for a removed member to exit, which normally takes a second."""
 
 
-def _kept_connection(run: Run, member: Member) -> Gateway:
+def _persistent_connection(run: Run, member: Member) -> Gateway:
     return run.cluster.gateway_of(member.client_url, keeps_alive=True)
 
 
-def _url(attempt: int) -> str:
-    """Nobody listens there. Etcd makes the id of a member from its URL and the second, and no id comes twice."""
+def _unused_peer_url(attempt: int) -> str:
+    """Returns a closed URL for each attempt. etcd derives member IDs from the URL and the second, and reuses none."""
     return f"http://127.0.0.1:{attempt}"
 
 
 @special("promote at once")
 def promote_at_once(run: Run, number: int) -> None:
-    """A follower adds a learner that is never started, and the leader is to promote it before it knows of it."""
-    leader = _kept_connection(run, run.leader.member)
-    follower = _kept_connection(run, run.follower(run.model.voters[0]).member)
+    """Adds an unstarted learner through a follower, and asks the leader to promote it before applying the addition."""
+    leader = _persistent_connection(run, run.leader.member)
+    follower = _persistent_connection(run, run.follower(run.model.voters[0]).member)
     for attempt in range(1, number + 1):
-        member_id = follower.member_add([_url(attempt)], learner=True)
+        member_id = follower.member_add([_unused_peer_url(attempt)], learner=True)
         with suppress(GatewayError):
             leader.member_promote(member_id)
             run.properties.always("P8", False, f"it was promoted at attempt {attempt}")
@@ -51,35 +51,35 @@ def promote_at_once(run: Run, number: int) -> None:
 
 @special("remove at once")
 def remove_at_once(run: Run, number: int) -> None:
-    """The leader adds a learner and removes it, each as soon as it has answered."""
-    leader = _kept_connection(run, run.leader.member)
+    """Adds and immediately removes a learner `number` times, and checks that the leader responds in time."""
+    leader = _persistent_connection(run, run.leader.member)
     for attempt in range(1, number + 1):
         try:
-            leader.member_remove(leader.member_add([_url(attempt)], True, ANSWER_SECONDS), ANSWER_SECONDS)
-        except OSError as silence:
-            run.properties.always("P27", False, f"attempt {attempt}: {silence}")
+            leader.member_remove(leader.member_add([_unused_peer_url(attempt)], True, ANSWER_SECONDS), ANSWER_SECONDS)
+        except OSError as error:
+            run.properties.always("P27", False, f"attempt {attempt}: {error}")
         run.properties.always("P27", True)
 
 
 @special("remove and ask")
 def remove_and_ask(run: Run, _number: int) -> None:
-    """A follower is removed, and asked for its status until it ends by itself."""
+    """Removes a follower while polling its status, and checks that it exits cleanly."""
     node = run.follower(run.model.voters[0])
 
-    def ask() -> None:
-        gateway = _kept_connection(run, node.member)
+    def request_statuses() -> None:
+        gateway = _persistent_connection(run, node.member)
         with suppress(OSError, GatewayError):
             while True:
                 gateway.status()
 
-    def look() -> str | None:
+    def poll() -> str | None:
         return "it runs" if node.member.is_running else None
 
-    with ThreadPoolExecutor(AT_ONCE) as pool:
-        for _ in range(AT_ONCE):
-            pool.submit(ask)
+    with ThreadPoolExecutor(CONCURRENT_CLIENTS) as pool:
+        for _ in range(CONCURRENT_CLIENTS):
+            pool.submit(request_statuses)
         run.leader.member.gateway.member_remove(node.member_id)
-        waiting.until(f"{node.name} to end after its removal", look, REMOVED_SECONDS)
+        waiting.until(f"{node.name} to end after its removal", poll, REMOVED_SECONDS)
     code = node.member.exit_code
     run.properties.always("P25", code == 0, f"{node.name} ended with {code}: {node.member.log_tail(3)}")
     run.forget(node)
@@ -87,20 +87,20 @@ def remove_and_ask(run: Run, _number: int) -> None:
 
 @special("start and write")
 def start_and_write(run: Run, _number: int) -> None:
-    """The newest member starts for the first time, and a write is to be acknowledged meanwhile."""
+    """Checks that a write is acknowledged while the newest member starts for the first time."""
     node = run.model.members()[0]
     (first,) = run.model.healthy_voters
     node.member.start(run.operator.environment(node, run.model), wait=False)
     began = time.monotonic()
 
-    def look() -> str | None:
+    def poll() -> str | None:
         try:
             first.member.gateway.put("written", "", WRITE_SECONDS)
             return None
         except (OSError, GatewayError) as refusal:
             return str(refusal)
 
-    has_to_come(run, "P12", "a write to be acknowledged", look, WRITE_SECONDS - (time.monotonic() - began))
+    has_to_come(run, "P12", "a write to be acknowledged", poll, WRITE_SECONDS - (time.monotonic() - began))
     node.member.wait_ready()
     node.is_started = node.is_up = True
     node.is_clean = False
@@ -108,10 +108,10 @@ def start_and_write(run: Run, _number: int) -> None:
 
 @special("defragment and kill")
 def defragment_and_kill(run: Run, number: int) -> None:
-    """So many times a follower is defragmented before it has stored the newest key by itself, and killed."""
+    """Defragments a follower before it has committed the latest write, then kills and restarts it, `number` times."""
     node = run.follower(run.leader)
     for attempt in range(number):
-        gateway = _kept_connection(run, node.member)
+        gateway = _persistent_connection(run, node.member)
         gateway.put(f"defragmented/{attempt}", "")
         gateway.call("/maintenance/defragment")
         gateway.close()

@@ -18,7 +18,7 @@ from .traffic.requests import WRITES
 
 
 class Record:
-    """The run as JSON lines, written while it runs: what was decided is known however it ends."""
+    """A log of the run in JSON Lines format. Each step is flushed, so that it is kept however the run ends."""
 
     def __init__(self, path: Path | None, setting: Setting, seed: str) -> None:
         self._file = path.open("w", encoding="utf-8") if path else None
@@ -30,11 +30,11 @@ class Record:
             print(json.dumps({"at": round(time.monotonic() - self._began, 3), **entry}), file=self._file, flush=True)
 
     def write_traffic(self, operations: Iterable[Operation]) -> None:
-        """What clients noticed: how long each write took, and whether it was acknowledged."""
-        for one in operations:
-            if self._file and one.kind in WRITES and one.answered is not None:
-                write = {"latency_ms": round(1000 * one.seconds, 1), "ok": one.outcome == "acknowledged"}
-                print(json.dumps({"at": round(one.called - self._began, 3), "write": write}), file=self._file)
+        """Records the latency of each client write, and whether it was acknowledged."""
+        for operation in operations:
+            if self._file and operation.kind in WRITES and operation.answered is not None:
+                write = {"latency_ms": round(1000 * operation.seconds, 1), "ok": operation.outcome == "acknowledged"}
+                print(json.dumps({"at": round(operation.called - self._began, 3), "write": write}), file=self._file)
 
     def close(self) -> None:
         if self._file:

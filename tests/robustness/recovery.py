@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Steps after which the cluster is another one, as an operator takes them through the collection: other releases,
-authentication, and new clusters that are made of a snapshot or of what is left on the disks.
-"""
+"""Steps that change the whole cluster: upgrades, downgrades, authentication, and recovery from snapshots or disks."""
 
 from __future__ import annotations
 
@@ -27,22 +25,22 @@ if TYPE_CHECKING:
     from .run import Run
 
 VERSION_SECONDS = 15.0
-"""The leader raises the cluster's version at the next of its looks, which are four seconds apart."""
+"""The time allowed for the cluster version to change. The leader polls the members every four seconds."""
 READY_SECONDS = 60.0
-"""With its check for corruption on, each member asks the others before it serves, and they ask it."""
+"""The time allowed for a restored cluster to start. With the corruption check, all members first query each other."""
 USER = "writer"
-FIRST_THAT_GOES_DOWN = (3, 6)
+FIRST_WITH_DOWNGRADE = (3, 6)
 
 
-def _operate(run: Run, module: str, **options: Any) -> dict[str, Any]:
-    """What the module returns. It has to succeed."""
-    done = run_main(module, options)
-    run.properties.always("P9", done.ok, f"{module}: {done}")
-    return done.json
+def _run_module(run: Run, module: str, **options: Any) -> dict[str, Any]:
+    """Runs a module and returns its result. A failure is a violation."""
+    result = run_main(module, options)
+    run.properties.always("P9", result.ok, f"{module}: {result}")
+    return result.json
 
 
 def _all_are_up(model: Model) -> bool:
-    """Etcd changes the cluster's version only once every member has told its own to the leader."""
+    """Returns whether all members are up and reachable, which etcd requires to change the cluster version."""
     return all(node.is_up for node in model.members()) and not model.has_broken_links
 
 
@@ -51,28 +49,28 @@ def _all_are_up(model: Model) -> bool:
 
 @about_the_cluster("upgrade", 1, _all_are_up)
 def upgrade(run: Run, _number: int) -> None:
-    """Each member in turn runs the next release that the setting names."""
+    """Performs a rolling upgrade to the next version in `Setting.upgrades_to`."""
     newer = [release for release in run.setting.upgrades_to if numbers(release) > numbers(run.model.release)]
     if not newer:
         raise NotNow("the setting names no newer release")
     if minor(run.model.release) == "3.4" and _has_authentication(run):
         raise NotNow("from 3.4 nobody is upgraded with authentication on")
-    # Without it, 3.5 repeats the changes of membership that 3.4 has made since the last write.
+    # Without this write, 3.5 reapplies the membership changes that 3.4 has made since the last write.
     run.clients.put(1)
-    _roll(run, newer[0])
+    _roll_out_release(run, newer[0])
     wanted = minor(newer[0])
     member = run.leader.member
 
-    def look() -> str | None:
+    def poll() -> str | None:
         text = member.gateway.get("/version", VERSION_SECONDS)[1]
         return None if f'"etcdcluster":"{wanted}.' in text else text
 
-    has_to_come(run, "P10", f"the cluster to be one of {wanted}", look, VERSION_SECONDS)
+    has_to_come(run, "P10", f"the cluster to be one of {wanted}", poll, VERSION_SECONDS)
 
 
 @special("start with the next release")
 def start_with_the_next_release(run: Run, _number: int) -> None:
-    """The newest member, for the first time, while the others run the release that they have."""
+    """Starts the newest member for the first time, on the upgrade's target version. The others keep their version."""
     node = run.model.members()[0]
     node.member.install(run.setting.upgrades_to[0])
     run.start(node)
@@ -80,24 +78,24 @@ def start_with_the_next_release(run: Run, _number: int) -> None:
 
 @about_the_cluster("downgrade", 1, _all_are_up)
 def downgrade(run: Run, _number: int) -> None:
-    """Each member in turn runs the release again from which it was upgraded."""
+    """Performs a rolling downgrade to the version before the last upgrade."""
     older = [
         release
         for release in (run.setting.release, *run.setting.upgrades_to)
         if numbers(release) < numbers(run.model.release)
     ]
-    if not older or numbers(run.model.release) < FIRST_THAT_GOES_DOWN:
+    if not older or numbers(run.model.release) < FIRST_WITH_DOWNGRADE:
         raise NotNow("there is no way back")
     if run.model.learners:
         raise NotNow("with a learner, no downgrade ends")
     options = {**run.cluster.connection, "release": older[-1], "wait_timeout": VERSION_SECONDS}
-    _operate(run, "etcd_downgrade", state="enabled", **options)
-    _roll(run, older[-1])
-    _operate(run, "etcd_downgrade", state="finished", **options)
+    _run_module(run, "etcd_downgrade", state="enabled", **options)
+    _roll_out_release(run, older[-1])
+    _run_module(run, "etcd_downgrade", state="finished", **options)
 
 
-def _roll(run: Run, release: str) -> None:
-    """The hosts of later members are made now, since they get the release of the others as well."""
+def _roll_out_release(run: Run, release: str) -> None:
+    """Installs the version on each host in turn. Creates the hosts of future members first, so they get it too."""
     while len(run.model.nodes) < MOST_MEMBERS:
         run.model.nodes.append(Node(run.cluster.spare()))
     for node in run.model.nodes:
@@ -123,7 +121,7 @@ def enable_authentication(run: Run, _number: int) -> None:
 
 @special("add user")
 def add_user(run: Run, _number: int) -> None:
-    """Who may write all keys, and is no root: only of such ones etcd looks up what they may."""
+    """Adds a non-root user who may write all keys. etcd looks up permissions only for non-root users."""
     gateway = run.leader.member.gateway
     gateway.call("/auth/role/add", {"name": USER})
     gateway.call("/auth/role/grant", {"name": USER, "perm": {"permType": "READWRITE", **ALL_KEYS}})
@@ -133,7 +131,7 @@ def add_user(run: Run, _number: int) -> None:
 
 @special("put as the user")
 def put_as_the_user(run: Run, number: int) -> None:
-    """New keys, through the leader."""
+    """Writes `number` keys through the leader as the non-root user."""
     member = run.leader.member
     token = member.gateway.authenticate(USER, PASSWORD)
     gateway = Gateway(member.client_url, run.cluster.minor, login=lambda _refused: token)
@@ -150,14 +148,14 @@ def _has_authentication(run: Run) -> bool:
 
 @about_the_cluster("snapshot", 0.5)
 def snapshot(run: Run, _number: int) -> None:
-    """It holds what was acknowledged before."""
-    _save(run)
+    """Saves a snapshot and checks that it contains the last acknowledged revision."""
+    _save_snapshot(run)
 
 
-def _save(run: Run) -> Path:
+def _save_snapshot(run: Run) -> Path:
     path = _path_of_snapshot(run.leader)
     acknowledged = run.cluster.revision()
-    saved = _operate(run, "etcd_snapshot", **run.cluster.connection, dest=str(path), force=True)["snapshot"]
+    saved = _run_module(run, "etcd_snapshot", **run.cluster.connection, dest=str(path), force=True)["snapshot"]
     is_whole = saved["revision"] >= acknowledged
     run.properties.always("P1", is_whole, f"revision {acknowledged} is not in the snapshot: {saved}")
     return path
@@ -169,34 +167,34 @@ def _path_of_snapshot(node: Node) -> Path:
 
 @about_the_cluster("restore", 0.25, _all_are_up)
 def restore(run: Run, _number: int) -> None:
-    """All members end, and a snapshot that was just taken becomes a new cluster."""
+    """Saves a snapshot, kills all members, and restores the snapshot as a new cluster."""
     run.clients.judge()
-    _begin_anew(run, _save(run))
+    _restore_cluster(run, _save_snapshot(run))
     run.clients.begin()
 
 
 @about_the_cluster("recover", 0.25, _all_are_up)
 def recover(run: Run, _number: int) -> None:
-    """All members are killed, and what the longest log holds becomes a new cluster."""
+    """Kills all members and creates a new cluster from the data directory with the most recent log."""
     run.clients.judge()
     hosts = run.model.members(lambda node: node.is_started)
     for node in hosts:
         node.member.kill()
-    survivor = max(hosts, key=_end_of_the_log)
+    survivor = max(hosts, key=_last_term_and_index)
     path = _path_of_snapshot(survivor)
     data = {"data_dir": str(survivor.member.data_dir), "program": str(releases.find(run.model.release).etcd)}
-    _operate(run, "etcd_data_dir_snapshot", **data, dest=str(path), force=True)
-    _begin_anew(run, path)
+    _run_module(run, "etcd_data_dir_snapshot", **data, dest=str(path), force=True)
+    _restore_cluster(run, path)
     run.clients.begin()
 
 
-def _end_of_the_log(node: Node) -> tuple[int, int]:
-    found = read_data_directory(str(node.member.data_dir))
-    return found.last_term or 0, found.last_index or 0
+def _last_term_and_index(node: Node) -> tuple[int, int]:
+    directory = read_data_directory(str(node.member.data_dir))
+    return directory.last_term or 0, directory.last_index or 0
 
 
-def _begin_anew(run: Run, saved: Path) -> None:
-    """Every host whose member ever started has a voter of the new cluster."""
+def _restore_cluster(run: Run, saved: Path) -> None:
+    """Restores the snapshot as a new cluster in which every previously started member is a voter."""
     for node in run.model.members(lambda node: not node.is_started):
         run.forget(node)
     hosts = run.model.members()
@@ -207,9 +205,9 @@ def _begin_anew(run: Run, saved: Path) -> None:
             run.cluster.heal(node.member)
     for node in hosts:
         place = {"data_dir": str(node.member.data_dir), "name": node.name, "initial_cluster": initial_cluster}
-        _operate(run, "etcd_snapshot_restore", **place, snapshot=str(saved), replace=True)
+        _run_module(run, "etcd_snapshot_restore", **place, snapshot=str(saved), replace=True)
         node.member.restart(wait=False)
-        # The new cluster knows no token of the old one.
+        # The old cluster's auth tokens are not valid in the new one.
         node.member.gateway = run.cluster.gateway_of(node.member.client_url)
     run.cluster.wait_healthy(READY_SECONDS)
     run.removed.clear()

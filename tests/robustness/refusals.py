@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which refusals of the collection the model does not justify."""
+"""Detects refusals by the collection that the model does not justify."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 
 def is_harmless(model: Model, node: Node, state: str) -> bool:
-    """Whether giving the member this state is harmless for one of the largest groups of connected voters."""
+    """Returns whether giving the member this state is harmless for one of the largest groups of connected voters."""
     return any(
         promises.is_harmless(Situation(model.as_etcd_has_it(group), Goal(state, Identity()), node.member_id))
         for group in model.largest_groups()
@@ -34,7 +34,7 @@ def is_harmless(model: Model, node: Node, state: str) -> bool:
 
 
 def is_reachable(model: Model, node: Node, state: str) -> bool:
-    """Whether this is a promotion or an update after which every member can connect to the member."""
+    """Returns whether the change is a promotion or an update after which all peers can connect to the member."""
     if not node.is_up or node.blocked_callers or model.hanging:
         return False
     return state == PRESENT or (state == PROMOTED and not node.wrong_url)
@@ -46,31 +46,33 @@ def justified(run: Run, node: Node, state: str, ask: Callable[[], Answer]) -> Ca
     A member that has just come back counts as dead or unreachable for a moment.
     """
     if is_reachable(run.model, node, state):
-        ask = partial(_until_not, run, "P41", f"{node.name} to be {state}, which is reachable", _as_unreachable, ask)
+        ask = partial(_retry, run, "P41", f"{node.name} to be {state}, which is reachable", _is_unreachable, ask)
     if is_harmless(run.model, node, state):
         is_refused = partial(is_for_the_quorum, run.model)
-        ask = partial(_until_not, run, "P37", f"{node.name} to be {state}, which does no harm", is_refused, ask)
+        ask = partial(_retry, run, "P37", f"{node.name} to be {state}, which does no harm", is_refused, ask)
     return ask
 
 
-def _as_unreachable(answer: Answer) -> bool:
+def _is_unreachable(answer: Answer) -> bool:
     return answer.words == PEER_URL_UNREACHABLE
 
 
 def is_for_the_quorum(model: Model, answer: Answer) -> bool:
-    """Excuses a slow run in which a serving member counted as unhealthy, because that may have been a timeout."""
+    """Returns whether the change was refused to protect the quorum.
+
+    Returns False for a slow run in which a serving member counted as unhealthy, because that may have been a timeout.
+    """
     has_seen_all = {node.member_id for node in model.serving} <= answer.healthy_ids
     return answer.words in promises.FOR_THE_QUORUM and (answer.is_quick or has_seen_all)
 
 
-def _until_not(
-    run: Run, code: str, what: str, is_refused: Callable[[Answer], bool], ask: Callable[[], Answer]
-) -> Answer:
+def _retry(run: Run, code: str, what: str, is_refused: Callable[[Answer], bool], ask: Callable[[], Answer]) -> Answer:
+    """Repeats a request while it is refused, and returns the last answer. A lasting refusal violates `code`."""
     answers: list[Answer] = []
 
-    def look() -> str | None:
+    def poll() -> str | None:
         answers.append(ask())
         return answers[-1].words if is_refused(answers[-1]) else None
 
-    has_to_come(run, code, what, look, SETTLE_SECONDS)
+    has_to_come(run, code, what, poll, SETTLE_SECONDS)
     return answers[-1]

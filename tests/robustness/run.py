@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One cluster under changes and faults: each changes the model as well, and is held against it."""
+"""Applies changes and faults to a cluster and to its model, and checks the results against the model."""
 
 from __future__ import annotations
 
@@ -27,16 +27,18 @@ from .plan import Setting
 from .properties import Properties
 
 FIRST_START_SECONDS = 30.0
-"""A joiner without which there is no quorum tells its name in vain at first, and again after six seconds."""
+"""The timeout for a first start. A joiner that the quorum needs fails to publish its name, and retries after 6 s."""
 STOP_SECONDS_WHERE_OTHERS_HANG = 2.0
-"""A leader asks them for their versions, and does not end before they answer (found by seed 4 on 3.5.30; etcd
-server/etcdserver/cluster_util.go getVersion has no timeout).
+"""The time after which a stopping member is killed if other members hang.
+
+A leader requests their versions and does not exit until they respond (seed 4 on 3.5.30; getVersion in etcd's
+server/etcdserver/cluster_util.go has no timeout).
 """
 NEW_MEMBER = 0xFFFFFFFFFFFFFFFF
 
 
 class Run:
-    """One cluster and its history."""
+    """A cluster under test, with its model, clients and checks."""
 
     def __init__(self, cluster: Cluster, setting: Setting, rng: Random) -> None:
         self.cluster = cluster
@@ -50,30 +52,30 @@ class Run:
         self.clients = Clients(cluster, self.model, setting.drivers, self.properties, rng)
         self.checks = Checks(cluster, self.model, self.properties)
         self.removed: set[int] = set()
-        """Ids that members of this cluster had; the lists of others may still have them."""
+        """The IDs of removed members, which may still appear in the local member lists of others."""
         self.outcome = ""
         self.fault_tolerance: int | None = None
         """What the collection reported for the last change that it accepted in this step."""
         records = {url: record for record in cluster.member_list() for url in record["peerURLs"]}
-        # In the order of their names, as etcd's own is by ids, and so another one each time.
+        # Order by name. etcd orders by ID, which differs between runs.
         for member in cluster.members:
             record = records[member.peer_url]
             self.model.nodes.append(Node(member, record["ID"], True, True, True, peer_urls=record["peerURLs"]))
 
-    # -- who ---------------------------------------------------------------------------------------------------------
+    # -- member selection --------------------------------------------------------------------------------------------
 
     @property
     def leader(self) -> Node:
-        """Raises NotNow where nobody leads."""
+        """The current leader. Skips the step if there is none."""
         try:
             return self._node_of(self.cluster.leader)
-        except waiting.NotInTime as nobody:
-            raise NotNow(str(nobody)) from None
+        except waiting.NotInTime as error:
+            raise NotNow(str(error)) from None
 
-    def follower(self, near: Node) -> Node:
-        """This voter if it follows, else the newest one that does. Raises NotNow where there is none."""
+    def follower(self, preferred: Node) -> Node:
+        """Returns `preferred` unless it leads, otherwise the newest follower. Skips the step if there is none."""
         leader = self.leader
-        for node in (near, *self.model.healthy_voters):
+        for node in (preferred, *self.model.healthy_voters):
             if node is not leader:
                 return node
         raise NotNow("nobody follows")
@@ -84,7 +86,7 @@ class Run:
     # -- membership --------------------------------------------------------------------------------------------------
 
     def add(self, learner: bool, wrong_url: str = "") -> Node | None:
-        """A host that is no member joins, one that was a member before others; None where that is refused.
+        """Adds a member, reusing a free host if possible. Returns its node, or None if the change is refused.
 
         See `Node.wrong_url`.
         """
@@ -96,78 +98,80 @@ class Run:
         if wrong_url:
             url = node.member.client_url if wrong_url == CLIENT_PORT else self.closed_url()
         # An earlier step may have added it already.
-        others = self.removed | {record["ID"] for record in self.checks.member_list() if url not in record["peerURLs"]}
+        known_ids = self.removed | {
+            record["ID"] for record in self.checks.member_list() if url not in record["peerURLs"]
+        }
 
-        def is_made(cluster: etcd.Cluster) -> etcd.Cluster:
+        def predict(cluster: etcd.Cluster) -> etcd.Cluster:
             return etcd.add(cluster, learner, NEW_MEMBER)
 
-        if not self._change(node, PRESENT, is_made, lambda: self.operator.add(node, url, learner)):
+        if not self._change(node, PRESENT, predict, lambda: self.operator.add(node, url, learner)):
             return None
-        record = self._registered(node, others)
+        record = self._wait_until_listed(node, known_ids)
         node.member_id, node.peer_urls = record["ID"], record["peerURLs"]
         node.is_voter, node.is_started, node.is_up = not learner, False, False
         node.wrong_url = wrong_url
         return node
 
     def closed_url(self) -> str:
-        """A new peer URL on which nothing listens: that of a host that never starts."""
+        """Returns a new peer URL on which nothing listens, taken from a host that never starts."""
         return self.cluster.spare().peer_url
 
-    def _registered(self, node: Node, others: set[int]) -> dict[str, Any]:
-        """Its new record in any member's own list: with a voter that has to start there may be no quorum now."""
-        found: list[dict[str, Any]] = []
+    def _wait_until_listed(self, node: Node, known_ids: set[int]) -> dict[str, Any]:
+        """Returns the new member's entry from any voter's local list. An unstarted voter may have cost the quorum."""
+        new_records: list[dict[str, Any]] = []
 
-        def look() -> str | None:
+        def poll() -> str | None:
             for voter in self.model.healthy_voters:
                 with suppress(OSError, GatewayError):
                     records = voter.member.gateway.member_list(linearizable=False, timeout=REQUEST_SECONDS)
-                    found.extend(record for record in records if record["ID"] not in others)
-            return None if found else "lists without it"
+                    new_records.extend(record for record in records if record["ID"] not in known_ids)
+            return None if new_records else "lists without it"
 
         try:
-            waiting.until(f"{node.name} to be listed", look, REQUEST_SECONDS)
-        except waiting.NotInTime as absent:
-            self.properties.always("P2", False, str(absent))
-        return found[0]
+            waiting.until(f"{node.name} to be listed", poll, REQUEST_SECONDS)
+        except waiting.NotInTime as error:
+            self.properties.always("P2", False, str(error))
+        return new_records[0]
 
     def _new_host(self) -> Node:
         node = Node(self.cluster.spare())
         self.model.nodes.append(node)
-        for lonely in self.model.members(lambda node: node.is_cut_off):
-            self.cluster.cut_off(lonely.member)
+        for isolated in self.model.members(lambda node: node.is_cut_off):
+            self.cluster.cut_off(isolated.member)
         return node
 
     def promote(self, node: Node) -> None:
-        """A learner gets its vote."""
+        """Requests the promotion of a learner, and updates the model if it succeeds."""
 
-        def is_made(cluster: etcd.Cluster) -> etcd.Cluster:
+        def predict(cluster: etcd.Cluster) -> etcd.Cluster:
             return etcd.promote(cluster, node.member_id)
 
-        # Whether a dead learner gets its vote depends on what the leader has seen of it.
-        if self._change(node, PROMOTED, is_made, lambda: self.operator.promote(node), is_certain=node.is_up):
+        # Whether a dead learner is promoted depends on the progress that the leader last saw.
+        if self._change(node, PROMOTED, predict, lambda: self.operator.promote(node), is_certain=node.is_up):
             self.properties.always("P8", node.is_started, f"{node.name} never started and was promoted")
             node.is_voter = True
             self.properties.sometimes("S2")
 
     def remove(self, node: Node) -> None:
-        """A member leaves; its process is ended afterwards, as one does with a host that is given back."""
+        """Requests the removal of a member and, if it succeeds, kills the process as when decommissioning a host."""
         if self.setting.through == "etcd" and self.model.voters == [node]:
             raise NotNow("etcd removes the only voter, and panics")
         leads = node.is_up and node.is_voter and self.leader is node
 
-        def is_made(cluster: etcd.Cluster) -> etcd.Cluster:
+        def predict(cluster: etcd.Cluster) -> etcd.Cluster:
             return etcd.remove(cluster, node.member_id)
 
-        if self._change(node, ABSENT, is_made, lambda: self.operator.remove(node)):
+        if self._change(node, ABSENT, predict, lambda: self.operator.remove(node)):
             self.forget(node)
             if self.setting.through == "etcd" and len(self.model.voters) == 1:
-                # Without it, a crash of the member that is left ends the cluster (shrink-to-one of the track record).
+                # Without a write, a crash of the last member destroys the cluster (shrink-to-one in track_record.toml).
                 self.clients.put(1)
             if leads:
                 self.properties.sometimes("S3")
 
     def forget(self, node: Node) -> None:
-        """Its host runs no member any more."""
+        """Kills a removed member, clears its faults, and marks its host as free in the model."""
         self.removed.add(node.member_id)
         node.member.kill()
         if node.is_cut_off:
@@ -179,19 +183,21 @@ class Run:
         node.is_started = False
 
     def update(self, node: Node) -> None:
-        """The member gets another URL, by which it is reached as well. This corrects a wrong one."""
+        """Changes the member's peer URL to another working URL. This also corrects a wrong URL."""
         (url,) = node.peer_urls
-        other = url.replace("127.0.0.1", "localhost") if url == node.member.peer_url else node.member.peer_url
+        new_url = url.replace("127.0.0.1", "localhost") if url == node.member.peer_url else node.member.peer_url
 
-        def is_made(cluster: etcd.Cluster) -> etcd.Cluster:
+        def predict(cluster: etcd.Cluster) -> etcd.Cluster:
             return etcd.update(cluster, node.member_id, is_reachable=True)
 
-        if self._change(node, PRESENT, is_made, lambda: self.operator.update(node, [other])):
-            self._has_moved(node, other)
+        if self._change(node, PRESENT, predict, lambda: self.operator.update(node, [new_url])):
+            self._record_peer_url(node, new_url)
 
-    def _has_moved(self, node: Node, url: str) -> None:
-        """A member that has not caught up may accept connections on its client port and never respond. The requests of
-        its peers to that port have no timeout, and block further ones until it restarts.
+    def _record_peer_url(self, node: Node, url: str) -> None:
+        """Records a new peer URL in the model, and restarts the member if peers may be stuck on its client port.
+
+        A member that has not caught up may accept connections on that port and never respond. Its peers' requests have
+        no timeout, and block further ones until it restarts.
         """
         holds_requests = node.wrong_url == CLIENT_PORT and node.is_up and not node.is_in_sync
         node.peer_urls, node.wrong_url = [url], ""
@@ -200,13 +206,13 @@ class Run:
             self.start_again(node)
 
     def replace(self, node: Node) -> None:
-        """A dead voter is removed, and another host takes its place."""
+        """Removes a dead voter and, if that succeeds, joins a new member."""
         self.remove(node)
         if not node.member_id:
             self.join()
 
     def join(self) -> None:
-        """A host takes the place of a voter that was removed."""
+        """Adds, starts and promotes a learner to replace a removed voter."""
         newcomer = self.add(learner=True)
         if newcomer is not None:
             self.start(newcomer)
@@ -221,13 +227,15 @@ class Run:
         ask: Callable[[], Answer],
         is_certain: bool = True,
     ) -> bool:
-        """Asks for a change that gives the node this state, and holds the answer against what has to come of it, if
-        that is certain.
+        """Requests a membership change with `ask`, checks the result, and returns whether the change was applied.
+
+        `state` is the member's target state, and `rule` predicts etcd's behavior. If `is_certain` is False, both
+        acceptance and refusal are allowed.
         """
         if self.setting.through == "collection" and is_certain:
             ask = refusals.justified(self, node, state, ask)
         before = self.cluster.member_list()
-        refusal, ends_writing = _verdict(rule, self.model.as_etcd_has_it())
+        refusal, loses_quorum = _expected_outcome(rule, self.model.as_etcd_has_it())
         spare, has_dead_voter = self.model.spare, len(self.model.healthy_voters) < len(self.model.voters)
         answer = ask()
         self.outcome = answer.words
@@ -235,11 +243,11 @@ class Run:
             self.fault_tolerance = answer.fault_tolerance
             self.properties.sometimes("S7", self.model.has_broken_links)
         if not answer.is_known:
-            # It was made, or it was not: the list tells, if anybody can lead after it.
-            answer = Answer(ends_writing or self.checks.member_list() != before, answer.words)
+            # The member list shows whether the change was applied, provided that a quorum remains.
+            answer = Answer(loses_quorum or self.checks.member_list() != before, answer.words)
         if self.setting.through == "collection":
-            self.properties.always("P10", not (answer.is_done and ends_writing), "the change left nobody who can lead")
-        # To the strict check, who hangs is connected for some seconds more.
+            self.properties.always("P10", not (answer.is_done and loses_quorum), "the change left nobody who can lead")
+        # etcd's strict check counts a paused member as connected for a few more seconds.
         elif is_certain and not (self.setting.strict and self.model.members(lambda node: node.is_paused)):
             self.properties.always("P9", answer.is_done == (refusal is None), f"{answer.words}; expected: {refusal}")
         if not answer.is_done:
@@ -250,35 +258,41 @@ class Run:
         return answer.is_done
 
     def verify_tolerance(self) -> None:
-        """Verifies what the collection has reported in this step, if anything."""
+        """Verifies the fault tolerance that the collection reported in this step, if any."""
         if self.fault_tolerance is not None and self.setting.checks_tolerance:
             tolerance.verify(self, self.fault_tolerance, self._rng)
 
     # -- hosts -------------------------------------------------------------------------------------------------------
 
     def start(self, node: Node) -> None:
-        """The first start of a registered member. It asks the others who they are, and waits for those that hang."""
+        """Starts an added member for the first time. Skips the step if it could not get a current member list.
+
+        A joining member queries its peers for the list, and would wait for those that hang.
+        """
         if self.model.hanging:
             raise NotNow("another one hangs")
         if (not self.model.has_quorum and not node.is_voter) or not self.model.healthy_voters:
             raise NotNow("nobody leads who could tell it the members")
-        asked = self.model.members(lambda other: other.is_up and node.can_connect_to(other))
-        if not asked or not set(asked) <= set(self.model.serving):
+        reachable = self.model.members(lambda peer: peer.is_up and node.can_connect_to(peer))
+        if not reachable or not set(reachable) <= set(self.model.serving):
             raise NotNow("it would get no member list, or an outdated one")
         environment = self.operator.environment(node, self.model)
         node.member.start(environment, wait=not self.model.has_broken_links, timeout=FIRST_START_SECONDS)
         node.is_started, node.is_clean = True, False
-        self._is_starting(node)
+        self._mark_up(node)
 
     def start_again(self, node: Node) -> None:
-        """A learner is ready once it follows a leader; nobody waits for that where there can be none."""
+        """Restarts a stopped member. Without a quorum, does not wait for a learner, which cannot become ready."""
         if self.setting.checks_corruption and self.model.hanging:
             raise NotNow("before it serves, it asks all others for their hashes, and one hangs")
         node.member.restart(wait=not self.model.has_broken_links and (node.is_voter or self.model.has_quorum))
-        self._is_starting(node)
+        self._mark_up(node)
 
-    def _is_starting(self, node: Node) -> None:
-        """With broken links it may never be ready. It has loaded or created its data once its peer port responds."""
+    def _mark_up(self, node: Node) -> None:
+        """Marks a starting member as up. With broken links, also waits for its peer port to respond.
+
+        Such a member may never become ready, but a response shows that it has loaded or created its data.
+        """
         node.is_up, node.is_in_sync = True, None
         if self.model.has_broken_links:
             peer_port = self.cluster.gateway_of(node.member.peer_url)
@@ -291,7 +305,7 @@ class Run:
             self.checks.observe_replication()
 
     def stop(self, node: Node) -> None:
-        """As a service manager does it: killed if it does not end by itself."""
+        """Stops the member. If hanging peers block the shutdown, kills it as a service manager would."""
         others_hang = bool(self.model.hanging)
         try:
             node.member.stop(STOP_SECONDS_WHERE_OTHERS_HANG if others_hang else SETTLE_SECONDS)
@@ -315,19 +329,19 @@ class Run:
         node.is_up, node.is_paused = True, False
 
     def cut_off(self, node: Node) -> None:
-        """Its peers and it do not reach each other; its clients do."""
+        """Partitions the member from its peers. Clients can still reach it."""
         self.cluster.cut_off(node.member)
         node.is_up, node.is_cut_off = False, True
 
     def heal(self, node: Node) -> None:
         self.cluster.heal(node.member)
-        for other in self.model.members(lambda other: other.is_cut_off and other is not node):
-            self.cluster.cut_off(other.member)
+        for peer in self.model.members(lambda peer: peer.is_cut_off and peer is not node):
+            self.cluster.cut_off(peer.member)
         self.degrade_links(self.model.links)
         node.is_up, node.is_cut_off = True, False
 
     def block(self, node: Node, caller: Node | None = None) -> None:
-        """The caller, or every member, cannot connect to its peer port. Its own connections work."""
+        """Blocks connections from `caller`, or from all members, to the member's peer port. Outgoing ones work."""
         node.member.block_peer_port(caller.member if caller else None)
         node.blocked_callers.add(caller.name if caller else EVERYBODY)
 
@@ -337,13 +351,13 @@ class Run:
             node.blocked_callers.clear()
 
     def degrade_links(self, how: str) -> None:
-        """Of all members; who is cut off stays so."""
+        """Applies the conditions `LINKS[how]` to all peer links. Members that are cut off stay cut off."""
         if self.model.is_partitionable:
             self.cluster.degrade_links(LINKS[how])
             self.model.links = how
 
     def ask(self, node: Node, path: str, **body: Any) -> None:
-        """One more request of etcd's, of which no answer is expected but that it was done."""
+        """Sends an API request to the member and ignores the response. An error becomes the step's outcome."""
         try:
             node.member.gateway.call(path, body, REQUEST_SECONDS)
         except (OSError, GatewayError) as problem:
@@ -355,9 +369,9 @@ class Run:
     # -- the end -----------------------------------------------------------------------------------------------------
 
     def finish(self) -> None:
-        """All faults end; then the cluster has to be whole, and every acknowledged write in every voter.
+        """Ends all faults, then checks that the cluster is intact and that every voter has every acknowledged write.
 
-        Voters that never started may be all that is missing for a quorum.
+        Voters that never started are started if the quorum needs them.
         """
         self.degrade_links("steady")
         for node in self.model.members():
@@ -383,7 +397,7 @@ class Run:
         self.clients.judge()
 
     def _undo_wrong_url(self, node: Node) -> None:
-        """Through etcd's API. A learner is removed, because an update makes it a voter on older releases."""
+        """Corrects a voter's peer URL through etcd's API. Removes a learner, which older versions promote on update."""
 
         def request() -> None:
             if node.member_id not in {record["ID"] for record in self.cluster.member_list()}:
@@ -396,14 +410,14 @@ class Run:
 
         waiting.for_answer(f"the peer URL of {node.name} to be corrected", request)
         if node.is_voter:
-            self._has_moved(node, node.member.peer_url)
+            self._record_peer_url(node, node.member.peer_url)
         else:
             self.forget(node)
 
     # -- for the record ----------------------------------------------------------------------------------------------
 
     def members(self) -> Iterator[tuple[str, dict[str, Any]]]:
-        """Each host with its role and state."""
+        """Yields the name of each host with its role and state, in the format of the record."""
         for node in self.model.nodes:
             clock = {"clock": "ahead"} if node.is_clock_ahead else {}
             peer = {"peer": node.peer_fault} if node.peer_fault else {}
@@ -411,12 +425,12 @@ class Run:
 
     @property
     def leader_name(self) -> str | None:
-        """Who led when the members were last asked."""
+        """The name of the leader at the last status check, or None if no current member was the leader."""
         return next((node.name for node in self.model.members() if node.member_id == self.checks.leader_id), None)
 
 
-def _verdict(rule: Callable[[etcd.Cluster], etcd.Cluster], cluster: etcd.Cluster) -> tuple[str | None, bool]:
-    """Why etcd refuses, None where it does not; and whether nobody can lead after the change."""
+def _expected_outcome(rule: Callable[[etcd.Cluster], etcd.Cluster], cluster: etcd.Cluster) -> tuple[str | None, bool]:
+    """Returns etcd's expected refusal (None if it accepts), and whether the change leaves no possible leader."""
     try:
         return None, not rule(cluster).leader_id
     except TurnedDown as words:

@@ -1,9 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Many random plans at once, each drawn from the seed and its own number, so that one can be made again without the
-others.
-"""
+"""Runs random plans in parallel. Each depends only on the seed and its own number, so it can be reproduced alone."""
 
 from __future__ import annotations
 
@@ -32,17 +30,17 @@ from .properties import Count
 
 OUTPUT = Path("tests/output/robustness")
 MOST_STEPS = 30
-SECONDS_BETWEEN_NEWS = 10.0
+PROGRESS_INTERVAL_SECONDS = 10.0
 
 
 def records_of(seed: int) -> Path:
-    """The folder of all records that are drawn from a seed."""
+    """Returns the directory for the records of all runs with this seed."""
     return OUTPUT / str(seed)
 
 
 @dataclass(frozen=True)
 class Order:
-    """One plan to be drawn and carried out."""
+    """The parameters for generating and executing one random plan."""
 
     seed: int
     number: int
@@ -54,7 +52,7 @@ class Order:
     """See :class:`.plan.Setting`."""
     most_steps: int = MOST_STEPS
     breaks_links: bool = False
-    """Drawn for each history unless set."""
+    """Whether to force broken links. If False, each history decides at random."""
 
     @property
     def name(self) -> str:
@@ -67,7 +65,7 @@ class Order:
 
 @dataclass
 class Total:
-    """What all runs came to."""
+    """The combined results of all runs."""
 
     runs: int = 0
     seconds: float = 0.0
@@ -75,7 +73,7 @@ class Total:
     counts: dict[str, Count] = field(default_factory=dict)
     findings: list[tuple[Order, Report]] = field(default_factory=list)
     broken: list[Order] = field(default_factory=list)
-    """Whose run ended by a fault of our own."""
+    """The orders whose run failed with an error in the test code."""
 
     def add(self, order: Order, report: Report) -> None:
         self.runs += 1
@@ -89,7 +87,7 @@ class Total:
 
 
 def one(order: Order) -> Report:
-    """Draws the plan and carries it out."""
+    """Generates the order's random plan and executes it."""
     rng = Random(order.name)
     setting = random_setting(
         rng, order.release, order.through, order.is_strict, _next_release(order.release), order.breaks_links
@@ -100,7 +98,7 @@ def one(order: Order) -> Report:
 
 
 def _next_release(release: str) -> tuple[str, ...]:
-    """Of the next minor, if it is here: one step up, since more of them need a snapshot in between."""
+    """Returns the next minor version if it is available. Further upgrades would need a snapshot in between."""
     with suppress(ReleaseMissing):
         return tuple(releases.find(later).version for later in releases.TESTED_MINORS if is_next(later, release))
     return ()
@@ -115,15 +113,13 @@ def orders(
     ignored: tuple[str, ...] = (),
     breaks_links: bool = False,
 ) -> Iterator[Order]:
-    """Without an end, each release in turn."""
+    """Yields orders endlessly, cycling through the `chosen` etcd versions."""
     for number, release in enumerate(itertools.cycle(chosen)):
         yield Order(seed, number, release, through, is_strict, rules, ignored, breaks_links=breaks_links)
 
 
-def _begin() -> None:
-    """Etcd does not give way to other work, whatever the parent does: what starts it comes before the worker stands
-    back.
-    """
+def _initialize_worker() -> None:
+    """Starts the worker's process supervisor at normal priority, so that etcd does not inherit a lower one."""
     niceness = os.nice(0)
     with suppress(PermissionError):
         os.setpriority(os.PRIO_PROCESS, 0, 0)
@@ -133,49 +129,49 @@ def _begin() -> None:
 
 
 def end_with_the_parent() -> None:
-    """A worker whose parent was killed would wait for work for ever, and keep its clusters."""
+    """Makes this worker exit when its parent does. It would otherwise wait forever and keep its clusters running."""
     parent = multiprocessing.parent_process()
     assert parent is not None
 
-    def wait_for_its_end() -> None:
+    def exit_after_parent() -> None:
         parent.join()
         os._exit(1)
 
-    threading.Thread(target=wait_for_its_end, daemon=True).start()
+    threading.Thread(target=exit_after_parent, daemon=True).start()
 
 
 def _pool(workers: int) -> ProcessPoolExecutor:
-    return ProcessPoolExecutor(workers, multiprocessing.get_context("spawn"), _begin)
+    return ProcessPoolExecutor(workers, multiprocessing.get_context("spawn"), _initialize_worker)
 
 
 def search(todo: Iterator[Order], seconds: float, workers: int) -> Total:
-    """Carries out orders for so long, or until there are none, several at once; tells now and then how far it is."""
-    began = told = time.monotonic()
+    """Executes orders in parallel until they run out or `seconds` have passed, and prints the progress."""
+    began = last_progress = time.monotonic()
     total = Total()
     todo = itertools.takewhile(lambda _order: time.monotonic() < began + seconds, todo)
     with _pool(workers) as pool:
         running = {pool.submit(one, order): order for order in itertools.islice(todo, workers)}
         while running:
-            for done in wait(running, SECONDS_BETWEEN_NEWS, FIRST_COMPLETED).done:
-                order = running.pop(done)
+            for future in wait(running, PROGRESS_INTERVAL_SECONDS, FIRST_COMPLETED).done:
+                order = running.pop(future)
                 running |= {pool.submit(one, order): order for order in itertools.islice(todo, 1)}
-                if problem := done.exception():
+                if problem := future.exception():
                     total.broken.append(order)
                     print(f"  {order.name} etcd {order.release} broke off: {problem!r}"[:300], flush=True)
                     continue
-                total.add(order, done.result())
-                if done.result().violation:
-                    found = f"{order.name} etcd {order.release}: {done.result().violation}"
-                    print(f"  {time.monotonic() - began:4.0f} s: {found}"[:300], flush=True)
-            if time.monotonic() > told + SECONDS_BETWEEN_NEWS:
-                told = time.monotonic()
-                print(f"  {told - began:4.0f} s: {total.runs} runs, {total.steps.total()} steps", flush=True)
+                total.add(order, future.result())
+                if future.result().violation:
+                    finding = f"{order.name} etcd {order.release}: {future.result().violation}"
+                    print(f"  {time.monotonic() - began:4.0f} s: {finding}"[:300], flush=True)
+            if time.monotonic() > last_progress + PROGRESS_INTERVAL_SECONDS:
+                last_progress = time.monotonic()
+                print(f"  {last_progress - began:4.0f} s: {total.runs} runs, {total.steps.total()} steps", flush=True)
     total.seconds = time.monotonic() - began
     return total
 
 
 def shorten_findings(total: Total, times: int, seconds: float, workers: int) -> dict[Order, Path]:
-    """The records of shorter histories, by the first order: of each kind of finding, the shortest one is shortened."""
+    """Shrinks the shortest finding of each kind. Returns the records of the shrunk histories by original order."""
     by_length = sorted(total.findings, key=lambda finding: len(finding[1].plan.steps), reverse=True)
     of_each_kind = {report.violation.kind: (order, report) for order, report in by_length if report.violation}
     with _pool(workers) as pool:
@@ -188,7 +184,7 @@ def shorten_findings(total: Total, times: int, seconds: float, workers: int) -> 
 
 
 def comparisons(todo: Sequence[Order], other_release: str, workers: int) -> Iterator[tuple[Order, Comparison]]:
-    """Carries each order out on its own release, and the same steps on another."""
+    """Yields each order with a comparison of its steps on its own etcd version and on `other_release`."""
     with _pool(workers) as pool:
         yield from zip(todo, pool.map(_comparison, todo, itertools.repeat(other_release)), strict=True)
 

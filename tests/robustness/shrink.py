@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Makes a plan that found something short: steps are left out as long as the same property stays violated (ddmin)."""
+"""Minimizes a failing plan by dropping steps as long as the same property is violated (ddmin)."""
 
 from __future__ import annotations
 
@@ -11,9 +11,9 @@ from .plan import Plan, Step
 
 
 def shrink(plan: Plan, still_fails: Callable[[Plan], bool], most_runs: int = 100) -> Plan:
-    """The shortest plan that was found within so many runs.
+    """Returns the shortest failing plan found within `most_runs` attempts.
 
-    `still_fails` carries a plan out, and says whether it violates the property that the whole plan did.
+    `still_fails` executes a plan and returns whether it violates the same property as the original.
     """
     steps = plan.steps
     chunk = max(1, len(steps) // 2)

@@ -23,12 +23,12 @@ if TYPE_CHECKING:
 
 MOST_TRIALS = 3
 WRITE_SECONDS = 30.0
-"""At least 15 elections at etcd's default timing. Only a violation takes this long."""
+"""The time allowed for a write: at least 15 elections at etcd's default timing. Only a violation takes this long."""
 KEY = "tolerance"
 
 
 def trials(model: Model, tolerance: int, rng: Random) -> list[tuple[Node, ...]]:
-    """The sets of voters to stop: those whose loss the model is not certain to survive, or else a random one."""
+    """Returns the sets of voters to stop: those whose loss the model may not survive, or else one random set."""
     running = model.healthy_voters
     sets = list(combinations(running, min(tolerance, len(running))))
     rng.shuffle(sets)
@@ -36,17 +36,17 @@ def trials(model: Model, tolerance: int, rng: Random) -> list[tuple[Node, ...]]:
 
 
 def verify(run: Run, tolerance: int, rng: Random) -> None:
-    """With a tolerance of 0, the cluster has to be writable as it is."""
+    """Checks that a write succeeds with `tolerance` voters stopped. With 0, the cluster must be writable as it is."""
     model = run.model
     if tolerance and run.setting.checks_corruption and model.hanging:
         # A restarted member would wait for the hash of the one that hangs.
-        _write(run, tolerance, ())
+        _require_write(run, tolerance, ())
         return
     serving = set(model.serving)
     for stopped in trials(model, tolerance, rng):
         for node in stopped:
             run.kill(node)
-        _write(run, tolerance, stopped)
+        _require_write(run, tolerance, stopped)
         for node in stopped:
             run.start_again(node)
         run.checks.after_a_step()
@@ -55,8 +55,8 @@ def verify(run: Run, tolerance: int, rng: Random) -> None:
             return
 
 
-def _write(run: Run, tolerance: int, stopped: tuple[Node, ...]) -> None:
-    def look() -> str | None:
+def _require_write(run: Run, tolerance: int, stopped: tuple[Node, ...]) -> None:
+    def poll() -> str | None:
         problems = []
         for node in run.model.healthy_voters:
             try:
@@ -70,7 +70,7 @@ def _write(run: Run, tolerance: int, stopped: tuple[Node, ...]) -> None:
 
     names = " and ".join(node.name for node in stopped) or "no voter"
     try:
-        waiting.until(f"a write with fault_tolerance {tolerance} and {names} stopped", look, WRITE_SECONDS)
+        waiting.until(f"a write with fault_tolerance {tolerance} and {names} stopped", poll, WRITE_SECONDS)
     except waiting.NotInTime as unwritable:
         run.properties.always("P40", False, str(unwritable))
     else:

@@ -41,14 +41,15 @@ class Bug:
 
     @property
     def is_replayed_by_ci(self) -> bool:
-        """CI requires a deterministic history that needs no additional etcd version."""
+        """Whether the history is deterministic and needs no additional etcd version, as CI requires."""
         return not self.is_race and not self.fetch
 
     def concerns(self, release: str) -> bool:
-        """Whether this etcd version supports every step of the history."""
+        """Returns whether this etcd version supports every step of the history."""
         return numbers(release) >= numbers(self.since)
 
     def is_in(self, release: str) -> bool:
+        """Returns whether the bug affects this etcd version."""
         return any(_within(release, span) for span in self.affected)
 
     def plan(self, release: str) -> Plan:
@@ -71,25 +72,25 @@ class NotReplayed:
 
 
 def _within(release: str, span: str) -> bool:
-    """`span` is a minor version such as 3.4, or an inclusive range such as 3.5.1-3.5.19."""
+    """Returns whether the version is in `span`: a minor such as 3.4, or an inclusive range such as 3.5.1-3.5.19."""
     first, _to, last = span.partition("-")
     return numbers(first) <= numbers(release) <= numbers(last) if last else minor(release) == span
 
 
 def bugs() -> dict[str, Bug]:
-    """The bugs that have a history, by name."""
-    return {name: Bug(name, **_frozen(row)) for name, row in _record().items() if name != NOT_REPLAYED}
+    """Returns the bugs that have reproduction steps, by name."""
+    return {name: Bug(name, **_with_tuples(row)) for name, row in _record().items() if name != NOT_REPLAYED}
 
 
 def not_replayed() -> list[NotReplayed]:
-    return [NotReplayed(**_frozen(row)) for row in _record()[NOT_REPLAYED]]
+    return [NotReplayed(**_with_tuples(row)) for row in _record()[NOT_REPLAYED]]
 
 
 def _record() -> dict[str, Any]:
     return tomllib.loads(RECORD.read_text(encoding="utf-8"))
 
 
-def _frozen(row: Mapping[str, Any]) -> dict[str, Any]:
+def _with_tuples(row: Mapping[str, Any]) -> dict[str, Any]:
     return {key: tuple(value) if isinstance(value, list) else value for key, value in row.items()}
 
 
@@ -117,7 +118,7 @@ class Cell:
 
     @property
     def is_as_recorded(self) -> bool:
-        """A race may fail to reproduce on an affected version."""
+        """Whether the results match track_record.toml. A race may fail to reproduce on an affected version."""
         if self.others:
             return False
         if self.bug.is_in(self.release):

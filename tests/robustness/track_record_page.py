@@ -36,7 +36,7 @@ def _reproduction(bug: Bug) -> str:
 
 
 def _spans(affected: tuple[str, ...]) -> str:
-    """For example `all 3.4, 3.5.0 to 3.5.6`, or `3.4 to 3.7` for three or more consecutive minor versions."""
+    """Formats versions as `all 3.4, 3.5.0 to 3.5.6`, or as `3.4 to 3.7` for three or more consecutive minors."""
     if len(affected) > 2 and not any("-" in span for span in affected):
         minors = [int(span.split(".")[1]) for span in affected]
         if minors == list(range(minors[0], minors[-1] + 1)):

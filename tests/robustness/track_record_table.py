@@ -40,15 +40,15 @@ def add_command(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -
 
 
 def show(arguments: argparse.Namespace) -> int:
-    """Replays and prints row by row; 0 if all is as recorded."""
+    """Replays the selected bugs and prints a row for each. Returns 0 if all results match track_record.toml."""
     known = bugs()
     if unknown := [name for name in arguments.row if name not in known]:
         print(f"no row {', '.join(unknown)} in track_record.toml; there are {', '.join(known)}")
         return 2
-    here = releases.available()
+    available = releases.available()
     wanted = [known[name] for name in arguments.row or known]
-    rows = [bug for bug in wanted if all(version in here for version in bug.fetch)]
-    chosen = [releases.find(version).version for version in arguments.release or here]
+    rows = [bug for bug in wanted if all(version in available for version in bug.fetch)]
+    chosen = [releases.find(version).version for version in arguments.release or available]
     console = Console(width=WIDTH, highlight=False)
     for line in heading(chosen):
         console.print(line)
@@ -61,7 +61,7 @@ def show(arguments: argparse.Namespace) -> int:
             ]
             console.print(row_of(bug, done))
             cells += filter(None, done)
-    status = _conclude(console, cells)
+    status = _print_summary(console, cells)
     _print_skipped(console, [bug for bug in wanted if bug not in rows])
     return status
 
@@ -72,8 +72,10 @@ def _print_skipped(console: Console, without_release: Sequence[Bug]) -> None:
             f"skipped: {bug.name}; download its etcd version with `{COMMAND} releases --fetch {' '.join(bug.fetch)}`"
         )
     console.print("\nBugs without reproduction steps:")
-    for other in not_replayed():
-        console.print(f"- {other.title} ({', '.join(f'#{issue}' for issue in other.issues)}). {other.reason}")
+    for unreplayed in not_replayed():
+        console.print(
+            f"- {unreplayed.title} ({', '.join(f'#{issue}' for issue in unreplayed.issues)}). {unreplayed.reason}"
+        )
 
 
 def _submit(
@@ -88,7 +90,7 @@ def _submit(
 
 
 def heading(chosen: Sequence[str]) -> list[str]:
-    """The minors, each above its first release, and below them the patch releases."""
+    """Returns the two header lines: each minor version above its first column, and then the patch numbers."""
     minors = [minor(release) for release in chosen]
     tops = ["" if before == this else this for before, this in zip(["", *minors], minors, strict=False)]
     lines = [tops, [f".{release.rpartition('.')[2]}" for release in chosen]]
@@ -100,7 +102,7 @@ def _label_width(columns: int) -> int:
 
 
 def row_of(bug: Bug, cells: Sequence[Cell | None]) -> Text:
-    """A line of the table; None stands for a release that the history does not fit."""
+    """Returns a bug's table row. A cell is None if that version does not support the steps."""
     issue = f" #{bug.issues[0]}" if bug.issues else ""
     width = _label_width(len(cells))
     line = Text(f"{bug.name[: width - len(issue)]}{issue}".ljust(width))
@@ -120,19 +122,21 @@ def _format_cell(cell: Cell | None) -> tuple[str, str]:
     return ("0%", "yellow") if cell.bug.is_in(cell.release) else ("ok", "green")
 
 
-def _conclude(console: Console, cells: Sequence[Cell]) -> int:
+def _print_summary(console: Console, cells: Sequence[Cell]) -> int:
+    """Prints the legend, the totals and any unexpected results. Returns the exit code."""
     console.print(LEGEND)
-    found = {cell.bug.name for cell in cells if cell.hits and cell.bug.is_in(cell.release)}
-    console.print(f"\n{len(found)} of {len({cell.bug.name for cell in cells})} bugs reproduced")
+    reproduced = {cell.bug.name for cell in cells if cell.hits and cell.bug.is_in(cell.release)}
+    console.print(f"\n{len(reproduced)} of {len({cell.bug.name for cell in cells})} bugs reproduced")
     surprises = [cell for cell in cells if not cell.is_as_recorded]
     for cell in surprises:
         recorded = "is affected" if cell.bug.is_in(cell.release) else "is unaffected"
         console.print(
-            f"! {cell.bug.name}: etcd {cell.release} {recorded} according to the record; {_seen(cell)}", style="magenta"
+            f"! {cell.bug.name}: etcd {cell.release} {recorded} according to the record; {_describe_result(cell)}",
+            style="magenta",
         )
     return 1 if surprises else 0
 
 
-def _seen(cell: Cell) -> str:
+def _describe_result(cell: Cell) -> str:
     violations = [str(report.violation) for report in cell.reports if report.violation]
     return f"found: {violations[0][:300]}" if violations else "nothing found"
