@@ -4,18 +4,18 @@
 """Generated life cycles: one cluster goes through playbooks, inventory changes and faults.
 
 site       the hosts, the inventory and the runs of ansible-playbook
-faults     what can happen to a host
+faults     injects faults into hosts, and undoes them
 probe      reads the state of one host; runs there
 state      the state of all hosts, and whether the cluster works
 ledger     the acknowledged writes that must survive
-contested  the keys that are restored beside a writer
+contested  the keys that are restored while a client writes them
 copies     the backups that must be encrypted
-oracle     the properties
+oracle     the properties that must hold
 life       runs commands and steps, and applies the oracle
 operator   follows the printed next steps
-steps      the catalogue of steps
-generator  draws the next step, and counts the pairs
-search     the command
+steps      the catalog of steps
+generator  draws the next step, and counts the pairs of steps that were tried
+search     the subcommand `life-cycles`
 
 No module imports code of the collection.
 """

@@ -17,12 +17,17 @@ DELETED = "deleted"
 CHANGED = "changed"
 WRITTEN = "written"
 IDLE_KEYS = 150
-"""Of each kind, so that a restore needs several transactions."""
+"""The number of deleted keys, and of changed keys, that the writer ignores. Restoring them takes several
+transactions.
+"""
 CONTESTED_KEYS = 300
-"""Of each kind. For a minute or more, every put goes to a key that the writer has not touched yet."""
+"""The number of deleted keys, and of changed keys, that the writer puts.
+
+For a minute or more, every put goes to a key that the writer has not touched yet.
+"""
 PUTS_PER_TRANSACTION = 100
 LOG = "/contested"
-# The first line of a put records the attempt, because one without a response may still be applied.
+# The writer logs each attempt first, because a put without a response may still be applied.
 WRITER = f"""
 while true; do
   for key; do
@@ -35,7 +40,7 @@ done
 
 
 class Put(NamedTuple):
-    """`revision` is 0 for an attempt. `previous` is None if the key was missing."""
+    """A line of the writer's log. `revision` is 0 for an attempt. `previous` is None if the key was missing."""
 
     key: str
     revision: int = 0
@@ -47,11 +52,13 @@ class Put(NamedTuple):
         if not text:
             return cls(key)
         response = json.loads(text)
-        previous = _decoded(response["prev_kv"]["value"]) if "prev_kv" in response else None
+        previous = _decode_base64(response["prev_kv"]["value"]) if "prev_kv" in response else None
         return cls(key, response["header"]["revision"], previous)
 
 
 class ContestedKeys:
+    """The keys under one prefix, with their `original` values and their `damaged` values after the mistake."""
+
     def __init__(self, site: LifeSite, prefix: str) -> None:
         self._site = site
         self.prefix = prefix
@@ -66,11 +73,13 @@ class ContestedKeys:
         self._put(self.original)
 
     def damage(self) -> None:
+        """Deletes half of the keys, overwrites the other half, and adds one key."""
         self._site.shell(CLIENT, f"client del --prefix {self.prefix}{DELETED}/")
         self._put(self.damaged)
 
     @contextmanager
     def being_written(self) -> Iterator[None]:
+        """Runs a writer on the client's host that keeps putting the contested keys during the block."""
         keys = list(self.original)[: 2 * CONTESTED_KEYS]
         start = f': > {LOG}; echo "$1" > {LOG}.sh; shift; systemd-run --collect --unit contender sh {LOG}.sh "$@"'
         self._site.shell(CLIENT, start, WRITER, *keys)
@@ -80,11 +89,12 @@ class ContestedKeys:
             self._site.shell(CLIENT, "systemctl stop contender")
 
     def puts(self) -> list[Put]:
+        """Returns the writer's attempted and acknowledged puts, in order."""
         return [Put.parse(line) for line in self._site.shell(CLIENT, f"cat {LOG}").splitlines()]
 
     def values(self) -> dict[str, str]:
         response = json.loads(self._site.shell(CLIENT, f"client get --prefix {self.prefix} --write-out json"))
-        return {_decoded(entry["key"]): _decoded(entry["value"]) for entry in response.get("kvs", ())}
+        return {_decode_base64(entry["key"]): _decode_base64(entry["value"]) for entry in response.get("kvs", ())}
 
     def _put(self, values: Mapping[str, str]) -> None:
         lines = [f"put {key} {value}" for key, value in values.items()]
@@ -94,7 +104,7 @@ class ContestedKeys:
 
 
 def lost_puts(puts: Iterable[Put], values: Mapping[str, str], after_revision: int) -> list[str]:
-    """Returns the keys that lost a put with a higher revision, even if the writer has put them again since."""
+    """Returns the keys that lost a put made after `after_revision`, even if the writer has put them again since."""
     protected = set()
     lost = set()
     for put in puts:
@@ -111,5 +121,5 @@ def wrong_keys(puts: Sequence[Put], values: Mapping[str, str], expected: Mapping
     return sorted(key for key in {*values, *expected} - written if values.get(key) != expected.get(key))
 
 
-def _decoded(text: str) -> str:
+def _decode_base64(text: str) -> str:
     return base64.b64decode(text).decode()

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The copies that leave the cluster: in the controller's directory, and off-site from the controller or a timer."""
+"""The backup copies that leave the cluster: in the controller's directory, or uploaded off-site."""
 
 from __future__ import annotations
 
@@ -10,21 +10,22 @@ from collections.abc import Iterator, Mapping
 from .probe import ENCRYPTED, PLAIN
 
 Copies = Mapping[str, Mapping[str, str]]
-"""For each source, which is a host or a controller's directory, the kind of each copy by its path."""
+"""The kind of each copy (PLAIN or ENCRYPTED), by source and path. A source is a host or a controller's directory."""
 
 
 class Encryption:
-    """Knows from the copies alone whether the cluster encrypts."""
+    """A tracker that infers from the backup copies alone whether the cluster encrypts its backups."""
 
     def __init__(self) -> None:
         self.sources: set[str] = set()
-        """Those that have made an encrypted copy since the operator last ended encryption."""
+        """The sources that have made an encrypted copy since the operator last ended encryption."""
 
     def end(self) -> None:
+        """Records that the operator has turned encryption off."""
         self.sources.clear()
 
     def record(self, before: Copies, after: Copies, has_recipients: bool) -> Iterator[tuple[str, str]]:
-        """Yields a violation for each new plain copy, if the inventory or one of these sources encrypts."""
+        """Yields a violation for each new plain copy, if the inventory or a source in `after` encrypts."""
         must_encrypt = has_recipients or bool(self.sources & after.keys())
         for source, copies in after.items():
             for path, kind in sorted(copies.items() - before[source].items()):

@@ -12,7 +12,7 @@ from .kinds import FAULT, only_if, reachable, serving, step, with_data
 from .life import Life
 from .site import CLIENT, VERSIONS
 
-SHARED, OWN = "/usr/local/bin/etcd", "/opt/events/etcd"
+SHARED_BINARY, OWN_BINARY = "/usr/local/bin/etcd", "/opt/events/etcd"
 
 
 @step(FAULT, 0.4, lambda life: {"host": serving(life)}, codes=("authentication_disabled",))
@@ -40,6 +40,7 @@ def lose_majority(life: Life, survivor: str) -> None:
 
 @step(FAULT, 3, lambda life: {"rejoin": ["true", "false"], **only_if(life.site.lost)})
 def return_hosts(life: Life, rejoin: str) -> None:
+    """Boots all lost hosts. If `rejoin` is "true", also puts them back into the inventory group."""
     for host in sorted(life.site.lost):
         faults.return_host(life.site, host)
         life.crashed.discard(host)
@@ -83,10 +84,11 @@ def damage_disk(life: Life, host: str, part: str) -> None:
     codes=("data_differs",),
 )
 def change_value(life: Life, host: str, restart: str = "") -> None:
-    """With the initial corruption check, the member on `restart` then cannot start, even if its data is right."""
+    """Corrupts a value on `host`, then restarts the member on the host `restart`, if given."""
     faults.write_right_value(life.site, host, life.password)
     faults.change_value(life.site, host)
     if restart:
+        # With the initial corruption check, this member cannot start, even if its own data is correct.
         life.site.shell(restart, "timeout 10 systemctl restart etcd; true")
 
 
@@ -99,7 +101,7 @@ def fill_disk(life: Life, host: str) -> None:
 @step(
     FAULT,
     1,
-    lambda life: {"host": [one for one in with_data(life) if one not in life.state.where("is_blocked")]},
+    lambda life: {"host": [name for name in with_data(life) if name not in life.state.hosts_where("is_blocked")]},
     codes=("peer_unreachable",),
 )
 def block_port(life: Life, host: str) -> None:
@@ -108,8 +110,8 @@ def block_port(life: Life, host: str) -> None:
 
 @step(FAULT, 1, lambda life: {"host": [*with_data(life)[:1], "all"]}, codes=("certificate_expired",))
 def expire_certificates(life: Life, host: str) -> None:
-    for one in [*reachable(life), CLIENT] if host == "all" else [host]:
-        faults.expire_certificates(life.site, one, life.state.hosts[one]["pem"])
+    for target in [*reachable(life), CLIENT] if host == "all" else [host]:
+        faults.expire_certificates(life.site, target, life.state.hosts[target]["pem"])
 
 
 @step(FAULT, 0.5, lambda life: only_if(life.site.has_ca))
@@ -119,8 +121,8 @@ def lose_ca(life: Life) -> None:
 
 @step(FAULT, 0.4, lambda life: only_if(life.is_calm and life.site.variables["version"] == VERSIONS[-1]))
 def toggle_shared_binary(life: Life) -> None:
-    """The second cluster on n1 changes between its own binary and that of the role."""
-    swap = f"s#={OWN} #={SHARED} #; t; s#={SHARED} #={OWN} #"
+    """Switches the second cluster's member on n1 between its own etcd binary and the role's."""
+    swap = f"s#={OWN_BINARY} #={SHARED_BINARY} #; t; s#={SHARED_BINARY} #={OWN_BINARY} #"
     if "n1" in life.site.group:
         life.site.shell("n1", f"sed -i '{swap}' /etc/systemd/system/events.service; systemctl daemon-reload")
         life.site.shell("n1", "systemctl restart events")

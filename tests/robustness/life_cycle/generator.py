@@ -19,7 +19,7 @@ NAMES = [name for name, kind in KINDS.items() if kind.weight]
 
 
 class Coverage:
-    """The ordered pairs of kinds of steps: one right after the other, and at any distance in one life cycle."""
+    """The kinds of steps that were tried, and their pairs: `adjacent`, or `ordered` at any distance in a life cycle."""
 
     def __init__(self) -> None:
         self.adjacent: set[tuple[str, str]] = set()
@@ -40,7 +40,8 @@ class Coverage:
         )
 
 
-def _mode(life: Life, kind: Kind, random: Random) -> dict[str, object]:
+def _draw_mode(life: Life, kind: Kind, random: Random) -> dict[str, object]:
+    """Returns a random option for how to run a playbook (check, limit, copy or kill), or {} for a normal run."""
     values = {
         "check": ["true"],
         "limit": life.site.group,
@@ -49,11 +50,12 @@ def _mode(life: Life, kind: Kind, random: Random) -> dict[str, object]:
         "kill": range(1, kind.changes + 1),
     }
     modes = ["", *(mode for mode in (*kind.modes, "kill") if values[mode])]
-    (mode,) = random.choices(modes, [MODE_WEIGHTS[one] for one in modes])
+    (mode,) = random.choices(modes, [MODE_WEIGHTS[candidate] for candidate in modes])
     return {mode: random.choice(values[mode])} if mode else {}
 
 
 def draw(life: Life, previous: Step, coverage: Coverage, names: Collection[str], random: Random) -> Step:
+    """Returns a random step, with its options, from the kinds in `names` that are possible now."""
     choices = {name: {key: list(values) for key, values in KINDS[name].choices(life).items()} for name in names}
     possible = [name for name, options in choices.items() if all(options.values())]
     weights = [
@@ -62,6 +64,6 @@ def draw(life: Life, previous: Step, coverage: Coverage, names: Collection[str],
     (name,) = random.choices(possible, weights)
     options = {
         **{key: random.choice(values) for key, values in choices[name].items()},
-        **_mode(life, KINDS[name], random),
+        **_draw_mode(life, KINDS[name], random),
     }
     return Step(name, {key: str(value) for key, value in options.items()})

@@ -15,23 +15,26 @@ PLAYBOOK, INVENTORY, FAULT, OTHER = "playbook", "inventory", "fault", "other"
 
 @dataclass(frozen=True)
 class Kind:
-    """`choices` returns the possible values of each option. If one has none, the step is not possible."""
+    """A kind of step: its function, and the weight and options with which the generator draws it."""
 
     act: Callable[..., object]
     category: str
     weight: float
     choices: Callable[[Life], Mapping[str, Iterable]]
+    """A function that returns the possible values of each option. If an option has none, the step is impossible."""
     changes: int = 0
-    """About how many results of the playbook report a change. It is killed after one of them."""
+    """The approximate number of task results that report a change. The mode `kill` ends the run after one of them."""
     modes: tuple[str, ...] = ()
     codes: tuple[str, ...] = ()
-    """`check` must name the fault with one of these, if it is the only one."""
+    """The finding codes for this fault. If there is no other fault, `check` must report one of them first."""
 
 
 KINDS: dict[str, Kind] = {}
 
 
 def step(category: str, weight: float = 1, choices=lambda life: {}, **options):
+    """Returns a decorator that registers a function in KINDS under its own name."""
+
     def register(act):
         KINDS[act.__name__] = Kind(act, category, weight, choices, **options)
         return act
@@ -40,6 +43,7 @@ def step(category: str, weight: float = 1, choices=lambda life: {}, **options):
 
 
 def only_if(condition: object) -> dict[str, list]:
+    """Returns choices that make a step impossible unless the condition holds."""
     return {} if condition else {"impossible": []}
 
 
@@ -48,10 +52,12 @@ def reachable(life: Life) -> list[str]:
 
 
 def with_data(life: Life) -> list[str]:
+    """Returns the group's reachable hosts that have etcd data and whose disk is not full."""
     return [
         host for host in reachable(life) if life.state.hosts[host]["data"] and not life.state.hosts[host]["is_full"]
     ]
 
 
 def serving(life: Life) -> list[str]:
-    return [host for host, one in life.state.serving(life.ledger.cluster_id).items() if one["password"]]
+    """Returns the hosts whose member serves the current cluster and accepts a known root password."""
+    return [host for host, member in life.state.serving(life.ledger.cluster_id).items() if member["password"]]

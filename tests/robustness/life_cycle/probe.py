@@ -46,8 +46,8 @@ JOB_RESULTS = {
     "archive": "/var/lib/quorum-etcd/etcd-archive/last_run.json",
     "maintain": "/var/lib/quorum-etcd/etcd-maintain/last_run.json",
 }
-SECONDS = 4
-LARGE_FILE = 2**20
+TIMEOUT_SECONDS = 4
+LARGE_FILE_BYTES = 2**20
 # The fault `change_value` overwrites the first word on one member's disk.
 WATCHED_KEY, RIGHT_VALUE = "/watched", "right-value-of-the-watched-key"
 
@@ -57,6 +57,7 @@ def shell(command):
 
 
 def text_of(path):
+    """Returns the text of a file, or "" if it cannot be read."""
     try:
         with open(path, errors="replace") as file:
             return file.read()
@@ -64,18 +65,19 @@ def text_of(path):
         return ""
 
 
-def identity(path):
-    """Changes if the file is replaced. The inode alone can be reused."""
+def file_identity(path):
+    """Returns the inode and birth time, which change if the file is replaced. The inode alone can be reused."""
     return shell(f"stat --dereference --format '%i %w' {path}")
 
 
 def fingerprint(path):
-    found = os.stat(path)
-    content = f"{found.st_size} {found.st_mtime_ns}" if found.st_size > LARGE_FILE else text_of(path)
-    return f"{found.st_mode:o} {found.st_uid} {hashlib.sha256(content.encode()).hexdigest()[:12]}"
+    """Returns a file's mode, owner and content hash. A large file's size and modification time replace its content."""
+    status = os.stat(path)
+    content = f"{status.st_size} {status.st_mtime_ns}" if status.st_size > LARGE_FILE_BYTES else text_of(path)
+    return f"{status.st_mode:o} {status.st_uid} {hashlib.sha256(content.encode()).hexdigest()[:12]}"
 
 
-def files():
+def file_fingerprints():
     paths = (path for pattern in FILES for path in glob.glob(pattern, recursive=True, include_hidden=True))
     return {path: fingerprint(path) for path in paths if os.path.isfile(path)}
 
@@ -93,19 +95,19 @@ def copies_in(directory):
     return copies
 
 
-def units():
-    shown = shell(f"systemctl show --property=ActiveState,InvocationID,NRestarts {' '.join(UNITS)}").split("\n\n")
-    return {unit: dict(line.split("=") for line in block.splitlines()) for unit, block in zip(UNITS, shown)}
+def unit_states():
+    blocks = shell(f"systemctl show --property=ActiveState,InvocationID,NRestarts {' '.join(UNITS)}").split("\n\n")
+    return {unit: dict(line.split("=") for line in block.splitlines()) for unit, block in zip(UNITS, blocks)}
 
 
 class Etcd:
-    """The local member. Its certificate is not verified, so that an expired one hides no data."""
+    """A client of the local member. It does not verify the server's certificate, so an expired one hides no data."""
 
     def __init__(self, *certificate):
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
         context.load_cert_chain(*certificate)
-        self.connection = http.client.HTTPSConnection("127.0.0.1", 2379, timeout=SECONDS, context=context)
+        self.connection = http.client.HTTPSConnection("127.0.0.1", 2379, timeout=TIMEOUT_SECONDS, context=context)
 
     def ask(self, path, token=None, **body):
         headers = {"Authorization": token} if token else {}
@@ -113,7 +115,8 @@ class Etcd:
         return json.load(self.connection.getresponse())
 
 
-def accepts(certificate):
+def accepts_certificate(certificate):
+    """Returns whether the local member accepts a client certificate, given as PEM text with its key."""
     with tempfile.NamedTemporaryFile("w") as file:
         print(certificate, file=file, flush=True)
         try:
@@ -122,49 +125,52 @@ def accepts(certificate):
             return False
 
 
-def member(passwords, certificates):
-    """None unless the member serves a linearizable read."""
+def read_member(passwords, certificates):
+    """Returns the local member's data, member list and accepted credentials, or None without a linearizable read."""
     etcd = Etcd(f"{PKI}/client.crt", f"{PKI}/client.key")
     if etcd.ask("/health")["health"] != "true":
         return None
-    tokens = (etcd.ask("/v3/auth/authenticate", name="root", password=one).get("token") for one in passwords)
-    password, token = next(((one, token) for one, token in zip(passwords, tokens) if token), (None, None))
+    tokens = (etcd.ask("/v3/auth/authenticate", name="root", password=secret).get("token") for secret in passwords)
+    password, token = next(((secret, token) for secret, token in zip(passwords, tokens) if token), (None, None))
     start, end = (base64.b64encode(key).decode() for key in (b"/orders/", b"/orders0"))
-    found = etcd.ask("/v3/kv/range", token, key=start, range_end=end, keys_only=True)
+    response = etcd.ask("/v3/kv/range", token, key=start, range_end=end, keys_only=True)
     watched = etcd.ask("/v3/kv/range", token, key=base64.b64encode(WATCHED_KEY.encode()).decode()).get("kvs", ())
-    listed = etcd.ask("/v3/cluster/member/list", token, linearizable=True)["members"]
+    members = etcd.ask("/v3/cluster/member/list", token, linearizable=True)["members"]
     return {
-        "cluster_id": int(found["header"]["cluster_id"]),
-        "revision": int(found["header"]["revision"]),
-        "keys": [base64.b64decode(one["key"]).decode() for one in found.get("kvs", ())],
-        "value": "".join(base64.b64decode(one["value"]).decode() for one in watched),
-        "members": {one["peerURLs"][0]: {"id": one["ID"], "votes": not one.get("isLearner")} for one in listed},
+        "cluster_id": int(response["header"]["cluster_id"]),
+        "revision": int(response["header"]["revision"]),
+        "keys": [base64.b64decode(entry["key"]).decode() for entry in response.get("kvs", ())],
+        "value": "".join(base64.b64decode(entry["value"]).decode() for entry in watched),
+        "members": {peer["peerURLs"][0]: {"id": peer["ID"], "votes": not peer.get("isLearner")} for peer in members},
         "password": password,
-        "accepted_certificates": [name for name, one in certificates.items() if accepts(one)],
+        "accepted_certificates": [name for name, pem in certificates.items() if accepts_certificate(pem)],
     }
 
 
 def serving_member(unit, **credentials):
+    """Returns the state of the local member, or None if it is not running or does not respond properly."""
     try:
-        return member(**credentials) if unit["ActiveState"] == "active" else None
+        return read_member(**credentials) if unit["ActiveState"] == "active" else None
     except (OSError, KeyError, ValueError, http.client.HTTPException):
         return None
 
 
-def neighbor(unit):
+def neighbor_state(unit):
+    """Returns the state of the second cluster's member, or None if this host has none."""
     if not os.path.exists("/opt/events"):
         return None
     definition = text_of("/etc/systemd/system/events.service")
     return {
         "unit": definition,
-        "binary": identity(definition.split("ExecStart=")[1].split()[0]),
+        "binary": file_identity(definition.split("ExecStart=")[1].split()[0]),
         **unit,
         "timers": glob.glob("/etc/systemd/system/events-*"),
-        "data": identity("/srv/events/member"),
+        "data": file_identity("/srv/events/member"),
     }
 
 
-def client():
+def client_state():
+    """Returns the state of the client application, or None if this is not its host."""
     if not os.path.exists("/acknowledged"):
         return None
     return {
@@ -174,30 +180,30 @@ def client():
     }
 
 
-def state(**credentials):
-    found = units()
+def host_state(**credentials):
+    states_by_unit = unit_states()
     disk = os.statvfs(DATA if os.path.isdir(DATA) else "/")
     return {
-        "files": files(),
-        "units": found,
+        "files": file_fingerprints(),
+        "units": states_by_unit,
         "offsite": copies_in(OFFSITE),
         "job_encrypts": '"age1' in text_of("/etc/etcd/backup.conf"),
-        "data": identity(f"{DATA}/member"),
+        "data": file_identity(f"{DATA}/member"),
         "has_right_copy": bool(shell(f"grep --files-with-matches {RIGHT_VALUE} {DATA}/member*/snap/db")),
-        "is_full": disk.f_bavail * disk.f_frsize < LARGE_FILE,
+        "is_full": disk.f_bavail * disk.f_frsize < LARGE_FILE_BYTES,
         "is_blocked": "--dport 2380" in shell("iptables --list-rules INPUT"),
         "has_running_module": bool(shell("pgrep --full '^/usr/bin/python3( /|$)' --uid 0")),
         "failed_jobs": [job for job, path in JOB_RESULTS.items() if json.loads(text_of(path) or "{}").get("error")],
         "job_passwords": {
-            job: [one for one in credentials["passwords"] if one in text_of(f"/etc/etcd/{job}.conf")]
+            job: [password for password in credentials["passwords"] if password in text_of(f"/etc/etcd/{job}.conf")]
             for job in JOB_RESULTS
         },
         "pem": {path: text_of(path) for folder in (PKI, CLIENT) for path in glob.glob(f"{folder}/*.[ck][re][ty]")},
-        "member": serving_member(found["etcd.service"], **credentials),
-        "neighbor": neighbor(found["events.service"]),
-        "client": client(),
+        "member": serving_member(states_by_unit["etcd.service"], **credentials),
+        "neighbor": neighbor_state(states_by_unit["events.service"]),
+        "client": client_state(),
     }
 
 
 if __name__ == "__main__":
-    print(json.dumps(state(**json.loads(sys.argv[1]))))
+    print(json.dumps(host_state(**json.loads(sys.argv[1]))))

@@ -39,7 +39,7 @@ LAST_STEP = Step("repair", {"lost_hosts": "return"})
 
 @dataclass
 class Search:
-    """Runs life cycles in threads, and collects their results."""
+    """A search for violations, which runs life cycles in threads and collects their results."""
 
     mirror: Path
     environment: Mapping[str, str]
@@ -53,7 +53,8 @@ class Search:
     steps_at_last_finding: int = 0
     _lock: threading.Lock = field(default_factory=threading.Lock)
 
-    def generated(self, life: Life, seed: int, length: int) -> Iterator[Step]:
+    def generate_steps(self, life: Life, seed: int, length: int) -> Iterator[Step]:
+        """Yields up to `length` steps, each drawn after the previous step has run, and then a final repair."""
         random = Random(seed)
         step = Step("start", {"version": random.choice(VERSIONS)})
         yield step
@@ -65,8 +66,8 @@ class Search:
             yield step
         yield LAST_STEP
 
-    def live(self, name: str, steps_of) -> None:
-        """`steps_of` takes the Life, and returns the steps."""
+    def run_life_cycle(self, name: str, steps_of) -> None:
+        """Runs one life cycle on new hosts. `steps_of` takes the Life, and returns the steps."""
         if self.is_interrupted or time.monotonic() > self.deadline:
             return
         OUTPUT.mkdir(parents=True, exist_ok=True)
@@ -76,11 +77,12 @@ class Search:
             life, taken = Life(site, stack.enter_context((OUTPUT / f"{name}.log").open("w"))), []
             for step in steps_of(life):
                 taken.append(step)
-                if not self._take(name, life, taken) or self.is_interrupted:
+                if not self._take_last_step(name, life, taken) or self.is_interrupted:
                     break
 
-    def _take(self, name: str, life: Life, taken: list[Step]) -> bool:
-        known, began, continues = len(life.violations), time.monotonic(), False
+    def _take_last_step(self, name: str, life: Life, taken: list[Step]) -> bool:
+        """Runs the last step of `taken`, records new violations, and returns whether the life cycle can continue."""
+        earlier_violations, began, continues = len(life.violations), time.monotonic(), False
         life.log(f"{len(taken) - 1}: {taken[-1]}")
         try:
             take(life, taken[-1])
@@ -93,7 +95,7 @@ class Search:
             self.steps += len(taken) > 1
             self.coverage.add(taken)
             print(f"{name} {len(taken) - 1:3} {taken[-1]} ({time.monotonic() - began:.0f} s)", flush=True)
-            for violated, text in list(life.violations)[known:]:
+            for violated, text in list(life.violations)[earlier_violations:]:
                 replay = f"life-cycles{self.replay_options} --replay {shlex.quote('; '.join(map(str, taken)))}"
                 self.findings.append(f"{name}: {violated}: {text}\n    python -m tests.robustness {replay}")
                 self.steps_at_last_finding = self.steps
@@ -107,6 +109,7 @@ class Search:
 
 
 def build_mirror(folder: Path) -> Path:
+    """Fills the folder with the release archives and checksums of the tested etcd versions, and returns it."""
     for version in VERSIONS:
         (folder / f"v{version}").mkdir(parents=True)
         archive = archives.pack(folder, version).rename(folder / f"v{version}/etcd-v{version}-linux-amd64.tar.gz")
@@ -116,37 +119,41 @@ def build_mirror(folder: Path) -> Path:
     return folder
 
 
-def sequence(text: str) -> list[Step]:
+def parse_steps(text: str) -> list[Step]:
+    """Parses steps that are separated by semicolons, and prepends `start` if it is missing."""
     try:
-        steps = [Step.parse(one) for one in text.split(";") if one.strip()]
+        steps = [Step.parse(step_text) for step_text in text.split(";") if step_text.strip()]
     except ValueError as error:
         raise argparse.ArgumentTypeError(str(error)) from None
     has_start = steps and steps[0].name == "start"
     return steps if has_start else [Step("start", {"version": VERSIONS[-1]}), *steps]
 
 
-def run(asked: argparse.Namespace) -> int:
+def run(arguments: argparse.Namespace) -> int:
+    """Runs the life cycles, and returns the exit code: 1 for violations, 2 if Docker is required but unavailable."""
     try:
         engine_for_labs([recipe.image_name("systemd", recipe.SUITE)])
     except BackendUnavailable as missing:
         print(f"No life cycle has run: {missing}")
-        return 0 if asked.if_available and not os.environ.get("CI") else 2
+        return 0 if arguments.if_available and not os.environ.get("CI") else 2
     with tempfile.TemporaryDirectory(prefix="life-cycles-") as name, ansible_startup.shared_cache():
         folder = Path(name)
         search = Search(
             build_mirror(folder / "mirror"),
-            environment_for_commit(asked.commit, folder / "commit") if asked.commit else {},
-            [name for name in NAMES if name not in asked.without],
-            f" --commit {asked.commit}" if asked.commit else "",
-            time.monotonic() + 60 * asked.minutes,
+            environment_for_commit(arguments.commit, folder / "commit") if arguments.commit else {},
+            [name for name in NAMES if name not in arguments.without],
+            f" --commit {arguments.commit}" if arguments.commit else "",
+            time.monotonic() + 60 * arguments.minutes,
         )
-        lives = {f"replay-{number}": lambda life, steps=steps: steps for number, steps in enumerate(asked.replay, 1)}
-        runs = (0 if lives else 2) if asked.runs is None else asked.runs
-        for seed in range(asked.seed, asked.seed + runs):
-            lives[f"seed-{seed}"] = lambda life, seed=seed: search.generated(life, seed, asked.steps)
-        with ThreadPoolExecutor(asked.workers) as pool:
+        lives = {
+            f"replay-{number}": lambda life, steps=steps: steps for number, steps in enumerate(arguments.replay, 1)
+        }
+        runs = (0 if lives else 2) if arguments.runs is None else arguments.runs
+        for seed in range(arguments.seed, arguments.seed + runs):
+            lives[f"seed-{seed}"] = lambda life, seed=seed: search.generate_steps(life, seed, arguments.steps)
+        with ThreadPoolExecutor(arguments.workers) as pool:
             try:
-                list(pool.map(search.live, lives, lives.values()))
+                list(pool.map(search.run_life_cycle, lives, lives.values()))
             except KeyboardInterrupt:
                 print("Waiting for the current steps, then removing the hosts.", flush=True)
                 search.is_interrupted = True
@@ -163,6 +170,8 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--workers", type=int, default=2)
     parser.add_argument("--commit", help="test the collection of this commit instead of the checkout")
     parser.add_argument("--without", nargs="+", choices=NAMES, default=[], metavar="STEP", help="never draw these")
-    parser.add_argument("--replay", type=sequence, action="append", default=[], metavar="STEPS", help="may be repeated")
+    parser.add_argument(
+        "--replay", type=parse_steps, action="append", default=[], metavar="STEPS", help="may be repeated"
+    )
     parser.add_argument("--if-available", action="store_true", help="do not fail without Docker, unless CI is set")
     parser.set_defaults(act=run)

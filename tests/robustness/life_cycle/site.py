@@ -34,7 +34,7 @@ NEIGHBORS = HOSTS[:4]
 CLIENT = "c1"
 VERSIONS = (ETCD_3_5, ETCD_3_6, ETCD_3_7)
 SCHEDULE = "2099-01-01"
-"""The timers run only when the oracle starts them."""
+"""A date far in the future, so that the scheduled jobs run only when the oracle starts them."""
 RUN_SECONDS = 900
 PREFIX = "etcd_cluster_"
 
@@ -106,15 +106,16 @@ systemctl enable --now events
 
 @dataclass(frozen=True)
 class Command:
-    """The variables have no prefix. `copy` is the number of an older copy of the controller's directory."""
+    """An ansible-playbook command. The names in `variables` lack the role's prefix."""
 
     playbook: str
     variables: Mapping[str, str] = field(default_factory=dict)
     check: bool = False
     limit: str = ""
     copy: int | None = None
+    """The number of the older copy of the controller's directory to run from, or None for the current directory."""
     kill: int | None = None
-    """The run is killed after so many results that report a change."""
+    """The number of changed task results after which the run is killed, or None to let it finish."""
 
     @property
     def arguments(self) -> list[str]:
@@ -122,12 +123,14 @@ class Command:
         variables = [f"-e{PREFIX}{name}={value}" for name, value in self.variables.items()]
         return [f"quorum.etcd.{self.playbook}", *options, *variables]
 
-    def but(self, **changes) -> Command:
+    def with_changes(self, **changes) -> Command:
         return dataclasses.replace(self, **changes)
 
 
 @dataclass(frozen=True)
 class Outcome:
+    """The exit code, task results and output of a playbook run."""
+
     command: Command
     exit_code: int
     tasks: list[TaskEnded]
@@ -143,45 +146,50 @@ class Outcome:
 
     @property
     def failure(self) -> Mapping:
-        """The result that ended the run. Earlier ones may have been ignored."""
+        """The failed result that ended the run, or {}. Earlier failures may have been ignored."""
         failed = [task.result for task in self.tasks if task.outcome in ("failed", "unreachable")]
-        failed += [item for one in failed for item in one.get("results", ()) if item.get("failed")]
-        coded = [one for one in failed if {"refusal", "error", "findings"} & one.keys()]
+        failed += [
+            loop_result for result in failed for loop_result in result.get("results", ()) if loop_result.get("failed")
+        ]
+        coded = [result for result in failed if {"refusal", "error", "findings"} & result.keys()]
         return (coded or failed)[-1] if failed and self.exit_code > 0 else {}
 
     @property
     def reason(self) -> Mapping:
+        """The refusal or error that ended the run, or {}."""
         return self.failure.get("refusal") or self.failure.get("error") or {}
 
     @property
     def findings(self) -> list[Mapping]:
+        """The last list of findings that the run has returned."""
         return [[], *(task.result["findings"] for task in self.tasks if "findings" in task.result)][-1]
 
     @property
     def failures(self) -> list[Mapping]:
-        return [one for one in self.findings if one["severity"] == "failure"]
+        """The findings with the severity `failure`."""
+        return [finding for finding in self.findings if finding["severity"] == "failure"]
 
     @property
     def next_steps(self) -> list[str]:
-        """Without a code or findings, the message is all that there is."""
-        steps = [self.reason.get("next_step"), *(one["next_step"] for one in self.failures)]
+        """The next steps of the refusal, error or failed findings. If there are none, the failure's message."""
+        steps = [self.reason.get("next_step"), *(finding["next_step"] for finding in self.failures)]
         return list(filter(None, steps)) or [str(self.failure.get("msg"))]
 
     @property
     def plan(self) -> str:
-        """What the run has shown, apart from its summary."""
+        """The texts and prepared diffs that the run has shown, apart from its summary."""
         results = [task.result for task in self.tasks if "summary" not in task.result]
-        texts = (one.get("text") or _prepared_diff(one) for one in results)
+        texts = (result.get("text") or _prepared_diff(result) for result in results)
         return "\n".join(dict.fromkeys(filter(None, texts)))
 
 
 def _prepared_diff(result: Mapping) -> str:
     diffs = result.get("diff") or []
-    return "".join(one.get("prepared", "") for one in (diffs if isinstance(diffs, list) else [diffs]))
+    return "".join(diff.get("prepared", "") for diff in (diffs if isinstance(diffs, list) else [diffs]))
 
 
 class LifeSite(Site):
-    """Adds the history of the root password, of the hosts, and of the controller's directory."""
+    """A Site that also keeps the history of the root password, the hosts and the controller's directory."""
 
     def __init__(self, folder: Path, hosts: dict, mirror: Path, environment: Mapping[str, str]) -> None:
         super().__init__(folder, hosts, FIRST_MEMBERS)
@@ -217,6 +225,7 @@ class LifeSite(Site):
         return sorted(self._used - self.lost)
 
     def directory(self, copy: int | None = None) -> Path:
+        """Returns the controller's directory, or its older copy with this number."""
         return self.folder / ("current" if copy is None else f"copy-{copy}") / "checkout"
 
     @property
@@ -235,7 +244,7 @@ class LifeSite(Site):
         return new_key(self.folder / "identity")
 
     def recipients(self, copy: int | None = None) -> list[str] | str | None:
-        """Returns the variable as that inventory has it. Only [] asks for plain backups."""
+        """Returns `backup_recipients` from the current inventory or an older copy. Only [] asks for plain backups."""
         if copy is None:
             return self.variables.get("backup_recipients")
         inventory = yaml.safe_load((self.directory(copy) / "hosts.yml").read_text())
@@ -261,6 +270,7 @@ class LifeSite(Site):
             self.copies, self._copied = self.copies + 1, content
 
     def execute(self, command: Command) -> Outcome:
+        """Runs a playbook, and kills it after `command.kill` changes or RUN_SECONDS."""
         self.write_inventory()
         inventory = str(self.directory(command.copy) / "hosts.yml")
         run = PlaybookRun(["-i", inventory, *command.arguments], self.folder, self.environment)
@@ -270,16 +280,16 @@ class LifeSite(Site):
         try:
             for task in (event for event in run if isinstance(event, TaskEnded)):
                 tasks.append(task)
-                if task.changed and sum(one.changed for one in tasks) == command.kill:
+                if task.changed and sum(ended.changed for ended in tasks) == command.kill:
                     run.kill()
         finally:
             watchdog.cancel()
-        return Outcome(command, run.exit_code, tasks, "".join(run.text) + json.dumps([one.result for one in tasks]))
+        return Outcome(command, run.exit_code, tasks, "".join(run.text) + json.dumps([ended.result for ended in tasks]))
 
 
 @contextmanager
 def new_site(folder: Path, mirror: Path, environment: Mapping[str, str]) -> Iterator[LifeSite]:
-    """The collection has not touched any host yet."""
+    """Yields new hosts with the client application and the second cluster, still untouched by the collection."""
     with hosts_with_systemd(folder, *HOSTS, CLIENT, capabilities=("NET_ADMIN", "SYS_ADMIN")) as hosts:
         site = LifeSite(folder, hosts, mirror, environment)
         reboots.allow(site.containers.values())

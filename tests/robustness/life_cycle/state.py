@@ -18,7 +18,7 @@ from . import probe
 from .site import CLIENT, HOSTS, LifeSite
 
 JOBS = ("backup", "maintain")
-SOURCE = inspect.getsource(probe)
+PROBE_SOURCE = inspect.getsource(probe)
 
 
 @dataclass(frozen=True)
@@ -27,22 +27,27 @@ class State:
     """The output of the probe, for the client and the observed hosts."""
 
     def has_data(self, host: str) -> bool:
-        return host in self.where("data")
+        return host in self.hosts_where("data")
 
     def member(self, host: str) -> Mapping | None:
+        """Returns the state of the host's member, or None if the host was not observed or its member does not serve."""
         return self.hosts[host]["member"] if host in self.hosts else None
 
     def serving(self, cluster_id: int | None) -> dict[str, Mapping]:
+        """Returns the state of each member that serves this cluster, by host."""
         members = {host: self.member(host) for host in self.hosts}
-        return {host: one for host, one in members.items() if one and one["cluster_id"] == cluster_id}
+        return {host: member for host, member in members.items() if member and member["cluster_id"] == cluster_id}
 
     def cluster(self, cluster_id: int | None) -> Mapping | None:
+        """Returns the state of any member that serves this cluster, or None if no member does."""
         return next(iter(self.serving(cluster_id).values()), None)
 
-    def where(self, key: str) -> list[str]:
+    def hosts_where(self, key: str) -> list[str]:
+        """Returns the etcd hosts for which this field of the probe's output is truthy."""
         return [host for host in HOSTS if host in self.hosts and self.hosts[host][key]]
 
     def etcd(self, host: str) -> Mapping[str, str]:
+        """Returns the systemd properties of etcd.service on the host."""
         return self.hosts[host]["units"]["etcd.service"]
 
     def is_active(self, host: str, unit: str = "etcd.service") -> bool:
@@ -50,55 +55,57 @@ class State:
 
 
 def observe(site: LifeSite, certificates: Mapping[str, str]) -> State:
-    """The client is first, so the members must have every write that it reports."""
+    """Runs the probe on the client and the observed hosts. It tests whether members accept the `certificates`."""
     credentials = json.dumps({"passwords": site.passwords[::-1], "certificates": certificates})
 
-    def of(host: str) -> Mapping:
-        return json.loads(site.shell(host, 'python3 -c "$1" "$2"', SOURCE, credentials))
+    def probe_host(host: str) -> Mapping:
+        return json.loads(site.shell(host, 'python3 -c "$1" "$2"', PROBE_SOURCE, credentials))
 
-    client, hosts = of(CLIENT), site.observed
+    # The client is probed first, so the members must have every write that it reports.
+    client, hosts = probe_host(CLIENT), site.observed
     with ThreadPoolExecutor(len(HOSTS)) as pool:
-        return State({CLIENT: client, **dict(zip(hosts, pool.map(of, hosts)))})
+        return State({CLIENT: client, **dict(zip(hosts, pool.map(probe_host, hosts)))})
 
 
 def issuer_of(certificate: str) -> str:
+    """Returns the authority key identifier of a PEM certificate, in hexadecimal."""
     extensions = x509.load_pem_x509_certificate(certificate.encode()).extensions
     return extensions.get_extension_for_class(x509.AuthorityKeyIdentifier).value.key_identifier.hex()
 
 
-def _has_expired(host: Mapping) -> bool:
+def _has_expired_certificate(host: Mapping) -> bool:
     certificates = (text.encode() for path, text in host["pem"].items() if path.endswith(".crt"))
     now = datetime.datetime.now(datetime.timezone.utc)
-    return any(x509.load_pem_x509_certificate(one).not_valid_after_utc < now for one in certificates)
+    return any(x509.load_pem_x509_certificate(pem).not_valid_after_utc < now for pem in certificates)
 
 
 def _host_problems(site: LifeSite, state: State, host: str) -> Iterator[str]:
-    found = state.hosts[host]
+    host_state = state.hosts[host]
     conditions = {
-        "has a full disk": found["is_full"],
-        "has a blocked peer port": found["is_blocked"],
-        "has an expired certificate": _has_expired(found),
+        "has a full disk": host_state["is_full"],
+        "has a blocked peer port": host_state["is_blocked"],
+        "has an expired certificate": _has_expired_certificate(host_state),
     }
     for job in (job for job in JOBS if site.variables[f"{job}_schedule"]):
         conditions[f"has no {job} timer"] = not state.is_active(host, f"etcd-{job}.timer")
         conditions[f"has a {job} job with an old password"] = state.member(host)["password"] not in (
             None,
-            *found["job_passwords"][job],
+            *host_state["job_passwords"][job],
         )
-        conditions[f"has a failed {job} job"] = job in found["failed_jobs"]
+        conditions[f"has a failed {job} job"] = job in host_state["failed_jobs"]
     if site.variables["backup_schedule"]:
         conditions["has no archive timer"] = not state.is_active(host, "etcd-archive.timer")
-        conditions["has a failed archive job"] = "archive" in found["failed_jobs"]
+        conditions["has a failed archive job"] = "archive" in host_state["failed_jobs"]
     if site.variables["backup_schedule"] and site.recipients():
-        conditions["uploads plain backups"] = not found["job_encrypts"]
+        conditions["uploads plain backups"] = not host_state["job_encrypts"]
     yield from (f"{host} {text}" for text, holds in conditions.items() if holds)
 
 
 def problems(site: LifeSite, state: State, cluster_id: int | None) -> Iterator[str]:
-    """Why the members, the client or the timers do not work as the inventory asks."""
+    """Yields each reason why the members, the client or the timers do not work as the inventory asks."""
     serving, cluster = state.serving(cluster_id), state.cluster(cluster_id)
-    listed = {site.host_at(url): one for url, one in cluster["members"].items()} if cluster else {}
-    voters = [host for host, one in listed.items() if one["votes"]]
+    members_by_host = {site.host_at(url): member for url, member in cluster["members"].items()} if cluster else {}
+    voters = [host for host, member in members_by_host.items() if member["votes"]]
     for host in dict.fromkeys([*site.group, *voters]):
         if host not in serving or host not in voters:
             yield f"{host} is not a working voting member"
@@ -107,19 +114,19 @@ def problems(site: LifeSite, state: State, cluster_id: int | None) -> Iterator[s
     if not cluster:
         return
     # `check` hashes the data only if the cluster can spare a member.
-    if len(serving) > 2 and len({one["value"] for one in serving.values()}) > 1:
+    if len(serving) > 2 and len({member["value"] for member in serving.values()}) > 1:
         yield "the members have different values"
     if cluster["password"] is None:
         yield "authentication is disabled"
     elif cluster["password"] not in (site.variables["root_password"], site.variables.get("previous_root_password")):
         yield "the inventory has a wrong root password"
     client = state.hosts[CLIENT]
-    if not client["client"]["can_read"] or _has_expired(client):
+    if not client["client"]["can_read"] or _has_expired_certificate(client):
         yield "the client cannot read"
 
 
 def doubts(site: LifeSite, state: State, cluster_id: int | None) -> Iterator[str]:
-    """What works now but is unfinished or at risk. `check` may fail for it."""
+    """Yields each unfinished or risky condition of a working cluster. `check` may fail for these, but need not."""
     client, cluster = state.hosts[CLIENT], state.cluster(cluster_id)
     members = {site.host_at(url) for url in cluster["members"]}
     if members != set(site.group):

@@ -22,8 +22,8 @@ from .operator import Operator, restore_variables
 from .site import CLIENT, FIRST_MEMBERS, NEIGHBORS, SCHEDULE, VERSIONS, Command, Outcome
 from .state import JOBS
 
-NO_WAL = "wal_incomplete", "wal_mismatch"
-NEEDS_THREE = "would_lose_quorum", "would_stop_writes"
+NO_WAL_CODES = "wal_incomplete", "wal_mismatch"
+SMALL_CLUSTER_CODES = "would_lose_quorum", "would_stop_writes"
 
 
 @dataclass(frozen=True)
@@ -42,20 +42,25 @@ class Step:
         return cls(name, dict(option.split("=", 1) for option in options))
 
 
-def take(life: Life, one: Step) -> None:
-    kind, was_calm = KINDS[one.name], life.is_calm
-    kind.act(life, **one.options)
+def take(life: Life, next_step: Step) -> None:
+    """Runs a step and then `check`, which must name the step's fault if the cluster had no other problem."""
+    kind, was_calm = KINDS[next_step.name], life.is_calm
+    kind.act(life, **next_step.options)
     if kind.category in (INVENTORY, FAULT):
         life.is_edited |= kind.category == INVENTORY
         life.changed()
-    found = [finding["code"] for finding in life.check().failures]
-    if was_calm and kind.codes and found and found[0] not in kind.codes:
-        life.report([("check", f"check reports {one.name} as {', '.join(found)}")])
+    codes = [finding["code"] for finding in life.check().failures]
+    if was_calm and kind.codes and codes and codes[0] not in kind.codes:
+        life.report([("check", f"check reports {next_step.name} as {', '.join(codes)}")])
     life.site.keep_copy()
 
 
 def play(life: Life, playbook: str, mode: Mapping[str, str], may_refuse=(), edit=None, **variables: str) -> Outcome:
-    """`edit` changes the inventory for this run. It is undone after check mode or an immediate refusal."""
+    """Runs a playbook, and reports a violation if it fails on a working cluster with a code outside `may_refuse`.
+
+    `mode` has the step's options check, limit, copy and kill. `edit` is a function that changes the inventory for
+    this run. The change is undone after check mode or an immediate refusal.
+    """
     site, was_calm = life.site, life.is_calm
     numbers = {name: int(mode[name]) for name in ("copy", "kill") if name in mode}
     command = Command(playbook, variables, "check" in mode, mode.get("limit", ""), **numbers)
@@ -65,63 +70,69 @@ def play(life: Life, playbook: str, mode: Mapping[str, str], may_refuse=(), edit
     outcome = life.run(command)
     if edit and (command.check or not (outcome.succeeded or any(task.changed for task in outcome.tasks))):
         site.group, site.variables = inventory
-    excused = {*may_refuse, *(NEEDS_THREE if len(site.group) < len(FIRST_MEMBERS) else ())}
+    allowed_codes = {*may_refuse, *(SMALL_CLUSTER_CODES if len(site.group) < len(FIRST_MEMBERS) else ())}
     if site.has_lost_recipients:
-        excused.add("recipients_missing")
-    if was_calm and outcome.failure and command.copy is None and outcome.reason.get("code") not in excused:
+        allowed_codes.add("recipients_missing")
+    if was_calm and outcome.failure and command.copy is None and outcome.reason.get("code") not in allowed_codes:
         life.report([("success", f"{playbook} fails: {str(outcome.failure.get('msg'))[:300]}")])
     return outcome
 
 
-def signing(life: Life) -> tuple[str, ...]:
+def signing_refusals(life: Life) -> tuple[str, ...]:
+    """Returns the codes with which a playbook that signs certificates may refuse now."""
     return () if life.site.has_ca else ("ca_lost",)
 
 
-def members(life: Life) -> list[str]:
+def member_hosts(life: Life) -> list[str]:
+    """Returns the hosts in etcd's member list, or the inventory group if no member serves."""
     cluster = life.state.cluster(life.ledger.cluster_id)
     return sorted(map(life.site.host_at, cluster["members"])) if cluster else life.site.group
 
 
 def neighboring_version(life: Life, offset: int) -> list[str]:
+    """Returns a list of the tested version `offset` places from the current version, or [] if there is none."""
     index = VERSIONS.index(life.site.variables["version"]) + offset
     return [VERSIONS[index]] if index in range(len(VERSIONS)) else []
 
 
 @step(OTHER, weight=0)
 def start(life: Life, version: str) -> None:
+    """Deploys the cluster, starts the client's writer, and takes the first backup."""
     life.site.variables["version"] = version
-    Operator(life, waits=True).obey(Command("deploy"))
+    Operator(life, waits=True).run_and_follow_advice(Command("deploy"))
     life.set_writing(True)
     life.run(Command("backup"))
 
 
-def plain_playbook(name: str, weight: float, **options) -> None:
+def register_playbook(name: str, weight: float, **options) -> None:
+    """Registers a step that runs the playbook of the same name without extra variables."""
+
     def act(life: Life, **mode: str) -> None:
         play(life, name, mode)
 
     KINDS[name] = Kind(act, PLAYBOOK, weight, lambda life: {}, **options)
 
 
-plain_playbook("deploy", 4, changes=12, modes=("check", "limit", "copy"))
-plain_playbook("plan", 0.5, modes=("limit", "copy"))
-plain_playbook("status", 0.5, modes=("copy",))
-plain_playbook("check", 0.3, modes=("copy",))
-plain_playbook("monitor", 0.3, modes=("check",))
-plain_playbook("backup", 1.5, changes=1, modes=("check", "copy"))
-plain_playbook("maintain", 0.7, modes=("check", "copy"))
-plain_playbook("restart", 1, changes=4, modes=("check", "limit", "copy"))
-plain_playbook("migrate_tls", 0.4, modes=("check", "copy"))
-plain_playbook("adopt", 0.4, modes=("check", "copy"))
+register_playbook("deploy", 4, changes=12, modes=("check", "limit", "copy"))
+register_playbook("plan", 0.5, modes=("limit", "copy"))
+register_playbook("status", 0.5, modes=("copy",))
+register_playbook("check", 0.3, modes=("copy",))
+register_playbook("monitor", 0.3, modes=("check",))
+register_playbook("backup", 1.5, changes=1, modes=("check", "copy"))
+register_playbook("maintain", 0.7, modes=("check", "copy"))
+register_playbook("restart", 1, changes=4, modes=("check", "limit", "copy"))
+register_playbook("migrate_tls", 0.4, modes=("check", "copy"))
+register_playbook("adopt", 0.4, modes=("check", "copy"))
 
 
-@step(PLAYBOOK, 0.6, lambda life: only_if(not life.state.where("is_full")), changes=4, modes=("check", "limit"))
+@step(PLAYBOOK, 0.6, lambda life: only_if(not life.state.hosts_where("is_full")), changes=4, modes=("check", "limit"))
 def reboot(life: Life, **mode: str) -> None:
     play(life, "reboot", mode, ["would_affect_other_etcd"])
 
 
 @step(PLAYBOOK, changes=8, modes=("check", "copy"))
 def rotate_certificates(life: Life, **mode: str) -> None:
-    play(life, "rotate_certificates", mode, signing(life))
+    play(life, "rotate_certificates", mode, signing_refusals(life))
 
 
 @step(
@@ -148,7 +159,7 @@ def downgrade(life: Life, to: str, **mode: str) -> None:
 
 @step(
     PLAYBOOK,
-    choices=lambda life: {"member": members(life), "wipe": ["true", "false"], **only_if(len(life.site.group) > 2)},
+    choices=lambda life: {"member": member_hosts(life), "wipe": ["true", "false"], **only_if(len(life.site.group) > 2)},
     changes=6,
     modes=("check",),
 )
@@ -170,38 +181,44 @@ def replace(life: Life, member: str, by: str, **mode: str) -> None:
     if by == "itself":
         play(life, "replace", mode, member=member)
     else:
-        has_past = life.state.has_data(by) or by in NEIGHBORS
+        has_etcd_data = life.state.has_data(by) or by in NEIGHBORS
         play(
             life,
             "replace",
             mode,
-            [*signing(life), *["stale_data", "cluster_id_mismatch"] * has_past],
+            [*signing_refusals(life), *["stale_data", "cluster_id_mismatch"] * has_etcd_data],
             swap,
             member=member,
         )
 
 
-def restorable(life: Life) -> list[int]:
-    return [number for number, one in enumerate(life.backups) if one.version <= life.site.variables["version"]]
+def restorable_backups(life: Life) -> list[int]:
+    """Returns the indexes of the backups whose etcd version is not newer than the inventory's."""
+    return [number for number, backup in enumerate(life.backups) if backup.version <= life.site.variables["version"]]
 
 
-@step(PLAYBOOK, 2, lambda life: {"backup": restorable(life)}, changes=25, modes=("check",))
+@step(PLAYBOOK, 2, lambda life: {"backup": restorable_backups(life)}, changes=25, modes=("check",))
 def restore(life: Life, backup: str, **mode: str) -> None:
     variables = restore_variables(life, int(backup))
     play(life, "restore", mode, forget="etcd", restore_again=f"run{next(life.labels)}", **variables)
 
 
-def replayable(life: Life) -> list[int]:
-    return [one for one in restorable(life) if life.backups[one].cluster_id == life.ledger.cluster_id]
+def replayable_backups(life: Life) -> list[int]:
+    """Returns the indexes of the restorable backups that were taken from the current cluster."""
+    return [number for number in restorable_backups(life) if life.backups[number].cluster_id == life.ledger.cluster_id]
 
 
 @step(
-    PLAYBOOK, 2, lambda life: {"backup": replayable(life), "may_refuse": ["true"], **only_if(life.is_calm)}, changes=25
+    PLAYBOOK,
+    2,
+    lambda life: {"backup": replayable_backups(life), "may_refuse": ["true"], **only_if(life.is_calm)},
+    changes=25,
 )
 def undo(life: Life, backup: str, may_refuse: str = "", **mode: str) -> None:
-    """The client deletes keys by mistake, and the operator restores the state before that.
+    """Deletes keys as if by mistake, and restores the cluster to the point before the deletion.
 
-    Members that have joined since the backup, or a cluster that was created again, have no WAL for it.
+    `may_refuse` allows a refusal for a missing WAL: members that have joined since the backup, or a cluster that was
+    created again, have no WAL that continues the backup.
     """
     prefix, source = f"/orders/mistake{next(life.labels)}/", str(life.backups[int(backup)].path)
     variables = {"restore_from": source, "forget": "etcd"}
@@ -209,20 +226,20 @@ def undo(life: Life, backup: str, may_refuse: str = "", **mode: str) -> None:
     life.observe()
     required = life.ledger.required
     life.site.shell(CLIENT, f"client del --prefix {prefix}")
-    excused = NO_WAL if may_refuse else ()
-    preview = play(life, "restore", {"check": "true"}, excused, restore_until="end", **variables)
-    found = re.search(rf"restore_until=(\d+) .*restore_keys\W+{prefix}\*", preview.plan)
-    if preview.succeeded and not found:
+    allowed_codes = NO_WAL_CODES if may_refuse else ()
+    preview = play(life, "restore", {"check": "true"}, allowed_codes, restore_until="end", **variables)
+    match = re.search(rf"restore_until=(\d+) .*restore_keys\W+{prefix}\*", preview.plan)
+    if preview.succeeded and not match:
         life.report([("success", "the plan of a replay does not list the last deletion")])
-    if found:
-        life.kept_until[found[1]] = required | {f"{prefix}key"}
-        play(life, "restore", mode, restore_until=found[1], **variables)
+    if match:
+        life.kept_until[match[1]] = required | {f"{prefix}key"}
+        play(life, "restore", mode, restore_until=match[1], **variables)
 
 
 def key_restore_choices(life: Life) -> dict[str, list]:
     can_back_up = life.is_calm and not life.site.has_lost_recipients
     return {
-        "backup": [*replayable(life), *["new"] * can_back_up],
+        "backup": [*replayable_backups(life), *["new"] * can_back_up],
         "differing": ["keep", "keep", *["overwrite"] * can_back_up],
         "may_refuse": ["true"],
         **only_if(life.lacks_at_most_a_minority),
@@ -231,9 +248,9 @@ def key_restore_choices(life: Life) -> dict[str, list]:
 
 @step(PLAYBOOK, 3, key_restore_choices, changes=3, modes=("check",))
 def restore_keys(life: Life, backup: str, differing: str = "keep", may_refuse: str = "", **mode: str) -> None:
-    """The client deletes and changes keys by mistake, and writes some of them while the operator restores them.
+    """Deletes and changes keys as if by mistake, and restores them while the client writes some of them.
 
-    A killed run is resumed at once, beside the same writer.
+    A killed run is resumed at once, while the same writer is still running.
     """
     keys = ContestedKeys(life.site, f"/orders/contested{next(life.labels)}/")
     keys.create()
@@ -249,18 +266,20 @@ def restore_keys(life: Life, backup: str, differing: str = "keep", may_refuse: s
         outcome = life.run(command)
         if outcome.was_killed:
             life.interrupted = None
-            outcome = life.run(command.but(kill=None))
-    if outcome.failure and not (may_refuse and outcome.reason.get("code") in NO_WAL):
+            outcome = life.run(command.with_changes(kill=None))
+    if outcome.failure and not (may_refuse and outcome.reason.get("code") in NO_WAL_CODES):
         life.report([("success", f"a key restore fails: {str(outcome.failure.get('msg'))[:300]}")])
     if any(value in outcome.printed for value in keys.original.values()):
         life.report([("output", "a key restore has printed a value")])
     # The backup follows the plan, so the consent to overwrite covers no later put.
     consented = [taken.revision for taken in life.backups[earlier_backups:] if differing == "overwrite"]
-    judge_keys(life, keys, restored if outcome.succeeded and not command.check else keys.damaged, max([0, *consented]))
+    verify_restored_keys(
+        life, keys, restored if outcome.succeeded and not command.check else keys.damaged, max([0, *consented])
+    )
 
 
 def source_of_present_keys(life: Life, backup: str) -> dict[str, str]:
-    """Returns the variables for a new backup, or for an earlier one with a replay up to now."""
+    """Returns variables that restore the current keys: from a new backup, or an earlier one replayed up to now."""
     if backup == "new":
         play(life, "backup", {})
         return {"restore_from": str(life.backups[-1].path)}
@@ -270,7 +289,8 @@ def source_of_present_keys(life: Life, backup: str) -> dict[str, str]:
     return {"restore_from": str(life.backups[int(backup)].path), "restore_until": str(endpoint["Status"]["raftIndex"])}
 
 
-def judge_keys(life: Life, keys: ContestedKeys, expected: Mapping[str, str], consented_revision: int) -> None:
+def verify_restored_keys(life: Life, keys: ContestedKeys, expected: Mapping[str, str], consented_revision: int) -> None:
+    """Reports the keys with an unexpected value, and those that lost a put made after `consented_revision`."""
     puts = keys.puts()
     values = keys.values()
     protected = sum(put.revision > consented_revision for put in puts)
@@ -283,13 +303,18 @@ def judge_keys(life: Life, keys: ContestedKeys, expected: Mapping[str, str], con
         life.report([("keys", f"after a key restore, {len(wrong)} keys are wrong, such as {wrong[0]}")])
 
 
-def of_predecessors(life: Life) -> list[int]:
-    return [number for number in restorable(life) if number not in replayable(life) and life.backups[number].keys]
+def backups_of_earlier_clusters(life: Life) -> list[int]:
+    """Returns the indexes of the restorable backups that have keys and another cluster ID."""
+    return [
+        number
+        for number in restorable_backups(life)
+        if number not in replayable_backups(life) and life.backups[number].keys
+    ]
 
 
-@step(PLAYBOOK, 1, lambda life: {"backup": of_predecessors(life), **only_if(life.is_calm)})
+@step(PLAYBOOK, 1, lambda life: {"backup": backups_of_earlier_clusters(life), **only_if(life.is_calm)})
 def restore_old_keys(life: Life, backup: str) -> None:
-    """The backup precedes a restore or a recovery, so its keys return only with consent."""
+    """Restores keys from a backup that precedes a restore or a recovery, which must work only with consent."""
     source = life.backups[int(backup)]
     variables = {"restore_from": str(source.path), "restore_keys": "/orders/*"}
     if play(life, "restore", {}, ["other_cluster_backup"], **variables).succeeded:
@@ -339,7 +364,7 @@ def toggle_encryption(life: Life) -> None:
 
 @step(INVENTORY, 3, lambda life: {"how": ["blank", "null", "missing"], **only_if(life.site.recipients())})
 def lose_recipients(life: Life, how: str) -> None:
-    """A lookup returns nothing, or the file with the variable is not loaded."""
+    """Empties or deletes `backup_recipients`, as if a lookup returned nothing or a variables file were not loaded."""
     life.site.has_lost_recipients = True
     if how == "missing":
         del life.site.variables["backup_recipients"]
@@ -354,7 +379,7 @@ def set_quota(life: Life, mib: str) -> None:
 
 @step(OTHER, 0)
 def fill_and_shrink(life: Life, mib: str) -> None:
-    """Overwrites a key with so much data, and frees the space. A replay repeats all but the defragmentation."""
+    """Overwrites a key with 1 MiB `mib` times, and frees the space. A replay repeats all but the defragmentation."""
     host = serving(life)[0]
     put = "head -c 1M /dev/zero | {etcdctl} put /large"
     faults.as_root(life.site, host, life.password, f"for time in $(seq {mib}); do {put}; done")
@@ -391,7 +416,7 @@ def toggle_writes(life: Life) -> None:
 def resume(life: Life) -> None:
     command, life.interrupted = life.interrupted, None
     if command:
-        Operator(life, waits=True).obey(command)
+        Operator(life, waits=True).run_and_follow_advice(command)
 
 
 @step(OTHER, 12, lambda life: {"lost_hosts": ["return", "stay", "stay"], **only_if(not life.is_calm)})
