@@ -9,4 +9,4 @@ from ansible_collections.quorum.etcd.plugins.module_utils._core.refusals.refusal
 def all_codes_but(code):
     """Returns every acceptable code except this one."""
     assert code in ACCEPTABLE
-    return [other for other in ACCEPTABLE if other != code]
+    return [acceptable for acceptable in ACCEPTABLE if acceptable != code]

@@ -31,8 +31,8 @@ class Key(NamedTuple):
 
 
 def installed(program: str) -> str:
-    """Returns the path of one of age's programs in PATH."""
-    return shutil.which(program) or _unavailable("age is missing: install it, or run .ci/machine")
+    """Returns the path of one of age's programs in PATH. If it is missing, skips the test, or fails it on CI."""
+    return shutil.which(program) or _skip_or_fail_on_ci("age is missing: install it, or run .ci/machine")
 
 
 def new_key(path: Path) -> Key:
@@ -57,7 +57,7 @@ def _generate(program: str, path: Path) -> Key:
 
 @functools.cache
 def age_directory(version: str) -> Path:
-    """Returns the directory of that age: the installed one, or one that is built into the cache once."""
+    """Returns the directory with this version of age. Builds it into the cache once, unless it is installed."""
     program = shutil.which("age")
     if program and subprocess.check_output([program, "--version"], text=True).strip("v\n") == version:
         return Path(program).parent
@@ -77,11 +77,11 @@ def _build(version: str, directory: Path) -> None:
         command = [go_modules.find_go(), "install", "-trimpath", *packages]
         release_cache.run("go install", command, go_modules.SECONDS, environment=environment)
     except release_cache.FetchFailed as problem:
-        _unavailable(f"age {version} cannot be built: {problem}")
+        _skip_or_fail_on_ci(f"age {version} cannot be built: {problem}")
     unfinished.rename(directory)
 
 
-def _unavailable(reason: str) -> NoReturn:
+def _skip_or_fail_on_ci(reason: str) -> NoReturn:
     if os.environ.get("CI"):
         pytest.fail(reason)
     pytest.skip(reason)

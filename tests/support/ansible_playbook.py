@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs `ansible-playbook` as users do, in a process of its own, and tells what each task did as it happens."""
+"""Runs `ansible-playbook` in a subprocess, as users do, and streams the result of each task."""
 
 from __future__ import annotations
 
@@ -25,15 +25,15 @@ from tools import ansible_startup, ansible_warnings
 ROOT = Path(__file__).resolve().parents[2]
 COLLECTIONS = ROOT / ".cache" / "collections"
 INSTALLED = "QUORUM_ETCD_COLLECTIONS"
-"""With this variable, playbooks run from the collections in its folders, and not from the checkout."""
+"""The environment variable with a collections path to use instead of the checkout."""
 PROGRAM = "QUORUM_ETCD_ANSIBLE_PLAYBOOK"
-"""With this variable, another program plays them than the `ansible-playbook` of this environment."""
+"""The environment variable with a program to run instead of this virtual environment's `ansible-playbook`."""
 STOCK = "QUORUM_ETCD_STOCK_ANSIBLE"
-"""With this variable, Ansible runs without the speed-ups of tools/ansible_startup."""
+"""The environment variable that turns off the speed-ups of tools/ansible_startup."""
 SECONDS_TO_END = 10.0
 MARK = "QUORUM_ETCD_PLAYBOOK_RUN"
-"""The variable by which the processes of one run are found."""
-ENDS = {
+"""The environment variable whose value identifies the processes of one run."""
+OUTCOME_BY_EVENT = {
     "v2_runner_on_ok": "ok",
     "v2_runner_on_failed": "failed",
     "v2_runner_on_unreachable": "unreachable",
@@ -42,19 +42,19 @@ ENDS = {
 
 
 class PlaybookBroken(Exception):
-    """ansible-playbook did not get as far as its tasks; the text is what it said."""
+    """A failure of ansible-playbook before it reported any task. The message is its output."""
 
 
 @dataclass(frozen=True)
 class TaskStarted:
-    """A task begins, on all hosts of its batch."""
+    """The start of a task on all hosts of its batch."""
 
     name: str
 
 
 @dataclass(frozen=True)
 class TaskEnded:
-    """What one task came to on one host.
+    """The result of one task on one host.
 
     ``outcome``: ``ok``, ``failed``, ``unreachable`` or ``skipped``; ``result`` is what the module returned.
     """
@@ -102,7 +102,7 @@ class PlaybookRun:
     def __iter__(self) -> Iterator[Event]:
         process = None
         try:
-            # A session of its own: Ctrl-C reaches us alone, and we end Ansible and its workers together.
+            # With a separate session, Ctrl-C reaches only this process, which then stops Ansible and its workers.
             process = subprocess.Popen(
                 self._command,
                 env=self._environment,
@@ -114,33 +114,34 @@ class PlaybookRun:
             )
             yield from self._events(process)
         except BaseException:
-            _end(process, self._mark.encode())
+            _terminate_run(process, self._mark.encode())
             raise
         finally:
             if process is not None and process.stdout:
                 process.stdout.close()
 
     def kill(self) -> None:
-        """Kills Ansible and its workers, also from another thread. The iteration then ends."""
+        """Kills Ansible and its workers, which ends the iteration. May be called from another thread."""
         end_workers(self._mark.encode())
 
     def _events(self, process: subprocess.Popen[str]) -> Iterator[Event]:
-        seen = False
+        """Yields the events in the process's output, and stores its plain text lines and exit code."""
+        has_events = False
         for line in process.stdout or ():
-            event = _event(line)
+            event = _parse_event(line)
             if event is not None:
-                seen = True
+                has_events = True
                 yield event
             elif not line.startswith("{"):
                 self.text.append(line)
                 self.text_times.append(time.monotonic())
         self.exit_code = process.wait()
-        if self.exit_code and not seen:
+        if self.exit_code and not has_events:
             raise PlaybookBroken("".join(self.text).strip() or f"ansible-playbook ended with {self.exit_code}")
 
 
 def run(arguments: Sequence[str], directory: Path, environment: Mapping[str, str] | None = None) -> list[TaskEnded]:
-    """Runs a playbook to its end and returns what its tasks came to, failed ones included."""
+    """Runs a playbook to its end and returns the results of all tasks, including failed ones."""
     return [event for event in PlaybookRun(arguments, directory, environment) if isinstance(event, TaskEnded)]
 
 
@@ -163,7 +164,7 @@ def environment_for_commit(commit: str, directory: Path) -> dict[str, str]:
 
 
 def ansible_environment(directory: Path) -> dict[str, str]:
-    """Ansible's settings for a run on this machine that leaves nothing behind but in ``directory``."""
+    """Returns the environment variables for a local Ansible run that leaves files only in ``directory``."""
     return {
         "ANSIBLE_COLLECTIONS_PATH": os.environ.get(INSTALLED) or str(COLLECTIONS),
         "ANSIBLE_HOME": str(directory / "ansible"),
@@ -180,33 +181,34 @@ def ansible_environment(directory: Path) -> dict[str, str]:
 
 
 def _clean_environment() -> dict[str, str]:
-    """Without the user's own Ansible settings and etcdctl variables, which would change what the run does."""
+    """Returns the environment without the user's Ansible, etcd and etcdctl variables, which would affect the run."""
     return {name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "ETCDCTL_", "ETCD_"))}
 
 
-def _event(line: str) -> Event | None:
+def _parse_event(line: str) -> Event | None:
+    """Parses a line from the jsonl callback. Returns None unless it is the start or the end of a task."""
     try:
-        told = json.loads(line)
+        record = json.loads(line)
     except ValueError:
         return None
-    if not isinstance(told, dict) or "_event" not in told:
+    if not isinstance(record, dict) or "_event" not in record:
         return None
-    if told["_event"] == "v2_playbook_on_task_start":
-        return TaskStarted(told["task"]["name"])
-    outcome = ENDS.get(told["_event"])
+    if record["_event"] == "v2_playbook_on_task_start":
+        return TaskStarted(record["task"]["name"])
+    outcome = OUTCOME_BY_EVENT.get(record["_event"])
     if outcome is None:
         return None
-    (host, result), *_ = told["hosts"].items()
-    return TaskEnded(told["task"]["name"], host, outcome, _seconds(told["task"]["duration"]), result)
+    (host, result), *_ = record["hosts"].items()
+    return TaskEnded(record["task"]["name"], host, outcome, _elapsed_seconds(record["task"]["duration"]), result)
 
 
-def _seconds(duration: Mapping[str, str]) -> float:
+def _elapsed_seconds(duration: Mapping[str, str]) -> float:
     start, end = (datetime.fromisoformat(duration[when].rstrip("Z")) for when in ("start", "end"))
     return (end - start).total_seconds()
 
 
-def _end(process: subprocess.Popen[str] | None, mark: bytes) -> None:
-    """Ends a run in its middle, also one that was broken off before we were told of its process."""
+def _terminate_run(process: subprocess.Popen[str] | None, mark: bytes) -> None:
+    """Terminates Ansible and its workers. `process` is None if the run was interrupted before Popen returned."""
     if process is not None and process.poll() is None:
         with contextlib.suppress(ProcessLookupError):
             os.killpg(process.pid, signal.SIGTERM)
@@ -219,17 +221,19 @@ def _end(process: subprocess.Popen[str] | None, mark: bytes) -> None:
 
 
 def end_workers(mark: bytes) -> None:
-    """Ends what is left of a run that has this `MARK`, and waits until nothing is."""
-    waiting.until("Ansible's workers to end", lambda: "some run" if _kill_all(mark) else None, SECONDS_TO_END)
+    """Kills the remaining processes of the run with this value of `MARK`, and waits until none is left."""
+    # Each worker has its own session, and may briefly outlive its parent. A worker may also start after a scan.
+    waiting.until(
+        "Ansible's workers to end", lambda: "some run" if _kill_marked_processes(mark) else None, SECONDS_TO_END
+    )
 
 
-def _kill_all(mark: bytes) -> list[int]:
-    """Kills what still runs of that run, and says what that was. Each worker of Ansible has a session of its own, and
-    may outlive the one that started it for a moment; the last one may have been started after we looked."""
+def _kill_marked_processes(mark: bytes) -> list[int]:
+    """Kills the running processes that have the mark in their environment, and returns their PIDs."""
     marked = [
         int(process.name)
         for process in Path("/proc").glob("[0-9]*")
-        if _runs(int(process.name)) and mark in _environment_of(process)
+        if _is_running(int(process.name)) and mark in _environment_of(process)
     ]
     for pid in marked:
         with contextlib.suppress(ProcessLookupError):
@@ -241,10 +245,10 @@ def _environment_of(process: Path) -> bytes:
     try:
         return (process / "environ").read_bytes()
     except OSError:
-        return b""  # ended since, or somebody else's
+        return b""  # The process has exited, or belongs to another user.
 
 
-def _runs(pid: int) -> bool:
+def _is_running(pid: int) -> bool:
     try:
         return Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0] != "Z"
     except OSError:

@@ -19,7 +19,10 @@ from ansible_collections.quorum.etcd.plugins.module_utils._operations.host.job_s
 
 
 class ArchivingHost:
-    """Its command copies each file to `offsite`. Change `settings`, those of the backup job, between runs."""
+    """A simulated host whose backup and archive jobs copy each file to the directory `offsite`.
+
+    `settings` are the backup job's settings. A test may change them between runs.
+    """
 
     def __init__(self, folder: Path, connection: dict[str, Any], data_dir: Path, **settings: Any) -> None:
         self.folder = folder
@@ -41,7 +44,7 @@ class ArchivingHost:
         }
 
     def config(self, job: str) -> str:
-        """Writes the settings of both jobs, and returns the path of one."""
+        """Writes the configuration files of both jobs, and returns the path of this job's file."""
         archive = {
             "job": "archive",
             "directory": str(self.state_dir),
@@ -58,12 +61,12 @@ class ArchivingHost:
         return str(self.folder / f"{job}.conf")
 
     def back_up(self, exit_code: int = 0) -> Path:
-        """Returns the path of the off-site copy."""
+        """Runs the backup job, asserts its exit code, and returns the path of the off-site copy."""
         assert scheduled_jobs.main([self.config("backup")]) == exit_code
         return self.newest_backup
 
     def archive(self, exit_code: int = 0) -> dict[str, Any]:
-        """Returns the job's status."""
+        """Runs the archive job, asserts its exit code, and returns its status."""
         code = scheduled_jobs.main([self.config("archive")])
         status: dict[str, Any] = read_last_run(str(self.state_dir))
         assert code == exit_code, status

@@ -41,6 +41,7 @@ class Pki:
         return subprocess.run(["openssl", *arguments.split()], cwd=self.folder, capture_output=True, check=True).stdout
 
     def issue(self, name, issuer=None, key=P256, subject=None, extensions=CA, sign=""):
+        """Creates the certificate `name` and its key, and returns the PEM. Without `issuer`, it is self-signed."""
         self["extensions"] = extensions.encode()
         self.openssl(f"genpkey -algorithm {key} -out {name}.key")
         self.openssl(f"req -new -key {name}.key -subj /O={subject or name} -out request")
@@ -49,6 +50,7 @@ class Pki:
         return self[name]
 
     def create(self, ca_key=P256, v1=False, chain="leaf", names="IP:127.0.0.1", extensions="", **leaf):
+        """Creates a root CA, a leaf and any intermediates. `chain` lists the content of `certificate` in order."""
         self.issue("root", key=ca_key)
         if v1:
             self["root"] = self._v1_root()
@@ -73,9 +75,10 @@ class Pki:
         return self.openssl("pkcs12 -in archive -nodes -passin pass:")
 
     def _v1_root(self):
-        """OpenSSL 3.2 and newer need an option that older releases lack."""
+        """Returns a self-signed X.509 version 1 certificate for the root key."""
         self["config"] = b"[req]\ndistinguished_name=name\n[name]\n"
         command = "req -new -x509 -config config -key root.key -subj /O=root"
+        # OpenSSL 3.2 and newer need an option that older releases lack.
         try:
             return self.openssl(f"{command} -x509v1")
         except subprocess.CalledProcessError:
@@ -83,8 +86,9 @@ class Pki:
 
 
 def with_duplicate_extension(pki):
-    """OpenSSL writes none, so one identifier is changed afterwards. Nothing verifies the signature of an unused CA."""
+    """Returns a CA certificate that has the same extension twice."""
     pki.issue("other", extensions=f"{CA}\n1.2.3.4=DER:05:00\n1.2.3.5=DER:05:00")
+    # OpenSSL writes no duplicates, so one OID is patched afterward. Nothing verifies the signature of an unused CA.
     pki["other"] = pki.openssl("x509 -in other -outform DER").replace(b"\x06\x03\x2a\x03\x05", b"\x06\x03\x2a\x03\x04")
     return pki.openssl("x509 -in other -inform DER")
 
@@ -109,12 +113,16 @@ HARMFUL_EDITS = {
 }
 
 
-def made(**options):
+def created_with(**options):
+    """Returns a function that fills a Pki by calling `create` with these options."""
     return lambda pki: pki.create(**options)
 
 
-def replaced(kind, content, **options):
-    """`content` is a function of the Pki, or an openssl command."""
+def with_file(kind, content, **options):
+    """Returns a function that fills a Pki and then replaces the file `kind`.
+
+    `content` produces the new file. It is a function of the Pki, or an openssl command.
+    """
 
     def build(pki):
         pki.create(**options)
@@ -123,9 +131,10 @@ def replaced(kind, content, **options):
     return build
 
 
-def edited(edits):
+def edited_forms(edits):
+    """Returns, by name, a function that fills a Pki for each combination of an edit and a file."""
     return {
-        f"{kind}, {name}": replaced(kind, lambda pki, kind=kind, edit=edit: edit(pki[kind]))
+        f"{kind}, {name}": with_file(kind, lambda pki, kind=kind, edit=edit: edit(pki[kind]))
         for name, edit in edits.items()
         for kind in KINDS
     }
@@ -133,68 +142,68 @@ def edited(edits):
 
 PSS = "-sigopt rsa_padding_mode:pss -sigopt rsa_pss_saltlen:"
 USABLE = {
-    **edited(HARMLESS_EDITS),
-    "v1 root": made(v1=True),
-    "subject of the CA": made(subject="root"),
-    "subject of a v1 root": made(subject="root", v1=True),
-    "P-521": made(key=f"{EC}P-521", ca_key=f"{EC}P-384"),
-    "Ed25519": made(key="Ed25519", ca_key="Ed25519"),
-    "PSS signature": made(ca_key="RSA", sign=f"{PSS}digest"),
-    "unordered intermediates": made(chain="leaf root a b"),
-    "PKCS#1": replaced("key", "pkey -in key -traditional", key="RSA"),
-    "EC PARAMETERS": replaced("key", lambda pki: pki.openssl("ecparam -name prime256v1") + pki.openssl("ec -in key")),
-    "key, Bag Attributes": replaced("key", Pki.bag_attributes),
-    "certificate, Bag Attributes": replaced("certificate", Pki.bag_attributes),
-    "text dump": replaced("bundle", "x509 -in root -text"),
-    "TRUSTED without settings": replaced("bundle", "x509 -in root -trustout"),
-    "unused Ed448 CA": replaced("bundle", lambda pki: pki["root"] + pki.issue("other", key="Ed448")),
+    **edited_forms(HARMLESS_EDITS),
+    "v1 root": created_with(v1=True),
+    "subject of the CA": created_with(subject="root"),
+    "subject of a v1 root": created_with(subject="root", v1=True),
+    "P-521": created_with(key=f"{EC}P-521", ca_key=f"{EC}P-384"),
+    "Ed25519": created_with(key="Ed25519", ca_key="Ed25519"),
+    "PSS signature": created_with(ca_key="RSA", sign=f"{PSS}digest"),
+    "unordered intermediates": created_with(chain="leaf root a b"),
+    "PKCS#1": with_file("key", "pkey -in key -traditional", key="RSA"),
+    "EC PARAMETERS": with_file("key", lambda pki: pki.openssl("ecparam -name prime256v1") + pki.openssl("ec -in key")),
+    "key, Bag Attributes": with_file("key", Pki.bag_attributes),
+    "certificate, Bag Attributes": with_file("certificate", Pki.bag_attributes),
+    "text dump": with_file("bundle", "x509 -in root -text"),
+    "TRUSTED without settings": with_file("bundle", "x509 -in root -trustout"),
+    "unused Ed448 CA": with_file("bundle", lambda pki: pki["root"] + pki.issue("other", key="Ed448")),
 }
 REPAIRABLE = {
-    **edited(HARMFUL_EDITS),
-    "CRL": replaced("bundle", lambda pki: pki["root"] + pki.crl()),
-    "key in the bundle": replaced("bundle", lambda pki: pki["root"] + pki["root.key"]),
-    "joined CAs": replaced("bundle", lambda pki: pki.issue("other").rstrip() + pki["root"]),
-    "BOM between CAs": replaced("bundle", lambda pki: pki.issue("other") + BOM + pki["root"]),
-    "reversed chain": made(chain="root a leaf"),
-    "bundle, TRUSTED": replaced("bundle", "x509 -in root -addtrust serverAuth"),
-    "certificate, TRUSTED": replaced("certificate", "x509 -in leaf -trustout"),
-    "bundle, DER": replaced("bundle", "x509 -in root -outform DER"),
-    "certificate, DER": replaced("certificate", "x509 -in leaf -outform DER"),
-    "SEC 1, DER": replaced("key", "ec -in key -outform DER"),
-    "PKCS#8, DER": replaced("key", "pkcs8 -topk8 -nocrypt -in key -outform DER"),
+    **edited_forms(HARMFUL_EDITS),
+    "CRL": with_file("bundle", lambda pki: pki["root"] + pki.crl()),
+    "key in the bundle": with_file("bundle", lambda pki: pki["root"] + pki["root.key"]),
+    "joined CAs": with_file("bundle", lambda pki: pki.issue("other").rstrip() + pki["root"]),
+    "BOM between CAs": with_file("bundle", lambda pki: pki.issue("other") + BOM + pki["root"]),
+    "reversed chain": created_with(chain="root a leaf"),
+    "bundle, TRUSTED": with_file("bundle", "x509 -in root -addtrust serverAuth"),
+    "certificate, TRUSTED": with_file("certificate", "x509 -in leaf -trustout"),
+    "bundle, DER": with_file("bundle", "x509 -in root -outform DER"),
+    "certificate, DER": with_file("certificate", "x509 -in leaf -outform DER"),
+    "SEC 1, DER": with_file("key", "ec -in key -outform DER"),
+    "PKCS#8, DER": with_file("key", "pkcs8 -topk8 -nocrypt -in key -outform DER"),
 }
-# The refusal contains the name, up to its comma.
+# Each form's refusal must contain the form's name, up to the comma.
 UNUSABLE = {
-    "RSA-PSS, key": made(key="RSA-PSS"),
-    "RSA-PSS, CA": made(ca_key="RSA-PSS", sign=f"{PSS}digest"),
-    "salt length": made(ca_key="RSA", sign=f"{PSS}max"),
-    "Ed448, key": made(key="Ed448"),
-    "Ed448, CA": made(ca_key="Ed448"),
-    "P-224": made(key=f"{EC}P-224"),
-    "curve, secp256k1": made(key=f"{EC}secp256k1"),
-    "curve, unused CA": replaced("bundle", lambda pki: pki["root"] + pki.issue("other", key=f"{EC}brainpoolP256r1")),
-    "explicit, certificate": made(key=EXPLICIT),
-    "explicit, key": replaced("key", "ec -in key -param_enc explicit"),
-    "SHA-1": made(sign="-sha1"),
-    "SHA-224": made(sign="-sha224"),
-    "SHA-3": made(ca_key="RSA", sign="-sha3-256"),
-    "negative serial number, certificate": made(sign="-set_serial -5"),
-    "negative serial number, unused CA": replaced(
+    "RSA-PSS, key": created_with(key="RSA-PSS"),
+    "RSA-PSS, CA": created_with(ca_key="RSA-PSS", sign=f"{PSS}digest"),
+    "salt length": created_with(ca_key="RSA", sign=f"{PSS}max"),
+    "Ed448, key": created_with(key="Ed448"),
+    "Ed448, CA": created_with(ca_key="Ed448"),
+    "P-224": created_with(key=f"{EC}P-224"),
+    "curve, secp256k1": created_with(key=f"{EC}secp256k1"),
+    "curve, unused CA": with_file("bundle", lambda pki: pki["root"] + pki.issue("other", key=f"{EC}brainpoolP256r1")),
+    "explicit, certificate": created_with(key=EXPLICIT),
+    "explicit, key": with_file("key", "ec -in key -param_enc explicit"),
+    "SHA-1": created_with(sign="-sha1"),
+    "SHA-224": created_with(sign="-sha224"),
+    "SHA-3": created_with(ca_key="RSA", sign="-sha3-256"),
+    "negative serial number, certificate": created_with(sign="-set_serial -5"),
+    "negative serial number, unused CA": with_file(
         "bundle", lambda pki: pki["root"] + pki.issue("other", sign="-set_serial -5")
     ),
-    "critical subjectKeyIdentifier": made(extensions="subjectKeyIdentifier=critical,hash"),
-    "critical authorityKeyIdentifier": made(extensions="authorityKeyIdentifier=critical,keyid"),
-    "critical authorityInfoAccess": made(extensions="authorityInfoAccess=critical,OCSP;URI:http://ca.invalid/"),
-    "duplicate extension": replaced("bundle", lambda pki: pki["root"] + with_duplicate_extension(pki)),
-    "encrypted, PKCS#8": replaced("key", "pkey -in key -aes128 -passout pass:secret"),
-    "encrypted, traditional": replaced("key", "ec -in key -aes128 -passout pass:secret"),
-    "PKCS#12": replaced("key", Pki.pkcs12),
-    "PKCS#7": replaced("bundle", "crl2pkcs7 -nocrl -certfile root"),
-    "PUBLIC KEY": replaced("key", "pkey -in key -pubout"),
-    "CERTIFICATE REQUEST": replaced("certificate", lambda pki: pki["request"]),
-    "not the key, other type": replaced("key", "genpkey -algorithm Ed25519"),
-    "not trusted for TLS": replaced("bundle", "x509 -in root -addreject serverAuth"),
-    "truncated, key": replaced("key", lambda pki: pki["key"][:-40]),
-    "truncated, end": replaced("bundle", lambda pki: pki.issue("other") + pki["root"][:-40]),
-    "truncated, start": replaced("bundle", lambda pki: pki.issue("other") + pki["root"][1:]),
+    "critical subjectKeyIdentifier": created_with(extensions="subjectKeyIdentifier=critical,hash"),
+    "critical authorityKeyIdentifier": created_with(extensions="authorityKeyIdentifier=critical,keyid"),
+    "critical authorityInfoAccess": created_with(extensions="authorityInfoAccess=critical,OCSP;URI:http://ca.invalid/"),
+    "duplicate extension": with_file("bundle", lambda pki: pki["root"] + with_duplicate_extension(pki)),
+    "encrypted, PKCS#8": with_file("key", "pkey -in key -aes128 -passout pass:secret"),
+    "encrypted, traditional": with_file("key", "ec -in key -aes128 -passout pass:secret"),
+    "PKCS#12": with_file("key", Pki.pkcs12),
+    "PKCS#7": with_file("bundle", "crl2pkcs7 -nocrl -certfile root"),
+    "PUBLIC KEY": with_file("key", "pkey -in key -pubout"),
+    "CERTIFICATE REQUEST": with_file("certificate", lambda pki: pki["request"]),
+    "not the key, other type": with_file("key", "genpkey -algorithm Ed25519"),
+    "not trusted for TLS": with_file("bundle", "x509 -in root -addreject serverAuth"),
+    "truncated, key": with_file("key", lambda pki: pki["key"][:-40]),
+    "truncated, end": with_file("bundle", lambda pki: pki.issue("other") + pki["root"][:-40]),
+    "truncated, start": with_file("bundle", lambda pki: pki.issue("other") + pki["root"][1:]),
 }

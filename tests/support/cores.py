@@ -19,21 +19,25 @@ from tools.release import build_artifact, install
 
 
 def required_pair(core, which=0):
-    """Without a Python for this ansible-core the test is skipped, and on CI it fails."""
+    """Returns this ansible-core paired with its oldest (0) or newest (-1) installed Python.
+
+    If there is no such Python, skips the test, or fails it on CI.
+    """
     try:
         return pair_for(core, which)
-    except PythonMissing as absent:
-        (pytest.fail if os.environ.get("CI") else pytest.skip)(str(absent))
+    except PythonMissing as error:
+        (pytest.fail if os.environ.get("CI") else pytest.skip)(str(error))
 
 
 @contextmanager
 def artifact_on(pair, folder):
+    """Makes the block's playbooks run from the built collection, on this pair of ansible-core and Python."""
     with artifact_with(prepare(pair), folder):
         yield
 
 
 def distribution_python():
-    """The Python of the distribution's ansible-core package. Without it the test is skipped, and on CI it fails."""
+    """Returns the Python of the distribution's ansible-core. If it is missing, skips the test, or fails it on CI."""
     if not Path("/usr/bin/ansible-playbook").exists():
         (pytest.fail if os.environ.get("CI") else pytest.skip)("Install the distribution's package ansible-core.")
     return Path("/usr/bin/python3")
@@ -41,13 +45,14 @@ def distribution_python():
 
 @contextmanager
 def artifact_with(python, folder):
+    """Builds and installs the collection, and makes the block run it with the ansible-playbook next to `python`."""
     variables = install(build_artifact(folder / "artifact"), python, folder / "collections")
     with mock.patch.dict(os.environ, {**variables, PROGRAM: str(python.with_name("ansible-playbook"))}):
         yield
 
 
 def assert_refused_once(code, arguments, folder):
-    """The default callback shows the refusal in exactly one error block."""
+    """Runs a playbook, and asserts that the default callback shows the refusal in exactly one error block."""
     with pytest.raises(PlaybookBroken) as failure:
         run(arguments, folder, {"ANSIBLE_STDOUT_CALLBACK": "ansible.builtin.default"})
     output = str(failure.value)

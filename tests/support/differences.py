@@ -1,13 +1,13 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""In what the releases of etcd differ, as far as the tests depend on it.
+"""The differences between etcd releases on which tests depend.
 
-A behaviour is tested once for each answer that differs, and on the newest release where nothing differs. A test says
-what it depends on by a mark, `@pytest.mark.differs(ADDITION_BESIDE_A_DEAD_VOTER)`, and runs once for each answer of
-that row. `test_differences.py` asks real servers for every answer in here, so that no row is true on paper only.
+A test with a mark such as `@pytest.mark.differs(ADDITION_BESIDE_A_DEAD_VOTER)` runs once for each distinct behavior
+of that Difference. Other tests run on the newest release. `test_differences.py` verifies every entry against real
+servers.
 
-The client asks every release that there is (`tests/integration/client`); so do the tests of a whole life of a cluster.
+The client's tests (`tests/integration/client`) and the tests of a cluster's whole life cycle run on every release.
 """
 
 from __future__ import annotations
@@ -23,48 +23,51 @@ import pytest
 from etcd_testbed import ReleaseMissing, catalogue, releases
 
 RELEASES = tuple(sorted({"3.5.16", *map(catalogue.exact, ("3.3", *releases.TESTED_MINORS))}, key=releases.numbers))
-"""Those of the tests, oldest first: the newest of each minor, and 3.5.16, which Debian packages and which answers much
-like 3.4. A row names others where their answer is another one.
+"""The tested releases, oldest first: the newest of each minor version, and 3.5.16.
+
+Debian packages 3.5.16, which behaves much like 3.4. A Difference lists further releases if they behave differently.
 """
 CHOICE = "ETCD_TEST_RELEASE"
-"""This one release for every test of a behaviour, instead of one release for each answer."""
+"""The environment variable that selects one release for all tests, instead of one release for each behavior."""
 
 
 @dataclass(frozen=True)
 class Difference:
-    """A behaviour of etcd that depends on its release."""
+    """A behavior of etcd that depends on its release."""
 
     question: str
     answers: Mapping[str, str]
-    """What a release was seen to answer. Later patch releases are expected to answer the same."""
+    """The observed behavior of each release. Later patch releases are expected to behave the same."""
     source: str
-    """Where etcd's code or change log says so."""
+    """The place in etcd's code or changelog that confirms the difference."""
 
     @property
     def asked(self) -> tuple[str, ...]:
-        """The releases that the tests ask: the listed ones, or the current one of their minor version for those that
-        `releases.toml` does not have.
-        """
+        """The releases to test. A listed release that `releases.toml` lacks gives way to its current patch release."""
         known = catalogue.load()
-        current = (one if one in known else catalogue.exact(catalogue.minor(one)) for one in self.answers)
+        current = (
+            release if release in known else catalogue.exact(catalogue.minor(release)) for release in self.answers
+        )
         return tuple(dict.fromkeys(current))
 
     def answer(self, release: str) -> str:
-        """What any release answers, also one that the table does not list: what the next older one does, of its minor
-        release first.
+        """Returns the expected behavior of a release.
+
+        An unlisted release behaves like the next older listed release, preferably of the same minor version.
         """
         wanted = releases.numbers(release)
         older = [listed for listed in self.answers if releases.numbers(listed) <= wanted] or list(self.answers)[:1]
-        of_its_minor = [listed for listed in older if releases.numbers(listed)[:2] == wanted[:2]]
-        return self.answers[(of_its_minor or older)[-1]]
+        same_minor = [listed for listed in older if releases.numbers(listed)[:2] == wanted[:2]]
+        return self.answers[(same_minor or older)[-1]]
 
-    def to_test(self, newest: str) -> set[str]:
-        """One release for each answer that differs: the newest of all where it gives it, else the newest listed one, of
-        `RELEASES` before others.
+    def releases_to_test(self, newest: str) -> set[str]:
+        """Returns one release for each distinct behavior.
+
+        `newest` represents its own behavior. Others use their newest listed release, preferably from `RELEASES`.
         """
         listed = sorted(self.asked, key=lambda release: release in RELEASES)
-        one_each = {self.answer(release): release for release in listed}
-        return {*one_each.values()} - {one_each.get(self.answer(newest))} | {newest}
+        release_by_answer = {self.answer(release): release for release in listed}
+        return {*release_by_answer.values()} - {release_by_answer.get(self.answer(newest))} | {newest}
 
 
 GATEWAY = Difference(
@@ -243,20 +246,25 @@ ALL = (
 
 
 def on_releases(releases: Iterable[str]) -> list[Any]:
-    """Parameters for the argument `version`, each of which gives the fixture `etcd_cluster` that release."""
+    """Returns pytest parameters for `version`, each of which makes the fixture `etcd_cluster` use that release."""
     return [pytest.param(release, marks=pytest.mark.etcd(version=release)) for release in releases]
 
 
 def sampled_from(releases: Iterable[str]) -> list[Any]:
-    """Like `on_releases`, for a test that is the same on all of them. A seeded sample runs it on at least one."""
+    """Returns parameters like `on_releases`, of which a seeded sample runs at least one.
+
+    Use this for a test that is the same on all releases.
+    """
     return [
-        pytest.param(one, marks=[pytest.mark.etcd(version=one), pytest.mark.sampled("version")]) for one in releases
+        pytest.param(release, marks=[pytest.mark.etcd(version=release), pytest.mark.sampled("version")])
+        for release in releases
     ]
 
 
 def rows_on_releases(rows: Iterable[Any], difference: Difference, among: Collection[str]) -> list[Any]:
-    """Rows of a table, each a pytest.param with an id, with the `version` in front: those of the ids `among` once for
-    each answer, the others on the newest.
+    """Returns the rows, each a pytest.param with an ID, with an etcd version prepended to their values.
+
+    Rows whose ID is in `among` are repeated for each behavior of `difference`. The others run on the newest release.
     """
     return [
         pytest.param(
@@ -269,13 +277,15 @@ def rows_on_releases(rows: Iterable[Any], difference: Difference, among: Collect
 
 @functools.cache
 def newest_here() -> str:
-    """The release on which everything runs that does not differ: the default of this machine, or the newest of the
-    tests where it has none.
+    """Returns this machine's default etcd release, or the newest tested release if none is installed.
+
+    Tests that depend on no Difference run on this release.
     """
     return _release_for(None)
 
 
 def _release_for(minor: str | None) -> str:
+    """Returns the installed release of a minor version, or else the catalog's. None selects the default version."""
     try:
         return releases.find(minor).version
     except ReleaseMissing:
@@ -284,8 +294,9 @@ def _release_for(minor: str | None) -> str:
 
 @functools.cache
 def one_of_each_minor(since: str = "3.3") -> tuple[str, ...]:
-    """One release of every minor of the tests, for what is asked of all: the one that this machine has for it, or else
-    the missing one, which leaves tests out. The chosen release alone, if one is.
+    """Returns one release of each tested minor version from `since` on. ETCD_TEST_RELEASE limits this to itself.
+
+    An installed release is preferred. Otherwise a missing release is returned, and its tests are skipped.
     """
     if chosen := os.environ.get(CHOICE):
         return (chosen,) if releases.numbers(chosen) >= releases.numbers(since) else ()
@@ -294,31 +305,32 @@ def one_of_each_minor(since: str = "3.3") -> tuple[str, ...]:
 
 
 def oldest_and_newest(since: str = "3.3") -> tuple[str, ...]:
-    """The ends of `one_of_each_minor`, for what no answer of etcd differs in, and what it is built with may."""
-    each = one_of_each_minor(since)
-    return tuple(dict.fromkeys((*each[:1], *each[-1:])))
+    """Returns the first and last of `one_of_each_minor`, for behavior that only etcd's dependencies could change."""
+    versions = one_of_each_minor(since)
+    return tuple(dict.fromkeys((*versions[:1], *versions[-1:])))
 
 
 def releases_of(differences: Iterable[Difference]) -> tuple[str, ...]:
-    """The releases on which a test runs that depends on these, oldest first: one for each answer of each, and the
-    newest of this machine.
-    """
+    """Returns the releases for a test, oldest first: one for each behavior of each difference, and the default."""
     if chosen := os.environ.get(CHOICE):
         return (chosen,)
     newest = newest_here()
-    wanted = {newest}.union(*(difference.to_test(newest) for difference in differences))
+    wanted = {newest}.union(*(difference.releases_to_test(newest) for difference in differences))
     return tuple(sorted(wanted, key=releases.numbers))
 
 
 def parametrize_version(metafunc: pytest.Metafunc) -> None:
-    """For `pytest_generate_tests`: gives `version` to the tests that ask for it, and do not say themselves on which
-    releases.
+    """Parametrizes `version` from a test's `differs` marks, unless the test parametrizes it explicitly.
+
+    Call this from `pytest_generate_tests`.
     """
-    given = {name for mark in metafunc.definition.iter_markers("parametrize") for name in _names(mark.args[0])}
-    if "version" in metafunc.fixturenames and "version" not in given:
+    parametrized = {
+        name for mark in metafunc.definition.iter_markers("parametrize") for name in _argument_names(mark.args[0])
+    }
+    if "version" in metafunc.fixturenames and "version" not in parametrized:
         differences = [difference for mark in metafunc.definition.iter_markers("differs") for difference in mark.args]
         metafunc.parametrize("version", on_releases(releases_of(differences)))
 
 
-def _names(argnames: str | Iterable[str]) -> list[str]:
+def _argument_names(argnames: str | Iterable[str]) -> list[str]:
     return [name.strip() for name in argnames.split(",")] if isinstance(argnames, str) else list(argnames)

@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 
 class Entry(NamedTuple):
-    """`content` is the digest and the time of a file, the target of a link, and empty for a directory."""
+    """The state of a path. `content` is a file's digest and mtime, a link's target, or empty for a directory."""
 
     mode: int
     owner: tuple[int, int]
@@ -21,11 +21,11 @@ class Entry(NamedTuple):
 
 
 def entry_of(path):
-    found = os.lstat(path)
-    content = os.readlink(path) if stat.S_ISLNK(found.st_mode) else ""
-    if stat.S_ISREG(found.st_mode):
-        content = f"{hashlib.sha256(Path(path).read_bytes()).hexdigest()} {found.st_mtime_ns}"
-    return Entry(found.st_mode, (found.st_uid, found.st_gid), content)
+    status = os.lstat(path)
+    content = os.readlink(path) if stat.S_ISLNK(status.st_mode) else ""
+    if stat.S_ISREG(status.st_mode):
+        content = f"{hashlib.sha256(Path(path).read_bytes()).hexdigest()} {status.st_mtime_ns}"
+    return Entry(status.st_mode, (status.st_uid, status.st_gid), content)
 
 
 def entries_below(root):
@@ -61,9 +61,9 @@ class Disk:
 
 
 class StrictDisk(Disk):
-    """Keeps only what fsync promises: a file's content and access, or a directory's access and names.
+    """A simulated disk that keeps only what fsync promises: mode, owner, and a file's content or a directory's names.
 
-    A real journal commits more with each call, and so hides most of the missing ones. `moments` has the live and the
+    A real journal commits more with each fsync, and so hides most missing calls. `moments` has the live and the
     surviving entries before each flush and rename. `early_renames` has the renames of content that was not durable.
     """
 
@@ -86,7 +86,7 @@ class StrictDisk(Disk):
 
     def settle(self):
         for path in (self.root, *self.root.rglob("*")):
-            self._keep(path)
+            self._make_durable(path)
         self.moments.clear()
         self.early_renames.clear()
 
@@ -100,21 +100,23 @@ class StrictDisk(Disk):
         assert not self.early_renames, f"renamed before their flush: {self.early_renames}"
 
     def _walk(self, inode, prefix):
+        """Yields each durable path below a directory with its Entry, which is None if it was never flushed."""
         for name, child in self._names.get(inode, {}).items():
             yield prefix + name, self._entries.get(child)
             yield from self._walk(child, f"{prefix}{name}/")
 
-    def _keep(self, path):
-        inode = self._inode(path)
+    def _make_durable(self, path):
+        inode = self._track_inode(path)
         self._entries[inode] = entry_of(path)
         if stat.S_ISDIR(path.lstat().st_mode):
-            self._names[inode] = {child.name: self._inode(child) for child in path.iterdir()}
+            self._names[inode] = {child.name: self._track_inode(child) for child in path.iterdir()}
             # A link cannot be opened, so it is flushed with its directory.
             self._entries.update(
                 {child.lstat().st_ino: entry_of(child) for child in path.iterdir() if child.is_symlink()}
             )
 
-    def _inode(self, path):
+    def _track_inode(self, path):
+        """Returns the inode number of a path, and keeps the number from being reused."""
         inode = path.lstat().st_ino
         if inode not in self._entries:
             self._entries[inode] = None
@@ -125,7 +127,7 @@ class StrictDisk(Disk):
         path = Path(os.readlink(f"/proc/self/fd/{descriptor}"))
         if path.is_relative_to(self.root):
             self.moments.append((entries_below(self.root), self.surviving()))
-            self._keep(path)
+            self._make_durable(path)
 
     def _rename(self, source, target, **options):
         path = Path(source)
@@ -178,5 +180,7 @@ class LoopDisk(Disk):
 
 
 def _run(*command):
-    done = subprocess.run(command, capture_output=True, text=True, check=False)
-    assert done.returncode == 0, f"The power loss cannot be tested, because {command[0]} has failed: {done.stderr}"
+    process = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert process.returncode == 0, (
+        f"The power loss cannot be tested, because {command[0]} has failed: {process.stderr}"
+    )

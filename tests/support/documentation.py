@@ -67,17 +67,17 @@ class Documented:
 
 
 class _SpecificationSeen(BaseException):
-    """Aborts a module's main() once it has passed its arguments to AnsibleModule."""
+    """The exception that aborts a module's main() once it has passed its arguments to AnsibleModule."""
 
 
 def module_files() -> list[Path]:
-    """The modules that belong to the public interface."""
+    """Returns the files of the modules that belong to the public interface."""
     return sorted(path for path in (ROOT / "plugins" / "modules").glob("[!_]*.py") if path.stem not in PRIVATE_PLUGINS)
 
 
 @functools.cache
 def _all_documentation() -> Mapping[str, Any]:
-    """The ansible-doc output for all modules. Uses a subprocess, because Ansible installs its own import hook."""
+    """Returns the ansible-doc output for all public modules."""
     names = [f"{COLLECTION}.{path.stem}" for path in module_files()]
     command = [str(Path(sys.executable).with_name("ansible-doc")), "--type", "module", "--json", *names]
     environment = {
@@ -87,48 +87,49 @@ def _all_documentation() -> Mapping[str, Any]:
         # Some of the modules are deprecated.
         "ANSIBLE_DEPRECATION_WARNINGS": "false",
     }
-    done = subprocess.run(command, env=environment, capture_output=True, text=True, check=False, timeout=60)
-    if done.returncode or not names:
+    # A subprocess is needed because Ansible installs its own import hook.
+    process = subprocess.run(command, env=environment, capture_output=True, text=True, check=False, timeout=60)
+    if process.returncode or not names:
         raise RuntimeError(
-            f"ansible-doc cannot read the modules ({', '.join(names) or 'there are none'}):\n{done.stderr}"
+            f"ansible-doc cannot read the modules ({', '.join(names) or 'there are none'}):\n{process.stderr}"
         )
-    return json.loads(done.stdout)
+    return json.loads(process.stdout)
 
 
 @functools.cache
 def read(name: str) -> Documented:
-    """The documentation of one module, as ansible-doc sees it."""
+    """Returns the documentation of one module, as ansible-doc sees it."""
     blocks = _all_documentation()[f"{COLLECTION}.{name}"]
-    own = load_yaml(_imported(name).DOCUMENTATION)
+    unmerged = load_yaml(_import_module(name).DOCUMENTATION)
     return Documented(
-        name, blocks["doc"], blocks["examples"], blocks["return"] or {}, own["extends_documentation_fragment"]
+        name, blocks["doc"], blocks["examples"], blocks["return"] or {}, unmerged["extends_documentation_fragment"]
     )
 
 
-def _imported(name: str) -> Any:
+def _import_module(name: str) -> Any:
     return importlib.import_module(f"ansible_collections.{COLLECTION}.plugins.modules.{name}")
 
 
-def _construction(name: str) -> Any:
-    """The call of AnsibleModule's constructor that a module makes. None for the stub of an action."""
+def _constructor_call(name: str) -> Any:
+    """Returns a module's call of AnsibleModule's constructor, or None if the module is the stub of an action."""
     spy = mock.patch.object(basic.AnsibleModule, "__init__", autospec=True, side_effect=_SpecificationSeen)
-    main = getattr(_imported(name), "main", lambda: None)
+    main = getattr(_import_module(name), "main", lambda: None)
     with spy as constructor, contextlib.suppress(_SpecificationSeen):
         main()
     return constructor.call_args
 
 
 def module_class(name: str) -> type | None:
-    call = _construction(name)
+    call = _constructor_call(name)
     return type(call.args[0]) if call else None
 
 
 def argument_spec(name: str) -> Mapping[str, Any]:
-    """The keyword arguments (`argument_spec`, `required_one_of`, ...) that a module gives to AnsibleModule."""
-    if not hasattr(_imported(name), "main"):
+    """Returns the keyword arguments (`argument_spec`, `required_one_of`, ...) that a module gives to AnsibleModule."""
+    if not hasattr(_import_module(name), "main"):
         action = importlib.import_module(f"ansible_collections.{COLLECTION}.plugins.action.{name}")
         return {"argument_spec": action.ARGUMENTS, "supports_check_mode": action.ActionModule._supports_check_mode}
-    call = _construction(name)
+    call = _constructor_call(name)
     arguments = dict(call.kwargs)
     if len(call.args) > 1:
         arguments["argument_spec"] = call.args[1]
@@ -136,7 +137,7 @@ def argument_spec(name: str) -> Mapping[str, Any]:
 
 
 def tasks_in(document: Any) -> Iterator[Mapping[str, Any]]:
-    """Every task in a list of tasks or plays, including those in blocks."""
+    """Yields every task in a list of tasks or plays, including those in blocks."""
     for entry in document or []:
         sections = [
             entry[section]
@@ -150,7 +151,7 @@ def tasks_in(document: Any) -> Iterator[Mapping[str, Any]]:
 
 
 def action_of(task: Mapping[str, Any]) -> str:
-    """The module that a task runs: its only key that is not a keyword."""
+    """Returns the module that a task runs: its only key that is not a keyword."""
     actions = [key for key in task if key not in KEYWORDS and not key.startswith("with_")]
     if len(actions) != 1:
         raise ValueError(
@@ -164,33 +165,34 @@ def examples_of(documented: Documented) -> list[Mapping[str, Any]]:
 
 
 def defaults_in(document: Any) -> Iterator[tuple[str, Mapping[str, Any]]]:
-    """The module_defaults of an example's plays and blocks."""
+    """Yields each module or group in the module_defaults of an example's plays and blocks, with its defaults."""
     for entry in document or []:
         yield from (entry.get("module_defaults") or {}).items()
         for section in ("tasks", "block"):
             yield from defaults_in(entry.get(section))
 
 
-def _filled(value: Any, option: Mapping[str, Any]) -> Any:
-    """Replace templates with sample values, so that the task can be validated."""
+def _fill_templates(value: Any, option: Mapping[str, Any]) -> Any:
+    """Returns the value with samples in place of its templates, so that the task can be validated."""
     if isinstance(value, str) and "{{" in value:
         choices = option.get("choices")
         return choices[0] if choices else SAMPLES[option.get("type", "str")]
     if isinstance(value, list):
         return [
-            _filled(item, {"type": option.get("elements", "raw"), "choices": option.get("choices")}) for item in value
+            _fill_templates(element, {"type": option.get("elements", "raw"), "choices": option.get("choices")})
+            for element in value
         ]
     return value
 
 
 def errors_of_arguments(name: str, arguments: Mapping[str, Any] | None, partial: bool = False) -> list[str]:
-    """Validate arguments against the module's specification. With `partial`, required options may be missing."""
-    given = argument_spec(name)
-    options = given["argument_spec"]
+    """Returns the errors from validating a module's arguments. With `partial`, required options may be missing."""
+    specification = argument_spec(name)
+    options = specification["argument_spec"]
     if partial:
         options = {option: {**rule, "required": False} for option, rule in options.items()}
-    relations = {} if partial else {key: given[key] for key in _RELATIONS if given.get(key)}
-    filled = {key: _filled(value, options.get(key, {})) for key, value in (arguments or {}).items()}
+    relations = {} if partial else {key: specification[key] for key in _RELATIONS if specification.get(key)}
+    filled = {key: _fill_templates(value, options.get(key, {})) for key, value in (arguments or {}).items()}
     return list(ArgumentSpecValidator(options, **relations).validate(filled).error_messages)
 
 
@@ -212,7 +214,7 @@ def gaps_in_returns(returns: Mapping[str, Any], inside: str = "", needs_samples:
 
 
 def contradictions(value: Any, returns: Mapping[str, Any], key: str, inside: str = "") -> list[str]:
-    """Undocumented keys and type mismatches in a returned value."""
+    """Returns the undocumented keys and type mismatches in the returned value of `key`. `inside` is its parent path."""
     where = f"{inside}{key}"
     if key not in returns:
         return [f"{where}: returned, not documented"]
@@ -228,12 +230,12 @@ def contradictions(value: Any, returns: Mapping[str, Any], key: str, inside: str
     if not contains:
         return []
     return [
-        found
+        mismatch
         for part in parts
         if isinstance(part, dict)
-        for inner, item in part.items()
-        if inner not in FOR_THE_ROLE
-        for found in contradictions(item, contains, inner, f"{where}.")
+        for inner_key, inner_value in part.items()
+        if inner_key not in FOR_THE_ROLE
+        for mismatch in contradictions(inner_value, contains, inner_key, f"{where}.")
     ]
 
 
@@ -249,27 +251,27 @@ ADDED_BY_ANSIBLE = {
     "msg",
     "warnings",
 }
-# docs/reference/refusals.md describes these for all modules.
 FOR_THE_ROLE = ("_remedies", "_explains")
 """The private keys of refusals, errors and findings."""
+# docs/reference/refusals.md describes these for all modules.
 ADDED_BY_A_FAILURE = ("done", "error", "refusal", "waits")
 
 
 @functools.cache
-def _returns(name: str) -> Mapping[str, Any]:
-    """Unlike `read`, this is fast and includes the private modules."""
-    return load_yaml(getattr(_imported(name), "RETURN", "")) or {}
+def _return_block(name: str) -> Mapping[str, Any]:
+    """Returns a module's parsed RETURN block. Unlike `read`, this is fast and includes the private modules."""
+    return load_yaml(getattr(_import_module(name), "RETURN", "")) or {}
 
 
 def errors_of_result(name: str, result: Mapping[str, Any]) -> list[str]:
-    """Differences between an actual module result and its RETURN block."""
-    returns = _returns(name)
-    common = {key: _returns("etcd_member")[key] for key in ADDED_BY_A_FAILURE if result.get("failed")}
-    unknown = [
-        found
+    """Returns the differences between an actual module result and its RETURN block."""
+    returns = _return_block(name)
+    common = {key: _return_block("etcd_member")[key] for key in ADDED_BY_A_FAILURE if result.get("failed")}
+    mismatches = [
+        mismatch
         for key, value in result.items()
         if key in returns or key not in ADDED_BY_ANSIBLE
-        for found in contradictions(value, {**common, **returns}, key)
+        for mismatch in contradictions(value, {**common, **returns}, key)
     ]
     # A failure without a code is a rejected option, with which the module has not run.
     has_code = "refusal" in result or "error" in result
@@ -279,4 +281,4 @@ def errors_of_result(name: str, result: Mapping[str, Any]) -> list[str]:
         for key, entry in returns.items()
         if entry["returned"] in promised and key not in result
     ]
-    return unknown + missing
+    return mismatches + missing

@@ -14,25 +14,29 @@ _COMMAND = re.compile(
 
 
 def findings_in(tasks):
+    """Returns the last list of findings in the tasks' results, and asserts that it has no duplicates."""
     results = [task.result for task in tasks if "findings" in task.result]
     assert results, [task for task in tasks if task.outcome == "failed"]
-    found = results[-1]["findings"]
-    assert len({(one["code"], one["message"]) for one in found}) == len(found), found
-    return found
+    findings = results[-1]["findings"]
+    assert len({(finding["code"], finding["message"]) for finding in findings}) == len(findings), findings
+    return findings
 
 
 def failures_in(tasks):
-    return [one for one in findings_in(tasks) if one["severity"] == "failure"]
+    return [finding for finding in findings_in(tasks) if finding["severity"] == "failure"]
 
 
 def cause_in(tasks, code, *members):
-    """The first finding. These members have this cause, and every other failure is its effect on the cluster."""
-    found = failures_in(tasks)
+    """Returns the first failure, after asserting that the failures begin with `code` for each of the members.
+
+    Every later failure must be a mere effect on the cluster, such as the loss of quorum.
+    """
+    failures = failures_in(tasks)
     expected = [(code, member) for member in members or [None]]
-    assert [(one["code"], one["member"]) for one in found[: len(expected)]] == expected, found
+    assert [(finding["code"], finding["member"]) for finding in failures[: len(expected)]] == expected, failures
     effects = {"no_quorum", "too_few_healthy", "no_fault_tolerance", "query_failed"}
-    assert {one["code"] for one in found[len(expected) :]} <= effects, found
-    return found[0]
+    assert {finding["code"] for finding in failures[len(expected) :]} <= effects, failures
+    return failures[0]
 
 
 def evidence_of(finding):
@@ -40,11 +44,14 @@ def evidence_of(finding):
 
 
 def follow(finding, shell, failures):
-    """Calls `shell(host, command)` or `failures(playbook, *options)` for each command. Returns their names."""
+    """Runs the commands in a finding's next step, and returns the names of the playbooks and programs.
+
+    `shell(host, command)` runs a shell command. `failures(playbook, *options)` runs a playbook, and must return [].
+    """
     commands = list(_COMMAND.finditer(finding["next_step"].partition("If the CA keys are lost")[0]))
-    for one in commands:
-        if one["shell"]:
-            shell(one["host"], one["shell"])
+    for command in commands:
+        if command["shell"]:
+            shell(command["host"], command["shell"])
         else:
-            assert failures(one["playbook"], *one["options"].split()) == [], finding
-    return [one["playbook"] or one["shell"].split()[0] for one in commands]
+            assert failures(command["playbook"], *command["options"].split()) == [], finding
+    return [command["playbook"] or command["shell"].split()[0] for command in commands]

@@ -1,7 +1,7 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a server sends, or a file holds, that means harm: etcd's own answers and files with a few places changed.
+"""Malformed input for fuzz tests: etcd's own responses and files, changed in a few places.
 
 HOSTILE_EXAMPLES=5000 searches deeper.
 """
@@ -49,7 +49,7 @@ ANSWER: dict[str, Any] = {
     "users": ["root"],
     "roles": ["root"],
 }
-"""The answers of etcd 3.7.3 to all calls in one, so that it is an answer to each."""
+"""The merged responses of etcd 3.7.3 to all requests, which is a valid response to any of them."""
 
 REFUSAL = {"code": 3, "message": "etcdserver: given member URLs are invalid"}
 
@@ -78,18 +78,18 @@ WRONG_BYTES = (b"", b"\0" * 8, b"\xff" * 8, b"\x7f\xff\xff\xff", b"\xff" * 300, 
 
 
 def frame(kind: int, flags: int, content: bytes, stream: int = 1) -> bytes:
-    """A frame of HTTP/2."""
+    """Returns an encoded HTTP/2 frame."""
     return len(content).to_bytes(3, "big") + bytes((kind, flags)) + stream.to_bytes(4, "big") + content
 
 
 def searched(examples: int) -> settings:
-    """Hypothesis settings with this number of examples, unless HOSTILE_EXAMPLES overrides it."""
+    """Returns Hypothesis settings with this number of examples, unless HOSTILE_EXAMPLES overrides it."""
     return settings(max_examples=int(os.environ.get("HOSTILE_EXAMPLES", examples)))
 
 
 @st.composite
 def altered(draw: st.DrawFn, *originals: bytes) -> bytes:
-    """One of these, in which up to four places are overwritten, missing, or have more between them."""
+    """Draws one of the originals, with bytes overwritten, deleted or inserted in up to four places."""
     content = bytearray(draw(st.sampled_from(originals)))
     for _place in range(draw(st.integers(0, 4))):
         start = draw(st.integers(0, len(content)))
@@ -98,11 +98,11 @@ def altered(draw: st.DrawFn, *originals: bytes) -> bytes:
 
 
 def each_value_wrong(value: Any) -> Iterator[Any]:
-    """What was read from JSON, once for each place in it and each wrong value there."""
+    """Yields copies of a JSON value, one for each combination of a node and a replacement from WRONG_VALUES."""
     yield from WRONG_VALUES
-    inner = value.items() if isinstance(value, dict) else enumerate(value) if isinstance(value, list) else ()
-    for key, below in inner:
-        for wrong in each_value_wrong(below):
+    children = value.items() if isinstance(value, dict) else enumerate(value) if isinstance(value, list) else ()
+    for key, child in children:
+        for wrong in each_value_wrong(child):
             copy = value.copy()
             copy[key] = wrong
             yield copy

@@ -12,6 +12,7 @@ ENCRYPTED = b"k8s:enc:aescbc:v1:test:ciphertext"
 
 
 def built_in(uid, *owners, is_marked=False):
+    """Returns a built-in object as protobuf. `owners` are UIDs, and `is_marked` marks the object for deletion."""
     metadata = {"uid": uid, "ownerReferences": [{"uid": owner} for owner in owners]}
     if is_marked:
         metadata["deletionTimestamp"] = b"\x08\x01"
@@ -19,6 +20,7 @@ def built_in(uid, *owners, is_marked=False):
 
 
 def custom(uid, *owners, is_marked=False):
+    """Returns a custom resource as JSON. `owners` are UIDs, and `is_marked` marks the object for deletion."""
     metadata = {"uid": uid, "ownerReferences": [{"uid": owner} for owner in owners]}
     if is_marked:
         metadata["deletionTimestamp"] = "2026-01-01T00:00:00Z"

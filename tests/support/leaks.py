@@ -16,8 +16,8 @@ _PEM_LINE_LENGTH = 64
 _CONTEXT = 150
 
 
-def forms(secret: str) -> Iterator[str]:
-    """The secret as plain text, in a JSON string, and at each of the three positions in a longer Base64 text."""
+def encoded_forms(secret: str) -> Iterator[str]:
+    """Yields the secret as plain text, as in a JSON string, and at each of the three alignments in Base64 text."""
     yield secret
     yield json.dumps(secret)[1:-1]
     data = secret.encode()
@@ -27,7 +27,7 @@ def forms(secret: str) -> Iterator[str]:
 
 
 def key_lines(text: str) -> list[str]:
-    """One line of each private key in PEM text. A single line is found however the line breaks are escaped.
+    """Returns one line of each private key in PEM text. A single line is found however line breaks are escaped.
 
     The last full line is used, because the first is mostly a header that all keys share.
     """
@@ -36,10 +36,10 @@ def key_lines(text: str) -> list[str]:
 
 
 def leaks(output: str, secrets: Mapping[str, str]) -> dict[str, str]:
-    """The text around the first occurrence of each secret, by its description. `secrets` maps values to those."""
-    found = {}
+    """Returns the output around each leaked secret, by description. `secrets` maps each secret to its description."""
+    excerpts = {}
     for secret, description in secrets.items():
-        for position in (output.find(form) for form in forms(secret)):
+        for position in (output.find(form) for form in encoded_forms(secret)):
             if position >= 0:
-                found.setdefault(description, output[max(position - _CONTEXT, 0) : position + _CONTEXT])
-    return found
+                excerpts.setdefault(description, output[max(position - _CONTEXT, 0) : position + _CONTEXT])
+    return excerpts

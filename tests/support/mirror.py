@@ -20,6 +20,8 @@ ARCHITECTURE = ARCHITECTURES[platform.machine()]
 
 
 class Mirror:
+    """The mirror's files and the requested paths. Clearing the event `sends_archives` stalls archive downloads."""
+
     def __init__(self, directory: Path) -> None:
         self.directory, self.url, self.requests = directory, "", []
         self.sends_archives = threading.Event()
@@ -42,6 +44,7 @@ class Mirror:
 
 @contextmanager
 def serving(directory):
+    """Yields an empty Mirror that is served over HTTP during the block."""
     mirror = Mirror(directory)
 
     class Handler(http.server.SimpleHTTPRequestHandler):

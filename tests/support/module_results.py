@@ -40,7 +40,8 @@ ARCHIVE = {
 _COMPARED = {"changed": False, "difference": "", "gap": "", "history": {"compacted": 0, "records": [], "creation": ""}}
 PLANNED_WRITES = "/staging/keys/etcd-backup.db"
 _CHANGED = {"changed": True}
-# For Ansible's modules, for host_copy, which wraps one, and for those that the recorded playbooks do not call.
+# The results that are not recorded: of Ansible's modules, of host_copy, which wraps one of them, and of the modules
+# that the recorded playbooks do not call.
 WRITTEN = {
     **dict.fromkeys(("apt", "copy", "file", "package", "replace", "systemd_service"), _CHANGED),
     "command": {"changed": True, "rc": 0, "stdout": "", "stderr": ""},
@@ -100,13 +101,15 @@ SAME_KEYS_AS = {
 
 
 @functools.cache
-def _recorded(module):
+def _recorded_results(module):
     return json.loads((RECORDED / f"{module}.json").read_text())
 
 
 def variant(args):
-    """The option that decides which keys a result has."""
-    return args.get("state") or next((one for one in ("digest", "keep_as", "remove_leftovers") if args.get(one)), "")
+    """Returns the `state`, or else the name of the option that decides which keys a call's result has, or ""."""
+    return args.get("state") or next(
+        (option for option in ("digest", "keep_as", "remove_leftovers") if args.get(option)), ""
+    )
 
 
 def result_name(module, args):
@@ -123,35 +126,38 @@ def default(module, args):
         if key in WRITTEN:
             return WRITTEN[key]
     name = SAME_KEYS_AS.get(f"{module} {name}", name)
-    results = _recorded(module)
+    results = _recorded_results(module)
     assert name in results, f"{module} has no result for {name}. Record it, or add it to WRITTEN or SAME_KEYS_AS."
     return results[name]
 
 
 def merged(base, fields):
-    """Dictionaries are merged at every level. An empty one, like any other value, replaces the old value."""
+    """Returns `base` with `fields` merged in recursively. An empty dictionary, like any non-dictionary, replaces."""
     if not (isinstance(base, dict) and isinstance(fields, dict) and fields):
         return fields
     return {**base, **{key: merged(base.get(key), value) for key, value in fields.items()}}
 
 
 def inspection(observed):
-    """The fields of etcd_host_info in a host's registered result. The builder's hosts also have those of a member."""
-    host = {key: one for key, one in observed.get("host", {}).items() if key not in ("id", "healthy", "is_learner")}
-    return {**{key: one for key, one in observed.items() if key not in ("requested", "skipped")}, "host": host}
+    """Returns the fields of a host's registered result that come from etcd_host_info."""
+    # The hosts from the tests' state builder also have the fields of a member.
+    host = {key: value for key, value in observed.get("host", {}).items() if key not in ("id", "healthy", "is_learner")}
+    return {**{key: value for key, value in observed.items() if key not in ("requested", "skipped")}, "host": host}
 
 
 def output(stdout="", rc=0, stderr=""):
-    """The result of a command."""
+    """Returns a result of the module `command`, which is a failure unless `rc` is 0."""
     failure = {"failed": True, "msg": "non-zero return code"} if rc else {}
     return {"changed": True, "rc": rc, "stdout": stdout, "stderr": stderr, **failure}
 
 
 def refused(code, next_step="Wait.", **fields):
+    """Returns the result of a module that refuses with this code, worded for a playbook."""
     refusal = {"code": code, "message": code, "next_step": next_step, **fields}
     result = {"failed": True, "msg": f"Refused ({code}): {code}. " + next_step, "refusal": refusal, "done": []}
     return worded(result, PLAYBOOK, keeps_remedies=True)
 
 
 def error(code):
+    """Returns the result of a module that fails with this error code."""
     return {"failed": True, "msg": code, "error": {"code": code, "message": code, "next_step": "Wait."}, "done": []}

@@ -24,28 +24,28 @@ def foreign_step(failure):
 
 
 def step_of(result):
-    """The next step in the result of a failed task."""
+    """Returns the next step in the result of a failed task."""
     return (result.get("refusal") or result["error"])["next_step"]
 
 
 def options_in(step, start=""):
-    """The first options that a module's next step sets; with `start`, the first that begin so."""
+    """Returns, as a dictionary, the first `name: value` list in a module's next step that begins with `start`."""
     pair = r"""\w+: (?:\[\w+\]|"\w+"|[\w-]+)"""
-    found = re.search(rf"(?={start})({pair}(?:, {pair})*)", step)
-    assert found, step
-    return yaml.safe_load(f"{{{found[1]}}}")
+    match = re.search(rf"(?={start})({pair}(?:, {pair})*)", step)
+    assert match, step
+    return yaml.safe_load(f"{{{match[1]}}}")
 
 
 def arguments_in(step, playbook=None):
-    """The arguments that a playbook's next step gives for `playbook`, or else for the same playbook."""
+    """Returns the `-e` arguments that a next step gives for `playbook`, or else for the playbook that printed it."""
     variable = r"-e etcd_cluster_\w+=[\w,./-]*\w"
     start = rf"quorum\.etcd\.{playbook}\b" if playbook else rf"(?<!\w ){variable}|(?:use|with) {variable}"
-    found = re.search(rf"(?:{start})(?: {variable})*", step)
-    assert found, step
-    return [word for one in re.findall(variable, found[0]) for word in one.split()]
+    match = re.search(rf"(?:{start})(?: {variable})*", step)
+    assert match, step
+    return [word for option in re.findall(variable, match[0]) for word in option.split()]
 
 
 def discards(step):
-    """Whether a printed next step has a command that discards data or a member, whatever its remedies say."""
+    """Returns whether a printed next step has a command that discards data or a member, whatever its remedies say."""
     playbooks = r"quorum\.etcd\.(replace|remove|recover|restore)"
     return bool(re.search(rf"{playbooks}|etcd_cluster_(wipe_stale_data|forget|accept=\S*data_lost)", step))

@@ -20,7 +20,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 
 def runs_on(item: pytest.Item, release: str) -> bool:
-    """Whether the marks and parameters of a test name no other release."""
+    """Returns whether the marks and parameters of a test name no other release."""
     if item.get_closest_marker("several_releases"):
         return False
     named = [mark.kwargs.get("version") for mark in item.iter_markers("etcd")]

@@ -23,7 +23,7 @@ PARSE_OPTIONS = {
 
 
 def with_options(variables, entry_point="main"):
-    """The variables, whose templates must be trusted, together with their parsed values."""
+    """Returns the variables with their parsed values added as `etcd_cluster__options`. Templates must be trusted."""
 
     def read(name, values):
         try:

@@ -40,7 +40,7 @@ def play_in_shell(site: Site, playbook: str, *options: str, **variables: Any) ->
 
 
 def undo_commands(output: str) -> list[str]:
-    """The commands that a list of deletions offers, in their order."""
+    """Returns the restore commands that a printed list of deletions offers, in order."""
     commands = re.findall(r"^ +(ansible-playbook .*restore_until.*restore_keys.*)$", output, re.MULTILINE)
     assert commands, output
     return commands

@@ -12,7 +12,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 
 
 def redated(certificate, issuer_key, seconds, passphrase=None):
-    """The same certificate (PEM text), but expiring in so many seconds."""
+    """Returns a PEM certificate signed again so that it expires `seconds` from now, which may be negative."""
     old = x509.load_pem_x509_certificate(certificate.encode())
     now = datetime.datetime.now(datetime.timezone.utc)
     builder = (

@@ -10,5 +10,6 @@ OPTIONS = {"boot_time_command": "cut -d ' ' -f 22 /proc/1/stat", "reboot_command
 
 
 def allow(containers):
+    """Makes Docker start the containers again when they shut down for a reboot."""
     for container in containers:
         container.update(restart_policy={"Name": "always"})

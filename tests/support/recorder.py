@@ -50,8 +50,8 @@ ROLE_VARIABLES = {
 
 
 @dataclass(frozen=True)
-class Made:
-    """A call. `module` has no namespace."""
+class ModuleCall:
+    """A recorded call of a module. `module` is the name without its namespace."""
 
     module: str
     args: dict
@@ -70,11 +70,12 @@ class Made:
         return " ".join(self.text.split()[:2])
 
     def matches(self, words):
+        """Returns whether the call's text begins with these whole words."""
         return f"{self.text} ".startswith(f"{words} ")
 
 
 class Recorder:
-    """Stands in for the action plugin and its connections. Use it for one run.
+    """A fake of the action plugin and its connections, which records the module calls of one run.
 
     `answers` has results by the first words of a call's text; the longest match applies. An answer is the fields that
     differ from the default, a complete failure, an exception, a function of the call, or a list for successive calls.
@@ -82,16 +83,17 @@ class Recorder:
     """
 
     def __init__(self, variables, answers=None, leases=None, seconds=0, failing=None, **keywords):
-        hostvars = {host: _completed(own) for host, own in variables["hostvars"].items()}
-        self.variables = {**_completed(variables), "hostvars": hostvars}
+        hostvars = {host: _complete_variables(host_variables) for host, host_variables in variables["hostvars"].items()}
+        self.variables = {**_complete_variables(variables), "hostvars": hostvars}
         self.answers, self.leases, self.seconds, self.failing = answers or {}, leases or {}, seconds, failing
         self.calls, self.shown, self.result, self.now, self._uses = [], [], {}, 0, Counter()
-        self._task = _task(**keywords)
+        self._task = _fake_task(**keywords)
         self._templar = SimpleNamespace(template=lambda value: value, available_variables={})
         self._connection, self._loader = variables["inventory_hostname"], None
         self.controller = self.target(CONTROLLER)
 
     def run(self, name, **options):
+        """Runs the step with this name, stores its `result`, and returns the recorder."""
         self._arguments = {"name": name, "options": options}
         action = role_summary if name == SUMMARY else role_step
         with self._environment():
@@ -107,7 +109,7 @@ class Recorder:
 
     @property
     def outcome(self):
-        """`ok`, `idle` if the step's condition is false, or else the code of the failure or `failed`."""
+        """The step's outcome: `ok`, `idle` if its condition is false, or else the failure's code or `failed`."""
         if self.result.get("failed"):
             return (self.result.get("refusal") or self.result.get("error") or {}).get("code", "failed")
         return "idle" if "skip_reason" in self.result else "ok"
@@ -117,10 +119,11 @@ class Recorder:
         return self.result.get("warnings", [])
 
     def all(self, words):
+        """Returns the calls that begin with these words."""
         return [call for call in self.calls if call.matches(words)]
 
     def args(self, words):
-        """Those of the only call that begins with these words."""
+        """Returns the arguments of the only call that begins with these words."""
         (call,) = self.all(words)
         return call.args
 
@@ -134,13 +137,16 @@ class Recorder:
         return SimpleNamespace(connection=host, variables={"inventory_hostname": host}, run=run)
 
     def _call(self, host, name, args, check_mode):
+        """Records a module call and returns its result. Validates both if the module belongs to this collection."""
         task, module, is_ours = self._task, name.rpartition(".")[2], name.startswith("quorum.etcd.")
-        environment = {key: value for one in task.environment for key, value in one.items()}
-        call = Made(module, _as_json(args), host, bool(check_mode), task.no_log and not task.diff, environment)
+        environment = {key: value for variables in task.environment for key, value in variables.items()}
+        call = ModuleCall(
+            module, _json_round_trip(args), host, bool(check_mode), task.no_log and not task.diff, environment
+        )
         answer, is_failing = self._answer(call), len(self.calls) == self.failing
         self.calls.append(call)
         self.now += self.seconds
-        result = _as_json(_failure(call) if is_failing else self._result(call, answer))
+        result = _json_round_trip(_failure(call) if is_failing else self._result(call, answer))
         if "stdout" in result:
             result["stdout_lines"] = result["stdout"].splitlines()
         if is_ours:
@@ -149,6 +155,7 @@ class Recorder:
         return result
 
     def _answer(self, call):
+        """Returns the test's answer for a call, or {}. The last answer of a list repeats."""
         words = max(filter(call.matches, self.answers), key=len, default=None)
         answer = self.answers.get(words, {})
         if isinstance(answer, list):
@@ -157,6 +164,7 @@ class Recorder:
         return answer
 
     def _result(self, call, answer):
+        """Returns the module's default result with the answer's fields merged in, unless the answer is a failure."""
         if isinstance(answer, Exception):
             raise answer
         fields = answer(call) if callable(answer) else answer
@@ -201,25 +209,25 @@ class Recorder:
             yield
 
 
-def _completed(variables):
-    """Adds what the steps need, and the builder of the rules' tests leaves out."""
-    own = {**{PREFIX + name: one for name, one in ROLE_VARIABLES.items()}, **variables}
+def _complete_variables(variables):
+    """Returns the variables plus those that steps need and that the unit tests' state builder leaves out."""
+    completed = {**{PREFIX + name: value for name, value in ROLE_VARIABLES.items()}, **variables}
     for name, key, complete in (
         ("options", "desired", _with_parsed_size),
-        ("observed", "host", lambda one: {"time": 0, **one, "host": module_results.inspection(one)["host"]}),
-        ("ca", "exists", lambda one: {"elsewhere": {}, "access": _CA_ACCESS, **one}),
+        ("observed", "host", lambda result: {"time": 0, **result, "host": module_results.inspection(result)["host"]}),
+        ("ca", "exists", lambda result: {"elsewhere": {}, "access": _CA_ACCESS, **result}),
     ):
-        if key in (own.get(PREFIX + name) or ()):
-            own[PREFIX + name] = complete(own[PREFIX + name])
-    return own
+        if key in (completed.get(PREFIX + name) or ()):
+            completed[PREFIX + name] = complete(completed[PREFIX + name])
+    return completed
 
 
 def _with_parsed_size(options):
-    """The builder takes the role's defaults as they are written."""
+    """Returns the options with `restore_max_size` in bytes. The state builder leaves the role's defaults unparsed."""
     return {**options, "restore_max_size": size(options["restore_max_size"])}
 
 
-def _task(check_mode=False, ignore_errors=False, strategy="linear"):
+def _fake_task(check_mode=False, ignore_errors=False, strategy="linear"):
     play = SimpleNamespace(strategy=strategy)
     keywords = {"run_once": True, "no_log": False, "diff": True, "environment": [], "module_defaults": []}
     return SimpleNamespace(
@@ -229,9 +237,9 @@ def _task(check_mode=False, ignore_errors=False, strategy="linear"):
 
 @functools.cache
 def _validator(module):
-    given = argument_spec(module)
-    relations = {name: one for name, one in given.items() if name.startswith(("mutually_", "required_"))}
-    return ArgumentSpecValidator(given["argument_spec"], **relations)
+    specification = argument_spec(module)
+    relations = {name: rule for name, rule in specification.items() if name.startswith(("mutually_", "required_"))}
+    return ArgumentSpecValidator(specification["argument_spec"], **relations)
 
 
 @functools.cache
@@ -243,5 +251,5 @@ def _failure(call):
     return module_results.output(rc=2) if call.module == "command" else {"failed": True, "msg": "It has failed."}
 
 
-def _as_json(value):
+def _json_round_trip(value):
     return json.loads(json.dumps(value))

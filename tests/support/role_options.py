@@ -1,12 +1,12 @@
 # Copyright (c) 2026, the quorum.etcd founders
 # GNU General Public License v3.0 or later (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""`python -m tests.support.role_options`: what Ansible and the role say of variables, before any host is touched.
+"""`python -m tests.support.role_options`: validates variables as Ansible and the role do, without any host.
 
-Reads a dictionary of variables in each line, as JSON, and writes a list of complaints in a line. Ansible compares the
-variables with the argument specification of the role, then the role checks its options. Both are done here as Ansible
-does them, with the role's own files and without a host. In a process of its own, because Ansible has to find the
-collection's filters before anything else imports the collection.
+Each input line is a JSON dictionary of variables, and each output line is a JSON list of error messages. Ansible
+validates the variables against the role's argument specification, then the role checks its options. Both use the
+role's own files. This needs a separate process, because Ansible has to find the collection's filters before anything
+else imports the collection.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ from ansible.template import Templar
 
 ROLE = Path(__file__).resolve().parents[2] / "roles" / "etcd_cluster"
 HOSTS = ["n1", "n2", "n3"]
-AROUND = {
+PLAY_VARIABLES = {
     "inventory_hostname": "n1",
     "groups": {"all": HOSTS, "etcd": HOSTS},
     **{f"ansible_play_{name}": HOSTS for name in ("hosts_all", "hosts", "batch")},
@@ -38,49 +38,49 @@ AROUND = {
     "ansible_inventory_sources": ["/srv/inventory/hosts.yml"],
     "ansible_facts": {"default_ipv4": {"address": "10.0.0.1"}},
 }
-"""What a run knows besides the variables of the role."""
+"""The magic variables and facts that Ansible would supply in a real run."""
 ENTRY_POINTS = {"etcd_cluster_upgrade_to": "upgrade", "etcd_cluster_downgrade_to": "downgrade"}
 """The entry points that a variable selects."""
 RUN_MODULE = "ansible_collections.quorum.etcd.plugins.plugin_utils._target.Target.run"
 
 
 class Role:
-    """The role's files, read as Ansible reads them: with their expressions."""
+    """The role's options and variables, loaded as Ansible loads them, so that their templates can be evaluated."""
 
     def __init__(self) -> None:
         self._loader = DataLoader()
         specs = self._read("meta/argument_specs.yml")["argument_specs"].values()
         self._options = {name: option for spec in specs for name, option in spec["options"].items()}
         internal = [self._read(f"vars/main/{path.name}") for path in sorted((ROLE / "vars" / "main").glob("*.yml"))]
-        self._variables = {**self._read("defaults/main.yml"), **dict(ChainMap(*internal)), **AROUND}
+        self._variables = {**self._read("defaults/main.yml"), **dict(ChainMap(*internal)), **PLAY_VARIABLES}
 
     def _read(self, path: str) -> Any:
         try:
             return self._loader.load_from_file(str(ROLE / path), trusted_as_template=True)
-        except TypeError:  # ansible-core 2.18 trusts every text
+        except TypeError:  # ansible-core 2.18 trusts every string
             return self._loader.load_from_file(str(ROLE / path))
 
     def complaints(self, variables: Mapping[str, Any]) -> list[str]:
-        """What is said of these variables."""
+        """Returns Ansible's error messages for these variables, or else the role's. Empty if they are valid."""
         options = {name: {**self._options[name], "required": False} for name in variables if name in self._options}
-        of_the_role = {name: variables[name] for name in options}
-        of_ansible = ArgumentSpecValidator(options).validate(of_the_role).error_messages
-        if of_ansible:
-            return list(of_ansible)
+        role_variables = {name: variables[name] for name in options}
+        ansible_errors = ArgumentSpecValidator(options).validate(role_variables).error_messages
+        if ansible_errors:
+            return list(ansible_errors)
         result = self._parse(variables)
         return f"{result['refusal']['message']}.".splitlines() if result.get("failed") else []
 
     def _parse(self, variables: Mapping[str, Any]) -> dict[str, Any]:
         """Runs the role's action for a host that has no member yet."""
-        known = {**self._variables, **variables}
+        task_vars = {**self._variables, **variables}
         task = Task(block=Block(play=Play()))
         entry_point = next((ENTRY_POINTS[name] for name in variables if name in ENTRY_POINTS), "main")
         task.args = {"entry_point": entry_point}
         task.get_search_path = lambda: [str(ROLE)]
-        templar = Templar(loader=self._loader, variables=known)
+        templar = Templar(loader=self._loader, variables=task_vars)
         action = action_loader.get("quorum.etcd.role_options", task, mock.Mock(), None, self._loader, templar, None)
         with mock.patch(RUN_MODULE, return_value={"address": None}):
-            return action.run(task_vars=known)
+            return action.run(task_vars=task_vars)
 
 
 def main() -> None:

@@ -23,9 +23,10 @@ Cell = tuple[str, str]
 
 
 def covering_sample(cells: Collection[Cell], random: Random) -> set[Cell]:
-    """Takes the cells that add a case and a variant, and then those that add either."""
+    """Returns a random subset of the (case, variant) pairs that has every case and every variant."""
     shuffled = random.sample(sorted(cells), len(cells))
     cases, variants, sample = set(), set(), set()
+    # First take the pairs that add both a case and a variant, then those that add either.
     for adds_enough, (case, variant) in itertools.product((all, any), shuffled):
         if adds_enough((case not in cases, variant not in variants)):
             cases.add(case)
@@ -34,8 +35,11 @@ def covering_sample(cells: Collection[Cell], random: Random) -> set[Cell]:
     return sample
 
 
-def _cell(item: pytest.Function, parameter: str) -> Cell:
-    """Without that parameter, the file is the variant, and tests of one name in several files are one case."""
+def _case_and_variant(item: pytest.Function, parameter: str) -> Cell:
+    """Returns a test's case and its variant, which is the value of `parameter`.
+
+    Without that parameter, the file is the variant, and tests of one name in several files are one case.
+    """
     callspec = getattr(item, "callspec", None)
     if callspec is None or parameter not in callspec.params:
         return item.name, item.path.name
@@ -55,7 +59,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
     groups: dict[str, dict[pytest.Item, Cell]] = defaultdict(dict)
     for item in () if os.environ.get(FULL) else items:
         if mark := item.get_closest_marker("sampled"):
-            groups[mark.args[0]][item] = _cell(item, mark.args[0])
+            groups[mark.args[0]][item] = _case_and_variant(item, mark.args[0])
     omitted = set()
     for parameter, cells in groups.items():
         sample = covering_sample(set(cells.values()), Random(f"{os.environ.get(SEED, '0')} {parameter}"))

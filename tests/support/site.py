@@ -31,7 +31,7 @@ VARIABLES = {
     "etcd_cluster_install_from": "present",
     "etcd_cluster_settings": {"unsafe-no-fsync": True},
 }
-"""The engine assigns the addresses, Ansible connects as root, and the test bed supplies etcd."""
+"""The default group variables: Docker assigns addresses, Ansible connects as root, and the test bed supplies etcd."""
 CLOSED_PORT = {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": 1}
 """The variables of an unreachable host."""
 Result = Mapping[str, Any]
@@ -58,7 +58,7 @@ def containers_of(hosts: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def shared_directory(folder: Path) -> Path:
-    """The directory that the hosts of `hosts_with_systemd` mount read-only at the same path."""
+    """Returns the directory that the hosts of `hosts_with_systemd` mount read-only at the same path."""
     return folder / "lab" / "lab"
 
 
@@ -67,16 +67,19 @@ def prefixed(**variables: Any) -> dict[str, Any]:
 
 
 def failed(tasks: Iterable[TaskEnded]) -> list[Result]:
+    """Returns the results of the tasks that failed or whose host was unreachable."""
     return [task.result for task in tasks if task.outcome not in ("ok", "skipped")]
 
 
 def codes(failures: Iterable[Result]) -> set[str | None]:
-    """None stands for a failure without a code, such as that of `check`."""
-    return {(one.get("error") or one.get("refusal") or {}).get("code") for one in failures}
+    """Returns the error and refusal codes. None stands for a failure without a code, such as that of `check`."""
+    return {(failure.get("error") or failure.get("refusal") or {}).get("code") for failure in failures}
 
 
 class Site:
-    """`group`, `variables` and `hostvars` are the inventory. Change them between runs as an operator would.
+    """A set of hosts and their inventory, on which a test runs playbooks and commands.
+
+    `group`, `variables` and `hostvars` are the inventory. Change them between runs as an operator would.
 
     The role's variables have no prefix, here and in the keyword arguments of a run, which become extra variables.
     A playbook is a path, or the short name of one of the collection's.
@@ -102,7 +105,7 @@ class Site:
         return printed_by(self.containers[name], command, *arguments).strip()
 
     def on_all(self, command: str, names: Iterable[str] = ()) -> dict[str, str]:
-        """The output on each of these hosts; by default, on those of the group."""
+        """Runs a command on the named hosts, by default on the whole group, and returns the output by host."""
         return {name: self.shell(name, command) for name in names or self.group}
 
     @property
@@ -111,6 +114,7 @@ class Site:
 
     @contextmanager
     def firewall(self, name: str, rule: str) -> Iterator[None]:
+        """Applies an iptables rule on a host during the block."""
         self.shell(name, f"iptables --insert {rule}")
         try:
             yield
@@ -134,19 +138,21 @@ class Site:
         return path
 
     def arguments(self, playbook: str | Path, *options: str, **variables: Any) -> list[str]:
-        """Writes the inventory only if its content has changed, so edits of the file last until then."""
+        """Updates the inventory file, and returns the arguments for ansible-playbook."""
+        # A test's direct edits of the file last until the generated content changes.
         if self._inventory_text() != self._written:
             self.write_inventory()
         name = str(playbook) if "/" in str(playbook) else f"quorum.etcd.{playbook}"
         return ["-i", str(self.inventory), name, "-e", json.dumps(prefixed(**variables)), *options]
 
     def launch(self, playbook: str | Path, *options: str, **variables: Any) -> PlaybookRun:
+        """Returns a playbook run that starts when it is iterated over."""
         return PlaybookRun(self.arguments(playbook, *options, **variables), self.folder, self.environment)
 
     def run(
         self, playbook: str | Path, *options: str, exit_code: int | None = None, **variables: Any
     ) -> list[TaskEnded]:
-        """Returns all tasks, including failed ones. Verifies `exit_code` if it is given."""
+        """Runs a playbook and returns all tasks, including failed ones. Verifies `exit_code` if it is given."""
         run = self.launch(playbook, *options, **variables)
         tasks = [event for event in run if isinstance(event, TaskEnded)]
         self.output = "".join(run.text) + json.dumps([task.result for task in tasks], ensure_ascii=False)
@@ -166,6 +172,7 @@ class Site:
         return [task.name for task in self.play(playbook, *options, **variables) if task.changed]
 
     def failures(self, playbook: str | Path, *options: str, **variables: Any) -> list[Result]:
+        """Runs a playbook, and returns the results of its failed tasks."""
         return failed(self.run(playbook, *options, **variables))
 
     def failure(self, playbook: str | Path, *options: str, **variables: Any) -> Result:
@@ -182,9 +189,9 @@ class Site:
         Steps that had nothing to do are not counted. With `changed`, only the results that report a change are.
         """
         with closing(iter(self.launch(playbook, *options, **variables))) as events:
-            for one in (event for event in events if isinstance(event, TaskEnded) and not event.was_skipped):
-                assert one.outcome != "failed", one
-                results -= task in one.name and one.outcome == "ok" and (one.changed or not changed)
+            for ended in (event for event in events if isinstance(event, TaskEnded) and not event.was_skipped):
+                assert ended.outcome != "failed", ended
+                results -= task in ended.name and ended.outcome == "ok" and (ended.changed or not changed)
                 if not results:
                     break
             assert not results, f"{playbook} ended before the task {task!r}"

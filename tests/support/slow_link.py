@@ -15,7 +15,7 @@ CHUNK_BYTES = 8192
 
 
 class SlowLink:
-    """Listens at `url`. The rate applies to each connection. A connection ends after `reset_after` bytes.
+    """A relay that listens at `url`, limits the rate of each connection, and closes it after `reset_after` bytes.
 
     The target sees connections from `source_address`, if it is set.
     """
@@ -66,7 +66,7 @@ class SlowLink:
 
 
 def _close(*sockets: socket.socket) -> None:
-    for each in sockets:
+    for connection in sockets:
         with contextlib.suppress(OSError):
-            each.shutdown(socket.SHUT_RDWR)
-        each.close()
+            connection.shutdown(socket.SHUT_RDWR)
+        connection.close()

@@ -21,7 +21,7 @@ NEVER = 3600
 
 
 def measured(capsys: pytest.CaptureFixture[str], text: str) -> None:
-    """Prints a result that does not gate. Uses stderr, because pytest-xdist discards the stdout of its workers."""
+    """Prints a measurement that cannot fail the test. Uses stderr, because pytest-xdist discards workers' stdout."""
     with capsys.disabled():
         print(f"\n[measured] {text}", file=sys.stderr)
 

@@ -24,7 +24,7 @@ from tests.support.accidents import recordings
 from tests.support.accidents.kubectl import ENCRYPTED_SECRETS, Kubectl
 
 SETTLING_SECONDS = 12
-# Each accident has a namespace of its name, with the same application.
+# Each accident has a namespace that is named after it, and all namespaces have the same application.
 KUBECTL = {
     "namespace": "delete namespace namespace",
     "two-namespaces": "delete namespace two-namespaces second",
@@ -74,6 +74,7 @@ def action_of(write):
 
 @contextmanager
 def recording(cluster, name, command, existing=()):
+    """Saves the writes that reach the WAL during the block. `existing` lists keys from before the command."""
     start = last_index(cluster)
     yield
     requests = [recordings.Request(0, "exists", key) for key in existing]

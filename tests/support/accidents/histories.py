@@ -15,6 +15,7 @@ FIRST_ENTRY = 100
 
 
 def queue(template, backlog):
+    """Yields the endless (action, key) writes of a queue that keeps `backlog` keys."""
     for number in itertools.count():
         yield "create", template.format(number)
         if number >= backlog:
@@ -25,26 +26,30 @@ def heartbeat(key):
     return itertools.repeat(("update", key))
 
 
-def plain_clients(draw):
+def plain_clients(rng):
     return [
-        queue("/jobs/{}", draw.choice([0, 3, 15])),
-        queue("/shop/carts/{}/items", draw.choice([0, 2])),
+        queue("/jobs/{}", rng.choice([0, 3, 15])),
+        queue("/shop/carts/{}/items", rng.choice([0, 2])),
         queue("/locks/worker", 0),
         heartbeat("/status"),
     ]
 
 
-def kubernetes_clients(draw):
+def kubernetes_clients(rng):
     return [
-        queue("/registry/pods/ci/build-{}", draw.choice([0, 3, 15])),
-        queue("/registry/secrets/ci/token-{}", draw.choice([0, 2])),
+        queue("/registry/pods/ci/build-{}", rng.choice([0, 3, 15])),
+        queue("/registry/secrets/ci/token-{}", rng.choice([0, 2])),
         queue("/registry/jobs/ci/build-{}", 3),
         heartbeat("/registry/leases/kube-node-lease/node1"),
     ]
 
 
 class History:
-    """`load` is the mean number of routine writes between two of the accident. `others` are unrelated deletions."""
+    """The writes since a backup: the recorded accident `name`, surrounded by routine traffic.
+
+    `load` is the mean number of routine writes between two transactions of the accident. `others` is the number of
+    unrelated bulk deletions that follow it.
+    """
 
     def __init__(self, name, seed, load, others=0):
         self._draw = random.Random(f"{name} {seed}")
@@ -93,7 +98,7 @@ class History:
     def _add(self, action, key):
         self.requests.append(Request(self._next_entry(), action, key))
 
-    def _work(self):
+    def _add_routine_writes(self):
         for _write in range(self._draw.randint(0, 2 * self._load)):
             self._add(*next(self._draw.choice(self._clients)))
 
@@ -101,19 +106,19 @@ class History:
         """Lets time pass. In a busy cluster, a slow job also expires an old key."""
         for step in range(80):
             self._add("update", MANAGER_LEASE if self._is_kubernetes else "/status")
-            self._work()
+            self._add_routine_writes()
             if self._load and step % 40 == 20:
                 self._add("delete", self._old_keys.popleft())
 
     def _replay(self, recorded):
-        """Returns the requests that delete or mark a key."""
+        """Appends the recorded writes, mixed with routine writes. Returns the requests that delete or mark a key."""
         accident = []
         writes = [request for request in recorded if request.action != "exists"]
         for _entry, transaction in itertools.groupby(writes, key=lambda request: request.entry):
             requests = [request._replace(entry=self._next_entry()) for request in transaction]
             self.requests += requests
             accident += [request for request in requests if request.action in ("delete", "mark")]
-            self._work()
+            self._add_routine_writes()
         return accident
 
     def _delete_unrelated(self, place):
@@ -123,11 +128,13 @@ class History:
 
 
 def keys_in(request, keys):
+    """Returns the subset of `keys` that the request's key or range covers."""
     if request.range_end:
         return {key for key in keys if request.key <= key < request.range_end}
     return {request.key} & keys
 
 
 def _existing_before(recorded):
+    """Returns the keys that existed before a recording: those whose first action is not `create`."""
     first_actions = {request.key: request.action for request in reversed(recorded) if not request.range_end}
     return sorted(key for key, action in first_actions.items() if action != "create")

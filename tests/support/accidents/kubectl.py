@@ -33,20 +33,22 @@ class Kubectl:
         ]
 
     def __call__(self, arguments: str, stdin: str = "") -> str:
-        """Returns the output. Raises OSError."""
+        """Runs kubectl and returns its output. Raises OSError if it fails."""
         command = [*self._command, *shlex.split(arguments)]
-        done = subprocess.run(command, input=stdin, capture_output=True, text=True, timeout=300, check=False)
-        if done.returncode:
-            raise OSError(f"kubectl {arguments}: {done.stderr}")
-        return done.stdout
+        process = subprocess.run(command, input=stdin, capture_output=True, text=True, timeout=300, check=False)
+        if process.returncode:
+            raise OSError(f"kubectl {arguments}: {process.stderr}")
+        return process.stdout
 
     def uids(self, arguments: str) -> dict[str, str]:
         """Returns the UID of each listed object that is not marked for deletion."""
-        items = json.loads(self(f"get {arguments} --output json"))["items"]
-        live = [item for item in items if "deletionTimestamp" not in item["metadata"]]
-        return {f"{item['kind']}/{item['metadata']['name']}": item["metadata"]["uid"] for item in live}
+        resources = json.loads(self(f"get {arguments} --output json"))["items"]
+        live = [resource for resource in resources if "deletionTimestamp" not in resource["metadata"]]
+        return {f"{resource['kind']}/{resource['metadata']['name']}": resource["metadata"]["uid"] for resource in live}
 
     def wait_for(self, arguments: str, count: int) -> None:
+        """Waits until `kubectl get` lists exactly `count` objects."""
+
         def problem() -> str | None:
             names = self(f"get {arguments} --output name").split()
             return None if len(names) == count else f"there are {names}"

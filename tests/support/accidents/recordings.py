@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Recorded accidents: the writes that one command has caused, without values.
 
-The first line of a file has the command. Each other one has an entry, an action, a key, and any range end.
+The first line of a file has the command. Each later line has an entry number, an action, a key, and any range end.
 """
 
 from pathlib import Path
@@ -13,9 +13,10 @@ DIRECTORY = Path(__file__).with_name("recorded")
 
 
 class Request(NamedTuple):
-    """`action` is create, update, mark (an update of an object that is marked for deletion) or delete.
+    """A write in a Raft entry.
 
-    The action `exists` stands for a key from before the command.
+    `action` is create, update, mark (an update of an object that is marked for deletion) or delete. The action
+    `exists` stands for a key from before the command.
     """
 
     entry: int

@@ -45,11 +45,15 @@ def run_all(folder, logs):
                 site.shell(host, LOSE_DATA)
             run = site.launch(playbook, **variables)
             run._environment.update(environment(logs / f"{index}.jsonl"))
-            yield playbook, [one for one in run if isinstance(one, TaskEnded) and one.outcome not in ("ok", "skipped")]
+            yield (
+                playbook,
+                [event for event in run if isinstance(event, TaskEnded) and event.outcome not in ("ok", "skipped")],
+            )
 
 
 def read_calls(logs):
-    """Reads the second run first: it has found a healthy cluster, which is the default state of a test."""
+    """Returns the logged module calls of all runs."""
+    # The second run comes first: it has found a healthy cluster, which is the default state of a test.
     order = [1, 0, *range(2, len(RUNS))]
     return [json.loads(line) for index in order for line in (logs / f"{index}.jsonl").read_text().splitlines()]
 

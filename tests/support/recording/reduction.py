@@ -18,33 +18,35 @@ _NOT_KEPT = ("ansible_facts", "ansible_parsed", "deprecations", "failed", "invoc
 
 
 def reduced(calls):
-    """The results by module and variant. The first successful call counts, preferably a real one on n1."""
-    names, results = _names(calls), {}
-    for call in sorted(calls, key=_drawbacks):
+    """Returns the results by module and variant, each from the first successful call, preferably a real one on n1."""
+    names, results = _stable_names(calls), {}
+    for call in sorted(calls, key=_preference_key):
         module, result = call["module"].rpartition(".")[2], call["result"]
         name = result_name(module, call["args"])
         has_substitute = module in WRITTEN or f"{module} {name}" in {*WRITTEN, *SAME_KEYS_AS}
         if not has_substitute and not result.get("failed"):
-            results.setdefault(module, {}).setdefault(name, _anonymous(result, names))
+            results.setdefault(module, {}).setdefault(name, _anonymize(result, names))
     return results
 
 
-def _drawbacks(call):
+def _preference_key(call):
+    """Returns a sort key that puts changes in check mode last, and otherwise calls on n1 first."""
     return call["check_mode"] and call["result"].get("changed", False), call["host"] != "n1"
 
 
-def _names(calls):
-    """Member nN gets the ID aN and the address 10.0.0.N, and every cluster the ID c1."""
+def _stable_names(calls):
+    """Returns replacements for IDs and addresses: aN and 10.0.0.N for member nN, and c1 for every cluster."""
     names = {}
     for result in (call["result"] for call in calls):
-        for member in (one for one in result.get("members") or () if one["name"]):
+        for member in (listed for listed in result.get("members") or () if listed["name"]):
             address = re.search("//(.*):", member["peer_urls"][0])[1]
             names.update({member["id"]: f"a{member['name'][1:]}", address: f"10.0.0.{member['name'][1:]}"})
         names.update({result["cluster_id"]: "c1"} if result.get("cluster_id") else {})
     return names
 
 
-def _anonymous(result, names):
+def _anonymize(result, names):
+    """Returns a result without PEM content or details of the controller, and with the replacements in `names`."""
     kept = {key: value for key, value in result.items() if key not in _NOT_KEPT}
     if kept.get("holder"):
         kept["holder"] = {**kept["holder"], **_HOLDER}

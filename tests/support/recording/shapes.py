@@ -13,17 +13,17 @@ def differences(committed, recorded):
 
 def _differences(committed, recorded, path):
     """Compares all values at one path. The items of a list share a path, because their order and number can vary."""
-    old_types = _types(committed)
-    new_types = _types(recorded)
+    old_types = _type_names(committed)
+    new_types = _type_names(recorded)
     # Neither null nor an empty list shows what the value would be otherwise.
     if not old_types or not new_types:
         return
     if old_types != new_types:
         yield f"{path}: was {' or '.join(old_types)}, is now {' or '.join(new_types)}"
         return
-    yield from _differences(_items(committed), _items(recorded), f"{path}[]")
-    old_fields = _fields(committed)
-    new_fields = _fields(recorded)
+    yield from _differences(_list_elements(committed), _list_elements(recorded), f"{path}[]")
+    old_fields = _values_by_key(committed)
+    new_fields = _values_by_key(recorded)
     for key in sorted({*old_fields, *new_fields}):
         if key not in new_fields:
             yield f"{path}.{key}: removed"
@@ -33,16 +33,17 @@ def _differences(committed, recorded, path):
             yield from _differences(old_fields[key], new_fields[key], f"{path}.{key}")
 
 
-def _types(values):
+def _type_names(values):
     names = {bool: "boolean", int: "number", float: "number", str: "string", list: "list", dict: "dictionary"}
     return sorted({names[type(value)] for value in values if value is not None})
 
 
-def _items(values):
-    return [item for value in values if isinstance(value, list) for item in value]
+def _list_elements(values):
+    return [element for value in values if isinstance(value, list) for element in value]
 
 
-def _fields(values):
+def _values_by_key(values):
+    """Returns the values of each key across all dictionaries in `values`."""
     fields = {}
     for value in values:
         if isinstance(value, dict):

@@ -11,11 +11,11 @@ import os
 from ansible.plugins.callback import CallbackBase
 from ansible_collections.quorum.etcd.plugins.plugin_utils._target import Target
 
-_run = Target.run
+_original_run = Target.run
 
 
-def _logged(target, name, args, check_mode, module_only=False):
-    result = _run(target, name, args, check_mode, module_only)
+def _run_and_log(target, name, args, check_mode, module_only=False):
+    result = _original_run(target, name, args, check_mode, module_only)
     call = {"module": name, "host": target.variables["inventory_hostname"], "args": args, "check_mode": check_mode}
     with open(os.environ["QUORUM_ETCD_MODULE_LOG"], "ab", buffering=0) as log:
         log.write(json.dumps({**call, "result": result}, default=str).encode() + b"\n")
@@ -23,7 +23,7 @@ def _logged(target, name, args, check_mode, module_only=False):
 
 
 class CallbackModule(CallbackBase):
-    """Ansible loads it in its main process, so every worker inherits the wrapper."""
+    """A callback that wraps Target.run. Ansible loads it in its main process, so every worker inherits the wrapper."""
 
     CALLBACK_VERSION = 2.0
     CALLBACK_TYPE = "aggregate"
@@ -31,4 +31,4 @@ class CallbackModule(CallbackBase):
 
     def __init__(self):
         super().__init__()
-        Target.run = _logged
+        Target.run = _run_and_log
